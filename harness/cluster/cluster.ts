@@ -49,6 +49,7 @@ export interface Incident {
   /**
    * `unheard`: the node responds, but no client can read its responses. `infrastructure`: the Docker daemon or the
    * network failed, through no fault of the node. `departure`: the simulator did something that the real system cannot do.
+   * `refusal`: the node used an API that the simulator cannot run, and caught the error.
    */
   readonly kind:
     | "exited"
@@ -56,7 +57,8 @@ export interface Incident {
     | "unheard"
     | "unknown-destination"
     | "infrastructure"
-    | "departure";
+    | "departure"
+    | "refusal";
   /** What happened, with the offending line or the exit status and the last output. */
   readonly message: string;
   /** The active fault that evidently caused it, such as a full disk or an OOM kill. Absent if unknown. */

@@ -46,7 +46,8 @@ export async function analyze(history: History, testCase: Case): Promise<Verdict
     memoryMb: CHECKER_MEMORY_MB,
   });
   const departure = notesOf(harnessNotes(history), "incident").find(
-    (it) => it.kind === "departure",
+    // A run in which the program caught a refusal can be valid, but the refusal may be the cause of any other result.
+    (it) => it.kind === "departure" || (it.kind === "refusal" && overall(checked) !== true),
   );
   const inconclusive = departure && ({ valid: "unknown", reason: departure.message } as const);
   // The simulator's departure from reality may have caused any violation.

@@ -33,6 +33,7 @@ export function notTestedIn(
     ...[...unsupportedKinds(history)].map(unsupported),
     ...plan.leftOutFaults.map(unavailable),
     ...engineLimits(plan),
+    ...caughtRefusals(history),
   ];
 }
 
@@ -61,6 +62,14 @@ function unfinishedFinalReads(history: History, { concurrency }: Plan): readonly
   if (failed.length === 0) return [];
   const message = `The final reads of ${failed.length} of ${last.size} clients did not succeed.${usualError(failed)}`;
   return [{ kind: "final-reads", message }];
+}
+
+function caughtRefusals(history: History): readonly NotTested[] {
+  return harnessNotes(history).flatMap((it) =>
+    it.note === "incident" && it.kind === "refusal"
+      ? { kind: "simulator-limit", message: it.message }
+      : [],
+  );
 }
 
 function unsupported(f: string): NotTested {

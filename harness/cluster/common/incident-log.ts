@@ -64,6 +64,10 @@ export class IncidentLog {
     this.#add({ node, kind: "departure", message });
   }
 
+  refusal(node: NodeId, message: string): void {
+    this.#add({ node, kind: "refusal", message });
+  }
+
   /** Reported once per destination, regardless of the number of messages. */
   unknownDestination(node: NodeId, destination: string): void {
     const key = `${node} ${destination}`;

@@ -121,9 +121,12 @@ export class ServiceCluster extends BaseCluster<Member> {
     await startInOrder(this.#options.server, this.nodes, async (name) => {
       const problem = await this.#start(name);
       if (problem === null) return;
-      throw new HarnessError(`${name} did not start: ${problem}`, {
-        hint: "Check the command, the port and `ready` of its definition. A simulated node gets only the variables in `env`.",
-      });
+      throw (
+        this.member(name).node.refusal ??
+        new HarnessError(`${name} did not start: ${problem}`, {
+          hint: "Check the command, the port and `ready` of its definition. A simulated node gets only the variables in `env`.",
+        })
+      );
     });
   }
 
@@ -236,6 +239,8 @@ export class ServiceCluster extends BaseCluster<Member> {
           return { ...launch, command: launch.command ?? [] };
         },
         onEnd: (ending) => this.#onEnd(member, ending),
+        onRefusal: (message) =>
+          this.#client.schedule(0, "refusal", () => this.incidentLog.refusal(name, message)),
       }),
       endpoint: { ...reached(name), nodes: nodes.map(reached), settings },
       adapter: null,

@@ -19,7 +19,7 @@ function countRead(process: SimProcess): void {
   const reads = process.local(readsOf);
   if (reads.event !== event) Object.assign(reads, { event, count: 0 });
   if (++reads.count > MAX_READS_PER_EVENT)
-    process.refuse(
+    throw process.reportEscape(
       "a busy loop that waits for the clock",
       "Virtual time advances only between events. Wait with a timer instead.",
     );

@@ -7,21 +7,74 @@ import { runPrograms } from "./testing/run-programs.ts";
 
 const savedSetTimeout = setTimeout;
 
-test.each([
+const REFUSED = [
   ["child_process.execSync", 'require("node:child_process").execSync("true")'],
-  ["worker_threads.Worker", 'new (require("node:worker_threads").Worker)("", { eval: true })'],
   ["cluster.fork", 'require("node:cluster").fork()'],
   ["the native addon", 'require("./addon.node")'],
-  ["dgram.createSocket", 'require("node:dgram").createSocket("udp4")'],
+  ["dgram.Socket.bind", 'require("node:dgram").createSocket("udp4").bind(0, "127.0.0.1")'],
   ["a real socket, to 127.0.0.1:1", 'require("node:net").connect(1, "127.0.0.1")'],
-  ["a real socket, to localhost:1", 'fetch("http://localhost:1").catch(() => {})'],
-  ["a worker thread or a message port", "new MessageChannel().port1.close()"],
-  ["a busy loop that waits for the clock", "for (const end = Date.now() + 1; Date.now() < end; );"],
-])("refuses %s with its line, even if the program catches the error", async (what, statement) => {
-  const run = runPrograms({
-    files: { "main.cjs": `\ntry { ${statement} } catch {}`, "addon.node": "" },
-  });
+  ["a real socket, to localhost:1", 'fetch("http://localhost:1")'],
+  ["v8.writeHeapSnapshot", 'require("node:v8").writeHeapSnapshot(__dirname + "/heap")'],
+  ["process.report.writeReport", 'process.report.writeReport(__dirname + "/report")'],
+  ["process.binding", 'process.binding("fs")'],
+  ["wasi.WASI", 'new (require("node:wasi").WASI)({ version: "preview1" })'],
+  ["Atomics.wait", "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)"],
+];
+
+test.each(REFUSED)("ends the run with the line that needs %s", async (what, statement) => {
+  const run = runPrograms({ files: { "main.cjs": `\n${statement}`, "addon.node": "" } });
   await expect(run).rejects.toThrow(new RegExp(`^n1 used ${what}.* at \\S*main\\.cjs:2:\\d+,`));
+});
+
+test("a program that does without an addon or a child process as it loads is not affected", async () => {
+  const { incidents, lines } = await runPrograms({
+    files: {
+      "main.cjs": `
+        for (const probe of [() => require("./addon.node"), () => require("child_process").execSync("true")])
+          try { probe(); } catch (error) { console.log(error.code); }
+        new (require("tls").TLSSocket)(new (require("stream").PassThrough)());
+        setInterval(() => {}, 1e4);`,
+      "addon.node": "",
+    },
+  });
+  expect(lines).toEqual(["ERR_NOT_SIMULATED", "ERR_NOT_SIMULATED"]);
+  expect(incidents).toEqual([]);
+});
+
+test("any other refusal that the program catches is recorded once, and the run goes on", async () => {
+  const { endings, incidents } = await runPrograms(`
+    import net from "node:net";
+    setInterval(() => net.connect(1, "127.0.0.1").on("error", () => {}), 1e4);`);
+  expect(endings).toEqual([]);
+  expect(incidents).toEqual([expect.stringMatching(/^n1 used a real socket.*main\.mjs:3:/)]);
+});
+
+test("a program that exits because of a refusal ends the run with it", async () => {
+  const run = runPrograms('fetch("http://localhost:1").catch(() => process.exit(1));');
+  await expect(run).rejects.toThrow(/^n1 used a real socket/);
+});
+
+test("a busy loop that waits for the clock ends the run, even if the program catches the error", async () => {
+  const run = runPrograms("try { for (const end = Date.now() + 1; Date.now() < end; ); } catch {}");
+  await expect(run).rejects.toThrow(/^n1 used a busy loop that waits for the clock at \S*main/);
+});
+
+test("names the import statement, the package, and the source of a built file", async () => {
+  const addon = {
+    "node_modules/fast/index.js": 'require("./a.node");',
+    "node_modules/fast/a.node": "",
+  };
+  await expect(
+    runPrograms({ files: { "main.mjs": '\nimport "fast";', ...addon } }),
+  ).rejects.toThrow(/main\.mjs:2:8 \(through .*the package fast$/);
+  const files = {
+    "dist/main.js": 'require("fast");\n//# sourceMappingURL=main.js.map',
+    "dist/main.js.map":
+      '{ "version": 3, "sources": ["../src/main.ts"], "names": [], "mappings": "AAIA" }',
+  };
+  await expect(runPrograms({ files: { ...files, ...addon } })).rejects.toThrow(
+    /src\/main\.ts:5:1 /,
+  );
 });
 
 test("names the user's line and the package through which it escaped", async () => {

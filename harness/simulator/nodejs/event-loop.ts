@@ -11,10 +11,14 @@ import { GLOBAL_PATCHES } from "./globals.ts";
 import { HOST_PATCHES } from "./hosts.ts";
 import { clearAsyncIds, drainQueues, HTTP_PATCHES } from "./internals.ts";
 import { exitIfIdle, isIdle, onUncaught, PROCESS_PATCHES } from "./process-object.ts";
+import { PROGRAM_PATCHES } from "./program.ts";
 import { RANDOMNESS_PATCHES } from "./randomness.ts";
+import { SHARED_OBJECT_PATCHES } from "./shared-objects.ts";
 import { enter, running, type SimProcess, type Simulation } from "./sim-process.ts";
 import { SOCKET_PATCHES } from "./sockets/socket-patches.ts";
+import { SUBSCRIBER_PATCHES } from "./subscribers.ts";
 import { THREAD_POOL_PATCHES } from "./thread-pool.ts";
+import { THREAD_PATCHES } from "./threads/workers.ts";
 import { TIMER_PATCHES } from "./timers.ts";
 
 /** The environment variable that sets how many real seconds one event may take. */
@@ -34,7 +38,11 @@ const PATCHES = [
   ...FETCH_PATCHES,
   ...PROCESS_PATCHES,
   ...ESCAPE_PATCHES,
+  ...THREAD_PATCHES,
+  ...SUBSCRIBER_PATCHES,
+  ...PROGRAM_PATCHES,
   ...GLOBAL_PATCHES,
+  ...SHARED_OBJECT_PATCHES,
 ];
 
 /** Captured early, because a test may have replaced them with fake timers by the time of a run. */

@@ -1,10 +1,10 @@
 import http from "node:http";
-import { createRequire } from "node:module";
+import { createRequire, isBuiltin } from "node:module";
 import { dirname, join } from "node:path";
 import { performance } from "node:perf_hooks";
-import { CommonJsModules } from "./commonjs.ts";
 import { assertReachable } from "./hosts.ts";
 import { redirectGlobalAgent } from "./internals.ts";
+import { Loader } from "./modules/loader.ts";
 import { type Patch, patchFunction, patchValue } from "./patches.ts";
 import { outside, type SimProcess } from "./sim-process.ts";
 import type { SimTimer } from "./timers.ts";
@@ -33,10 +33,14 @@ let Agent: (new () => object) | undefined;
  */
 export function createDispatcher(): object {
   if (Agent === undefined) {
-    const root = outside(() => dirname(createRequire(import.meta.url).resolve("undici")));
-    const modules = new CommonJsModules({ refuseAddon: () => {}, substitutes: {} });
+    const require = createRequire(import.meta.url);
+    const root = outside(() => dirname(require.resolve("undici")));
+    const modules = new Loader({
+      project: { conditions: [], tsconfig: undefined },
+      provided: (name) => (isBuiltin(name) ? outside(() => require(name)) : undefined),
+    });
     modules.define(join(root, "lib/util/timers.js"), UNDICI_TIMERS);
-    Agent = modules.load(join(root, "lib/dispatcher/agent.js")) as new () => object;
+    Agent = modules.Module._load(join(root, "lib/dispatcher/agent.js")) as new () => object;
   }
   return new Agent();
 }

@@ -2,6 +2,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { createDispatcher, DISPATCHER } from "./fetch.ts";
 import { type Patch, patchClass, patchFunction, patchValue } from "./patches.ts";
 import { consoleObject, processObject } from "./process-object.ts";
+import { forAllProcesses } from "./shared-objects.ts";
 import { outside, type SimProcess } from "./sim-process.ts";
 
 const realGlobal = globalThis;
@@ -28,7 +29,7 @@ function redirect(key: PropertyKey, initial?: (process: SimProcess) => unknown):
       process.local(ownGlobals)[key] = value;
     },
   );
-  redirected.set(key, patch());
+  redirected.set(key, forAllProcesses(realGlobal, key, patch));
 }
 
 /** The `globalThis` of a process. Reads fall back to the real global object, and writes never reach it. */

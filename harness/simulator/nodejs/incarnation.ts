@@ -39,8 +39,8 @@ export interface Incarnation {
    */
   schedule(delayUs: number, what: string, run: () => void): Cancel;
   /**
-   * Ends the run with an error that names `what` and the line of user code that called it, even if that code catches
-   * the exception.
+   * Throws an error that names `what` and the line of user code that called it. In a client or a third-party server,
+   * that also ends the run.
    */
   refuse(what: string, hint?: string): never;
   /** Registers a function that releases resources at the exit. It must not run user code. */

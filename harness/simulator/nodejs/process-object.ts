@@ -1,15 +1,20 @@
 import { Console } from "node:console";
 import { EventEmitter } from "node:events";
 import os from "node:os";
-import { resolve } from "node:path";
 import { Readable, Writable } from "node:stream";
 import { inspect } from "node:util";
+import v8 from "node:v8";
 import { type Patch, patchFunction } from "./patches.ts";
 import type { SimProcess } from "./sim-process.ts";
 import { userStack } from "./stacks.ts";
 
 const realProcess = process;
-const PID = 100;
+/** The exit status of Node.js when a top-level `await` can never settle. */
+const UNSETTLED_AWAIT = 13;
+const INIT_PID = 1;
+/** Without a listener, these signals do not end Node.js. */
+const IGNORED_SIGNALS = /^SIG(WINCH|CHLD|URG|CONT|PIPE|USR1|XFSZ)$/;
+const SIGNALS: Readonly<Record<string, number>> = os.constants.signals;
 const MEMORY_BYTES = 64 * 2 ** 20;
 
 /** Unwinds the stack after `process.exit`. The process is already dead, so catching it changes nothing. */
@@ -18,11 +23,11 @@ const EXITED = new Error("the simulated process has exited");
 /** The `process` that a node's code sees. Functions that it inherits are patched or harmless. */
 export function processObject(owner: SimProcess): NodeJS.Process {
   const own = {
-    env: owner.env,
+    env: new Proxy(owner.env, { set: (env, name, value) => Reflect.set(env, name, `${value}`) }),
     argv: [...owner.argv],
     execArgv: [],
-    pid: PID,
-    ppid: 1,
+    pid: owner.options.pid,
+    ppid: INIT_PID,
     title: "node",
     exitCode: undefined,
     send: undefined,
@@ -36,26 +41,58 @@ export function processObject(owner: SimProcess): NodeJS.Process {
       throw EXITED;
     },
     abort(): never {
-      owner.end({ by: "itself", how: "was ended by SIGABRT" });
+      owner.mainThread.end({ by: "itself", how: "was ended by SIGABRT" });
       throw EXITED;
     },
-    kill(pid: number, name: string | number = "SIGTERM"): true {
-      if (pid !== PID) owner.refuse(`process.kill(${pid})`);
-      if (name === 0) return true;
-      if (name !== "SIGKILL" && name !== 9)
-        owner.schedule(1, "signal", () => signal(owner, String(name)));
-      else owner.end({ by: "itself", how: "was ended by SIGKILL" });
-      return true;
+    kill: (pid: number, name: string | number = "SIGTERM") =>
+      kill(owner.mainThread, Number(pid), name),
+    emitWarning(
+      warning: string | Error,
+      given?: string | { type?: string; code?: string },
+      code?: string,
+    ): void {
+      const { type = "Warning", ...rest } =
+        typeof given === "object" ? given : { type: given, code };
+      warn(
+        owner,
+        typeof warning === "string"
+          ? Object.assign(new Error(warning), { name: type }, rest)
+          : warning,
+      );
     },
-    chdir(folder: string): void {
-      owner.cwd = resolve(owner.cwd, folder);
-    },
-    emitWarning: (warning: unknown) => print(owner, "stderr", `Warning: ${String(warning)}\n`),
+    umask: () => 0o22,
+    getActiveResourcesInfo: () => [],
+    _getActiveHandles: () => [],
+    _getActiveRequests: () => [],
+    setSourceMapsEnabled() {},
+    resourceUsage: () =>
+      Object.fromEntries(Object.keys(realProcess.resourceUsage()).map((it) => [it, 0])),
     cpuUsage: () => ({ user: 0, system: 0 }),
     memoryUsage: Object.assign(() => memoryUsage(), { rss: () => MEMORY_BYTES }),
   };
   const emitter = Object.getOwnPropertyDescriptors(new EventEmitter());
   return Object.create(realProcess, { ...emitter, ...Object.getOwnPropertyDescriptors(own) });
+}
+
+/** The node has no other process, so a pid from an earlier start is unused. */
+function kill(owner: SimProcess, pid: number, given: string | number): true {
+  const name = Object.keys(SIGNALS).find((it) => it === given || SIGNALS[it] === given);
+  if (name === undefined && given !== 0)
+    throw Object.assign(new TypeError(`Unknown signal: ${given}`), { code: "ERR_UNKNOWN_SIGNAL" });
+  if (pid === INIT_PID) return true;
+  if (pid !== 0 && Math.abs(pid) !== owner.options.pid)
+    throw Object.assign(new Error("kill ESRCH"), { code: "ESRCH", errno: -3, syscall: "kill" });
+  if (name === "SIGSTOP") owner.refuse("SIGSTOP", "Use the fault `pause`.");
+  if (name === "SIGKILL") owner.end({ by: "itself", how: "was ended by SIGKILL" });
+  else if (name !== undefined) owner.schedule(1, "signal", () => signal(owner, name));
+  return true;
+}
+
+function warn(owner: SimProcess, warning: Error): void {
+  realProcess.nextTick(() => {
+    print(owner, "stderr", `${warning.name}: ${warning.message}\n`);
+    owner.local(processObject).emit("warning", warning);
+  });
 }
 
 function memoryUsage(): NodeJS.MemoryUsage {
@@ -88,14 +125,26 @@ function print(owner: SimProcess, stream: "stdout" | "stderr", text: string): vo
 /** Delivers a signal. Without a listener, the signal ends the process. Call this while `owner` is running. */
 export function signal(owner: SimProcess, name: string): void {
   const emitter: EventEmitter = owner.local(processObject);
-  if (!emitter.emit(name, name)) owner.end({ by: "itself", how: `was ended by ${name}` });
+  if (!emitter.emit(name, name, SIGNALS[name]) && !IGNORED_SIGNALS.test(name))
+    owner.end({ by: "itself", how: `was ended by ${name}` });
 }
 
-function exitState() {
-  return { isExiting: false };
+interface ExitState {
+  isExiting: boolean;
+  /** Whether the main module is waiting in a top-level `await`. */
+  isEvaluating: boolean;
+  /** Undefined unless the process has exited by itself. */
+  status?: number;
+  /** The uncaught exception of a worker thread, which goes to its parent. */
+  crash?: { readonly thrown: unknown };
 }
 
-function exit(owner: SimProcess, code?: number): void {
+export function exitState(): ExitState {
+  return { isExiting: false, isEvaluating: false };
+}
+
+/** @param fallback the status if the program has set none. */
+function exit(owner: SimProcess, code?: number, fallback = 0): void {
   const object = owner.local(processObject);
   const state = owner.local(exitState);
   if (code !== undefined) object.exitCode = code;
@@ -104,7 +153,8 @@ function exit(owner: SimProcess, code?: number): void {
     state.isExiting = true;
     object.emit("exit", Number(object.exitCode ?? 0));
   } finally {
-    owner.end({ by: "itself", how: `exited with status ${object.exitCode ?? 0}` });
+    if (owner.isAlive) state.status = Number(object.exitCode ?? fallback);
+    owner.end({ by: "itself", how: `exited with status ${state.status}` });
   }
 }
 
@@ -118,7 +168,8 @@ export function exitIfIdle(owner: SimProcess, drain: () => void): void {
   const object = owner.local(processObject);
   object.emit("beforeExit", Number(object.exitCode ?? 0));
   drain();
-  if (isIdle(owner)) exit(owner);
+  if (isIdle(owner))
+    exit(owner, undefined, owner.local(exitState).isEvaluating ? UNSETTLED_AWAIT : 0);
 }
 
 /** Passes an uncaught exception or an unhandled rejection to the node's listeners, or crashes the node. */
@@ -139,7 +190,8 @@ export function onUncaught(owner: SimProcess, thrown: unknown, promise?: Promise
   } catch (again) {
     fatal = again;
   }
-  print(owner, "stderr", `${inspect(fatal)}\n`);
+  if (owner.mainThread === owner) print(owner, "stderr", `${inspect(fatal)}\n`);
+  else owner.local(exitState).crash = { thrown: fatal };
   try {
     exit(owner, 1);
   } catch {
@@ -152,6 +204,8 @@ const CPU = { model: "simulated", speed: 0, times: { user: 0, nice: 0, sys: 0, i
 /** Facts about the machine that would otherwise differ between the computers that replay a run. */
 const MACHINE: Readonly<Record<string, (owner: SimProcess) => unknown>> = {
   hostname: ({ machine }) => machine.node,
+  homedir: ({ env, machine }) => env.HOME ?? machine.dataFolder,
+  tmpdir: ({ env }) => env.TMPDIR ?? "/tmp",
   availableParallelism: () => 1,
   cpus: () => [CPU],
   loadavg: () => [0, 0, 0],
@@ -167,9 +221,32 @@ export const PROCESS_PATCHES: readonly Patch[] = [
     const [event, thrown, promise] = args;
     if (event === "uncaughtException") onUncaught(owner, thrown);
     else if (event === "unhandledRejection") onUncaught(owner, thrown, promise);
-    else if (!["uncaughtExceptionMonitor", "rejectionHandled", "warning"].includes(event))
+    else if (event === "rejectionHandled") return owner.local(processObject).emit(event, thrown);
+    // Node.js gives the other warnings only once, and so only to the first run.
+    else if (event === "warning" && thrown.name === "MaxListenersExceededWarning")
+      warn(owner, thrown);
+    else if (event !== "uncaughtExceptionMonitor" && event !== "warning")
       return original.apply(self, args);
     return true;
   }),
+  // `process.env` is a proxy, which cannot be cloned.
+  patchFunction(globalThis, "structuredClone", (owner, [value, options], _, original) =>
+    original(
+      !owner.isClient && value === owner.local(processObject).env ? owner.env : value,
+      options,
+    ),
+  ),
+  patchFunction(Object.getPrototypeOf(performance), "eventLoopUtilization", () => ({
+    idle: 0,
+    active: 0,
+    utilization: 0,
+  })),
+  patchFunction(v8, "getHeapSpaceStatistics", () => []),
+  patchFunction(v8, "getHeapStatistics", (_, __, ___, original) => ({
+    ...Object.fromEntries(Object.keys(original() as object).map((name) => [name, 0])),
+    total_heap_size: MEMORY_BYTES / 2,
+    used_heap_size: MEMORY_BYTES / 4,
+    heap_size_limit: 16 * MEMORY_BYTES,
+  })),
   ...Object.entries(MACHINE).map(([name, simulated]) => patchFunction(os, name, simulated)),
 ];

@@ -1,7 +1,6 @@
 import { utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { parseNodeCommand } from "./node-command.ts";
 import { runInFolder, runPrograms, writeProject } from "./testing/run-programs.ts";
 
 test("runs TypeScript with top-level await, import.meta and every kind of import", async () => {
@@ -28,7 +27,7 @@ test("runs TypeScript with top-level await, import.meta and every kind of import
   expect(lines).toEqual([
     "red lib/named.ts legacy.cjs 3 true",
     "lib/named.ts true",
-    "MODULE_NOT_FOUND main.ts",
+    "ERR_MODULE_NOT_FOUND main.ts",
   ]);
   expect(endings).toEqual(["exited with status 0"]);
 });
@@ -105,7 +104,7 @@ test("timers keep the order that Node.js guarantees, and the seed varies the ord
 });
 
 test("names the line of a syntax error or a missing import", async () => {
-  await expect(runPrograms("\nconst = 1;")).rejects.toThrow(/main\.mjs:2:7: Expected identifier/);
+  await expect(runPrograms("\nconst = 1;")).rejects.toThrow(/main\.mjs:2:7: Unexpected token/);
   await expect(runPrograms('\n\nimport "absent";')).rejects.toThrow(
     /main\.mjs:3:8: Could not resolve "absent"/,
   );
@@ -118,19 +117,4 @@ test("compiles a file again after it was edited", async () => {
   writeFileSync(join(folder, "other.mjs"), 'console.log("after");');
   utimesSync(join(folder, "other.mjs"), 1, 1);
   expect((await runInFolder(folder, { files })).lines).toEqual(["after"]);
-});
-
-test("recognizes commands that run Node.js", () => {
-  const server = { file: "server.ts", args: ["--port", "1"] };
-  for (const start of [
-    ["node"],
-    [process.execPath, "--import", "tsx"],
-    ["npx", "tsx"],
-    ["node", "--no-warnings"],
-  ])
-    expect(parseNodeCommand([...start, "server.ts", "--port", "1"])).toEqual(server);
-  expect(parseNodeCommand(["python3", "server.py"])).toBe("'python3' is not Node.js");
-  expect(parseNodeCommand(["node", "-r", "./hook.js", "a.js"])).toBe(
-    "it does not support -r ./hook.js",
-  );
 });

@@ -1,127 +1,222 @@
-import { readFileSync } from "node:fs";
-import { isBuiltin, SourceMap } from "node:module";
-import { dirname, relative, resolve } from "node:path";
-import { compileFunction } from "node:vm";
-import type * as Esbuild from "esbuild";
+import type * as Fs from "node:fs";
+import { existsSync } from "node:fs";
+import { isBuiltin } from "node:module";
+import { delimiter, join, relative, resolve } from "node:path";
+import { parseEnv } from "node:util";
 import { messageOf, UsageError } from "../../core/errors.ts";
-import type { CommonJsModules } from "./commonjs.ts";
-import {
-  conversionOf,
-  esbuild,
-  forgetEditedFiles,
-  isCommonJs,
-  watchFile,
-} from "./compiled-files.ts";
-import { COMPILED, registerSourceMap } from "./stacks.ts";
+import * as assertions from "../../node/assert.ts";
+import { onAssertImported } from "../engine/assertions.ts";
+import { ADDON_HINT, refusedModules } from "./escapes.ts";
+import type { NodeDisk, Substitutes } from "./incarnation.ts";
+import { builtinCopy } from "./modules/builtins.ts";
+import { compiledFile, forgetEditedFiles, sourceOf } from "./modules/compiled-files.ts";
+import { Loader } from "./modules/loader.ts";
+import { IMPORT_FROM } from "./modules/module-syntax.ts";
+import { attempt, type Project, resolved, TYPESCRIPT } from "./modules/resolution.ts";
+import type { NodeCommand } from "./node-command.ts";
+import { REDUNDANT_MODULES, TRACING_HOOKS } from "./node-options.ts";
+import { type Patch, patchValue } from "./patches.ts";
+import { consoleObject, exitState, onUncaught, processObject } from "./process-object.ts";
+import { Changes } from "./shared-objects.ts";
+import type { SimProcess } from "./sim-process.ts";
+import { threadsModule } from "./threads/workers.ts";
 
-/** Evaluates a program with fresh module state. Settles when its top-level `await`s have. */
-export type Program = (modules: CommonJsModules) => void | Promise<void>;
+/** A command whose main file has been found. */
+export interface Program extends NodeCommand {
+  readonly project: Project;
+  /** Runs in place of the file's contents. */
+  readonly source?: string;
+}
 
-const programs = new Map<string, Program>();
+const ASSERT_MODULE = "faultline/assert";
+/** Programs load these to run TypeScript or to map stacks, which the simulator does itself. */
+const REGISTRATIONS =
+  /^(tsx(\/cjs|\/esm)?|esbuild-register|(ts-node|source-map-support|@swc-node)\/register.*)$/;
+const REQUIRED = /\brequire\("([^"]+)"\)/g;
 
-/** The name under which a bundle reaches the modules that are not part of it. */
-const MODULES = "__faultlineModules";
-const OUTSIDE = "outside";
+const projects = new Map<string, Project>();
+/** The files whose static imports have been compiled. */
+const checked = new WeakMap<object, Project>();
 
 /**
- * Compiles the program whose main file is `entry`, or returns it from the cache.
+ * Finds the main file of a command, and compiles what it imports. That can take long, and an event must not.
  * @throws UsageError naming the file and the line of a syntax error or of an import that cannot be resolved.
  */
-export async function compileProgram(entry: string): Promise<Program> {
-  if (forgetEditedFiles()) programs.clear();
-  let program = programs.get(entry);
-  if (program === undefined) {
-    watchFile(entry);
-    program = isCommonJs(entry) ? (modules) => void modules.load(entry, true) : await bundle(entry);
-    programs.set(entry, program);
+export function prepareProgram(command: NodeCommand, node: string): Program {
+  forgetEditedFiles();
+  const {
+    conditions,
+    cwd,
+    env,
+    file: path,
+    tsconfig = env.TS_NODE_PROJECT ?? env.TSX_TSCONFIG_PATH,
+  } = command;
+  const given = { conditions, tsconfig: tsconfig && resolve(cwd, tsconfig) };
+  const project = projects.get(JSON.stringify(given)) ?? given;
+  projects.set(JSON.stringify(given), project);
+  const file = attempt(() => resolved(path, path, "require", project));
+  if (file === undefined)
+    throw new UsageError(
+      `${node} cannot start: ${path} ${existsSync(path) ? "has no main file" : "does not exist"}`,
+      {
+        hint: `Relative paths in a command start in ${cwd}. If a build creates the file, build before the run.`,
+      },
+    );
+  try {
+    compileImports(file, project, new Set());
+  } catch (cause) {
+    const message = messageOf(cause).replace(/^\S+(?=:\d+:\d+: )/, (it) =>
+      relative(process.cwd(), it),
+    );
+    throw new UsageError(message, {
+      hint: "Fix the program, or install the package that it imports.",
+    });
   }
-  return program;
+  return { ...command, file, project };
 }
 
-/**
- * Node.js cannot evaluate an ES module twice, or free it. The ES modules and TypeScript files of a program therefore
- * become the body of one async function. CommonJS files stay outside, where `__dirname` and computed paths work.
- */
-async function bundle(entry: string): Promise<Program> {
-  const folder = dirname(entry);
-  const { outputFiles } = await esbuild()
-    .build({
-      // The importing file has no exports, so the output has no `export` statement.
-      stdin: { contents: `import ${JSON.stringify(entry)};`, resolveDir: folder },
-      absWorkingDir: folder,
-      outfile: "bundle.js",
-      bundle: true,
-      write: false,
-      format: "esm",
-      platform: "node",
-      target: "node20",
-      conditions: [],
-      mainFields: ["main"],
-      supported: { "dynamic-import": false },
-      ignoreAnnotations: true,
-      keepNames: true,
-      sourcemap: "external",
-      sourcesContent: false,
-      logLevel: "silent",
-      plugins: [{ name: "faultline", setup: (build) => setUp(build, entry) }],
-    })
-    .catch((thrown) => {
-      throw compileError(entry, thrown);
-    });
-  const textOf = (end: string): string =>
-    outputFiles.find(({ path }) => path.endsWith(end))?.text ?? "";
-  const map = JSON.parse(textOf(".map"));
-  const sources = map.sources.map((source: string) => resolve(folder, decodeURIComponent(source)));
-  registerSourceMap(entry, () => new SourceMap({ ...map, sources }));
-  const body = `"use strict"; return (async () => {\n${textOf(".js").replace(/^#!/, "//")}\n})();`;
-  const options = { filename: entry + COMPILED, lineOffset: -1 };
-  const evaluate = compileFunction(body, [MODULES, "require"], options);
-  return (modules) => evaluate(modules, modules.requireFrom(entry));
+function compileImports(file: string, project: Project, seen: Set<string>): void {
+  if (seen.has(file) || isBuiltin(file) || /\.(json|node)$/.test(file)) return;
+  seen.add(file);
+  const compiled = compiledFile(file, sourceOf(file), project);
+  if (checked.get(compiled) === project) return;
+  const isProvided = (it: string): boolean =>
+    isBuiltin(it) || it === ASSERT_MODULE || REGISTRATIONS.test(it);
+  if (compiled.kind === "module")
+    for (const { specifier, offset } of compiled.requests.filter(
+      (it) => !isProvided(it.specifier),
+    )) {
+      const found = attempt(() =>
+        resolved(specifier.replace(/^file:\/\/|\?.*/g, ""), file, "import", project),
+      );
+      if (found === undefined)
+        throw new Error(`${compiled.placeOf(offset)}: Could not resolve "${specifier}"`);
+      compileImports(found, project, seen);
+    }
+  else if (TYPESCRIPT.test(file))
+    for (const [, specifier = ""] of String(compiled.wrapper).matchAll(REQUIRED)) {
+      // A missing optional package must fail when the program asks for it, because the program may catch that.
+      const found = attempt(() => resolved(specifier, file, "require", project));
+      if (found !== undefined && TYPESCRIPT.test(found)) compileImports(found, project, seen);
+    }
+  checked.set(compiled, project);
 }
 
-function setUp(build: Esbuild.PluginBuild, entry: string): void {
-  const outside = (path: string, code: string) => ({ path, namespace: OUTSIDE, pluginData: code });
-  build.onResolve({ filter: /./ }, async ({ path, importer, kind, resolveDir, pluginData }) => {
-    if (pluginData === OUTSIDE) return undefined;
-    const required = `requireFrom(${JSON.stringify(isBuiltin(path) ? entry : importer)})(${JSON.stringify(path)})`;
-    if (isBuiltin(path) || path.startsWith("faultline/")) return outside(path, required);
-    const found = await build.resolve(path, { importer, kind, resolveDir, pluginData: OUTSIDE });
-    // A missing optional package must fail when the program asks for it, because the program may catch that.
-    if (found.errors.length > 0)
-      return kind === "import-statement" ? undefined : outside(path, required);
-    if (found.external || !isCommonJs(found.path)) return undefined;
-    return outside(found.path, `load(${JSON.stringify(found.path)})`);
-  });
-  build.onLoad({ filter: /./, namespace: OUTSIDE }, ({ pluginData }) => ({
-    contents: `module.exports = ${MODULES}.${pluginData};`,
-    loader: "js",
-  }));
-  build.onLoad({ filter: /./, namespace: "file" }, async ({ path }) => {
-    watchFile(path);
-    const source = readFileSync(path, "utf8");
-    if (!/import\.meta|__dirname|__filename|require\.main/.test(source)) return undefined;
-    const conversion = conversionOf(path, path === entry);
-    const define = {
-      ...conversion.define,
-      __filename: JSON.stringify(path),
-      __dirname: JSON.stringify(dirname(path)),
-      ...(path === entry && { "require.main": "module" }),
-    };
-    const { code } = await build.esbuild.transform(source, {
-      ...conversion,
-      define,
-      sourcemap: "inline",
-    });
-    return { contents: code, loader: "js" };
-  });
+/** Runs a program as the first event of `process`. */
+export function runProgram(process: SimProcess, program: Program, disk: NodeDisk): void {
+  const loader = createLoader(process, program, disk);
+  const require = loader.Module.createRequire(join(program.cwd, "noop.js"));
+  const object = process.local(processObject);
+  const fs = (): typeof Fs => require("node:fs") as typeof Fs;
+  const variablesIn = (path: unknown): object =>
+    parseEnv(fs().readFileSync(path as string, "utf8"));
+  const addVariables = (variables: object): void =>
+    void Object.assign(process.env, { ...variables, ...process.env });
+  const isTyped = TYPESCRIPT.test(program.file);
+  Object.defineProperties(
+    object,
+    Object.getOwnPropertyDescriptors({
+      // The real functions would bypass the simulated disk.
+      getBuiltinModule: (name: string) => (isBuiltin(name) ? require(name) : undefined),
+      loadEnvFile: (path = ".env") => addVariables(variablesIn(path)),
+      chdir(folder: string): void {
+        fs().readdirSync(folder);
+        process.cwd = fs().realpathSync(folder);
+      },
+      get mainModule() {
+        return loader.mainModule;
+      },
+      // Route and migration loaders look here to see whether they may import TypeScript.
+      _preload_modules: [...(isTyped ? ["tsx"] : []), ...program.required],
+    }),
+  );
+  if (isTyped) loader.Module._extensions[".ts"] = loader.Module._extensions[".js"];
+  const envFiles = program.envFiles.filter(
+    ({ isOptional, path }) => !isOptional || fs().existsSync(path),
+  );
+  addVariables(Object.assign({}, ...envFiles.map(({ path }) => variablesIn(path))));
+  for (const specifier of program.required) require(specifier);
+  const main = (): unknown => loader.runMain(program.file, program.source);
+  const importFirst = async (): Promise<unknown> => {
+    for (const specifier of program.imported)
+      await loader.es.import(specifier, join(program.cwd, "noop.js"));
+    return main();
+  };
+  const evaluation = program.imported.length > 0 ? importFirst() : main();
+  if (!(evaluation instanceof Promise)) return;
+  const state = process.local(exitState);
+  state.isEvaluating = true;
+  evaluation.then(
+    () => Object.assign(state, { isEvaluating: false }),
+    (thrown) => onUncaught(process, thrown),
+  );
 }
 
-function compileError(entry: string, thrown: unknown): UsageError {
-  const [first] = (thrown as Partial<Esbuild.BuildFailure>).errors ?? [];
-  const cause: Esbuild.Message | undefined = first?.detail?.errors?.[0] ?? first;
-  const { file = entry, line = 1, column = 0 } = cause?.location ?? {};
-  const place = `${relative(process.cwd(), resolve(dirname(entry), file))}:${line}:${column + 1}`;
-  return new UsageError(`${place}: ${cause?.text ?? messageOf(thrown)}`, {
-    hint: "Fix the program, or install the package that it imports.",
-  });
+function loaderSlot(): { loader?: Loader } {
+  return {};
 }
+
+function createLoader(process: SimProcess, program: Program, disk: NodeDisk): Loader {
+  const changes = new Changes(process);
+  const instances = new Map<string, unknown>();
+  const builtin = (name: string): unknown => {
+    if (!instances.has(name))
+      instances.set(name, substitutes[name]?.() ?? builtinCopy(name, builtin));
+    return instances.get(name);
+  };
+  const substitutes: Substitutes = {
+    ...refusedModules(process),
+    ...disk.substitutes(process),
+    process: () => process.local(processObject),
+    console: () => process.local(consoleObject),
+    worker_threads: () =>
+      Object.assign(
+        builtinCopy("worker_threads", builtin) as object,
+        threadsModule(process, (thread, own) =>
+          runProgram(thread, { ...program, envFiles: [], ...own }, disk),
+        ),
+      ),
+    module: () =>
+      Object.assign(loader.Module, {
+        syncBuiltinESMExports: () => loader.es.syncBuiltins(),
+        register(hooks: unknown): void {
+          if (REDUNDANT_MODULES.test(String(hooks)) || TRACING_HOOKS.test(String(hooks))) return;
+          process.refuse(
+            `the module hooks ${hooks}`,
+            "Build the program before the run, or use --on local.",
+          );
+        },
+      }),
+  };
+  const loader: Loader = new Loader({
+    project: program.project,
+    provided(specifier, parent) {
+      if (isBuiltin(specifier)) {
+        const bare = specifier.replace("node:", "");
+        return builtin(isBuiltin(bare) ? bare : specifier);
+      }
+      if (specifier !== ASSERT_MODULE) return REGISTRATIONS.test(specifier) ? {} : undefined;
+      if (parent !== "") onAssertImported(parent);
+      return assertions;
+    },
+    readOwnFile: (file) => attempt(() => (builtin("fs") as typeof Fs).readFileSync(file, "utf8")),
+    loadAddon: (file) => process.refuse(`the native addon ${file}`, ADDON_HINT, true),
+    cwd: () => process.cwd,
+    packageFolders: () => process.env.NODE_PATH?.split(delimiter) ?? [],
+    onEvaluate: () => changes.attend(),
+    importing: process.importing,
+  });
+  process.local(loaderSlot).loader = loader;
+  return loader;
+}
+
+export const PROGRAM_PATCHES: readonly Patch[] = [
+  patchValue(
+    globalThis,
+    IMPORT_FROM,
+    (process) =>
+      (...file: number[]) =>
+      (specifier: unknown) =>
+        process.local(loaderSlot).loader?.es.import(specifier, String(Buffer.from(file))),
+  ),
+];

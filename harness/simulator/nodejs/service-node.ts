@@ -1,32 +1,25 @@
-import { existsSync } from "node:fs";
-import { isBuiltin } from "node:module";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import type { ProcessState } from "../../cluster/cluster.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { deriveSeed, drawBelow, type Seed } from "../../core/random.ts";
-import * as assertions from "../../node/assert.ts";
-import { onAssertImported } from "../engine/assertions.ts";
 import { SimClock } from "../engine/sim-clock.ts";
 import { createDisk } from "../files/node-disk.ts";
 import type { SimulatedServer, StopKind } from "../servers/server.ts";
-import { CommonJsModules } from "./commonjs.ts";
-import { resolved } from "./compiled-files.ts";
 import { ContentHash } from "./content-hash.ts";
-import { ADDON_HINT } from "./escapes.ts";
 import { networkOf } from "./hosts.ts";
 import type { Machine, NodeDisk, ServiceObserver } from "./incarnation.ts";
-import { parseNodeCommand } from "./node-command.ts";
-import { consoleObject, onUncaught, processObject, signal } from "./process-object.ts";
-import { compileProgram, type Program } from "./program.ts";
-import { type Ending, SimProcess, type Simulation } from "./sim-process.ts";
+import { type NodeCommand, nodeCommands } from "./node-command.ts";
+import { exitState, onUncaught, signal } from "./process-object.ts";
+import { type Program, prepareProgram, runProgram } from "./program.ts";
+import { type Ending, outside, type Refusal, SimProcess, type Simulation } from "./sim-process.ts";
 
 /** The path of every node's data folder. */
 export const DATA_FOLDER = "/faultline/data";
 
 /** A real start takes much longer, but that time would only make every run longer. */
 const START_US = { least: 1_000, spread: 20_000 } as const;
-const ASSERT_MODULE = "faultline/assert";
+const FIRST_PID = 100;
 const KEPT_OUTPUT_CHARS = 4_000;
 const KEPT_OUTPUT_LINES = 25;
 /** A node does not inherit the environment, because a run must replay on another machine. */
@@ -51,7 +44,12 @@ export interface ServiceNodeOptions {
   readonly launch: () => Launch;
   readonly observer: ServiceObserver;
   readonly onEnd: (ending: Ending) => void;
+  /** Called once for each refusal on which the program's behavior may depend, although the program went on. */
+  readonly onRefusal: (message: string) => void;
 }
+
+/** The number of processes that each run has started. */
+const startCounts = new WeakMap<Simulation, number>();
 
 /** One simulated machine, and the Node.js process that currently runs on it. */
 export class ServiceNode {
@@ -61,7 +59,10 @@ export class ServiceNode {
   readonly disk: NodeDisk;
   readonly #options: ServiceNodeOptions;
   #server: SimulatedServer | null = null;
-  #program: { readonly file: string; readonly run: Program } | null = null;
+  #programs: readonly Program[] = [];
+  /** Of the latest incarnation, by message. */
+  #refusals = new Map<string, Refusal>();
+  readonly #reported = new Set<string>();
   #process: SimProcess | null = null;
   #output = "";
 
@@ -111,38 +112,47 @@ export class ServiceNode {
   /** The end of the output of the latest incarnation. */
   lastOutput(): string {
     const lines = this.#output.trimEnd().split("\n").slice(-KEPT_OUTPUT_LINES);
-    if (this.#output === "") return "It wrote no output.";
-    return `Its last output:\n${lines.map((line) => `  ${line}`).join("\n")}`;
+    const refused = [...this.#refusals.values()].map(
+      ({ error }) => `\n${error.message}. ${error.hint}`,
+    );
+    if (this.#output === "") return `It wrote no output.${refused.join("")}`;
+    return `Its last output:\n${lines.map((line) => `  ${line}`).join("\n")}${refused.join("")}`;
+  }
+
+  /** The refusal that can explain why the latest incarnation has failed, if there is one. */
+  get refusal(): UsageError | undefined {
+    const all = [...this.#refusals.values()];
+    const printed = all.findLast(({ error }) => this.#output.includes(error.message));
+    return (printed ?? all.findLast(({ isOptional }) => !isOptional))?.error;
   }
 
   /** Compiles the program. Call this before virtual time starts. @throws UsageError if it cannot be simulated. */
   async prepare(): Promise<void> {
-    const { folder, launch, openServer } = this.#options;
+    const { launch, openServer } = this.#options;
     this.#server = (await openServer?.(this.machine)) ?? null;
     if (this.#server) return;
-    const { command, files } = launch();
-    const parsed = parseNodeCommand(command);
-    if (typeof parsed === "string")
-      throw new UsageError(`The simulator cannot run ${this.name}: ${parsed}`, {
-        hint: `It runs Node.js programs, with a command such as ["node", "server.ts"]. The command is: ${command.join(" ")}. Run other programs with --on local.`,
-      });
-    const file = this.#mainFile(resolve(folder, parsed.file));
-    this.disk.reveal(file);
-    this.#program = { file, run: await compileProgram(file) };
+    const { files } = launch();
+    this.#programs = this.#commands().map((command) => prepareProgram(command, this.name));
+    for (const { cwd, file } of this.#programs)
+      for (const path of [cwd, file]) this.disk.reveal(path);
     for (const [path, content] of Object.entries(files))
       this.disk.install(join(DATA_FOLDER, path), content);
   }
 
-  #mainFile(path: string): string {
+  #commands(): readonly NodeCommand[] {
+    const { command, env } = this.#options.launch();
     try {
-      return resolved(path, path);
-    } catch {
-      throw new UsageError(
-        `${this.name} cannot start: ${path} ${existsSync(path) ? "has no main file" : "does not exist"}`,
-        {
-          hint: `Relative paths in a command start in ${this.#options.folder}.`,
-        },
-      );
+      const found = nodeCommands(command, {
+        cwd: this.#options.folder,
+        env: { ...ENVIRONMENT, ...env },
+      });
+      if (found.length > 0) return found;
+      throw new UsageError("it starts no program", { hint: "Check the script." });
+    } catch (thrown) {
+      if (!(thrown instanceof UsageError)) throw thrown;
+      throw new UsageError(`The simulator cannot run ${this.name}: ${thrown.message}`, {
+        hint: `${thrown.hint} The command is: ${command.join(" ")}`,
+      });
     }
   }
 
@@ -151,55 +161,55 @@ export class ServiceNode {
   }
 
   start(): void {
+    // The environment can change between starts, and the files cannot.
+    const commands = this.#server ? [] : outside(() => this.#commands());
+    const programs = this.#programs.map((it, at) => ({ ...it, ...commands[at], file: it.file }));
+    const number = this.incarnation + 1;
+    this.#output = "";
+    this.#refusals = new Map();
+    this.#run(number, programs);
+    this.machine.observer.onProcess?.(this.name, { kind: "started", incarnation: number });
+  }
+
+  /** Runs the programs of the command one after another, or else the server. */
+  #run(number: number, [program, ...later]: readonly Program[]): void {
     const { folder, launch, onEnd, simulation } = this.#options;
     const { machine, name } = this;
-    const { command, env } = launch();
-    const parsed = parseNodeCommand(command);
-    const started = new SimProcess({
+    const startCount = startCounts.get(simulation) ?? 0;
+    startCounts.set(simulation, startCount + 1);
+    const started: SimProcess = new SimProcess({
       simulation,
       machine,
-      number: this.incarnation + 1,
-      env: { ...ENVIRONMENT, ...env },
-      cwd: folder,
-      argv: [
-        process.execPath,
-        this.#program?.file ?? "",
-        ...(typeof parsed === "string" ? [] : parsed.args),
-      ],
+      number,
+      pid: FIRST_PID + startCount,
+      env: { ...(program?.env ?? { ...ENVIRONMENT, ...launch().env }) },
+      cwd: program?.cwd ?? folder,
+      argv: [process.execPath, program?.file ?? "", ...(program?.args ?? [])],
+      ...(later.length > 0 && { seed: deriveSeed(machine.seed, "step", number, later.length) }),
+      ...(program && { onRefusal: (refusal) => this.#onRefusal(refusal) }),
       onEnd: (ending) => {
+        const { status } = started.local(exitState);
+        if (status === 0 && later.length > 0) return this.#run(number, later);
+        if (status && this.refusal) simulation.fail(this.refusal);
         machine.observer.onProcess?.(name, { kind: "ended", why: ending.how });
         onEnd(ending);
       },
     });
     networkOf(simulation).powerOn(name);
     this.#process = started;
-    this.#output = "";
-    machine.observer.onProcess?.(name, { kind: "started", incarnation: started.number });
     const delayUs = START_US.least + drawBelow(started.seed, 0, START_US.spread);
     started.schedule(delayUs, "start", () => {
-      void this.#main(started)?.catch((thrown) => onUncaught(started, thrown));
+      if (program) runProgram(started, program, this.disk);
+      else void this.#server?.main(started)?.catch((thrown) => onUncaught(started, thrown));
     });
   }
 
-  #main(started: SimProcess): void | Promise<void> {
-    if (this.#server) return this.#server.main(started);
-    const modules = new CommonJsModules({
-      refuseAddon: (file) => started.refuse(`the native addon ${file}`, ADDON_HINT),
-      substitutes: {
-        process: () => started.local(processObject),
-        console: () => started.local(consoleObject),
-        ...this.disk.substitutes(started),
-        [ASSERT_MODULE]: () => assertions,
-      },
-      onRequire: (specifier, parent) => {
-        if (specifier === ASSERT_MODULE) onAssertImported(parent);
-      },
-    });
-    // The real function would bypass the substitutes, and with them the simulated disk.
-    const require = modules.requireFrom(this.#program?.file ?? "");
-    const getBuiltinModule = (name: string) => (isBuiltin(name) ? require(name) : undefined);
-    Object.assign(started.local(processObject), { getBuiltinModule });
-    return this.#program?.run(modules);
+  #onRefusal(refusal: Refusal): void {
+    const { hint, message } = refusal.error;
+    this.#refusals.set(message, refusal);
+    if (refusal.isOptional || this.#reported.has(message)) return;
+    this.#reported.add(message);
+    this.#options.onRefusal(`${message}. ${hint}`);
   }
 
   /** Call this just before a fault stops the node. Returns the evidence of what a server loses by that. */
@@ -223,13 +233,13 @@ export class ServiceNode {
 
   pause(): void {
     if (this.#process === null || this.state !== "running") return;
-    this.#process.loop.isPaused = true;
+    for (const it of [this.#process, ...this.#process.workers]) it.loop.isPaused = true;
     this.machine.observer.onProcess?.(this.name, { kind: "paused" });
   }
 
   resume(): void {
     if (this.state !== "paused") return;
-    this.#process?.loop.resume();
+    for (const it of [this.#process, ...(this.#process?.workers ?? [])]) it?.loop.resume();
     this.machine.observer.onProcess?.(this.name, { kind: "resumed" });
   }
 }

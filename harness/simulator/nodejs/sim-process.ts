@@ -5,7 +5,7 @@ import type { Cancel } from "../../core/time/clock.ts";
 import { type EventLabel, eventLabel, type World } from "../engine/world.ts";
 import type { Incarnation, Machine } from "./incarnation.ts";
 import { LoopPhases } from "./loop-phases.ts";
-import { callerOf } from "./stacks.ts";
+import { originOf } from "./stacks.ts";
 
 /**
  * The simulated process whose code is running. Each event belongs to one process, and all its ticks and microtasks run
@@ -13,7 +13,18 @@ import { callerOf } from "./stacks.ts";
  */
 export let running: SimProcess | null = null;
 
+/** How often the simulation has let other code in the real process run. */
+export let interruptions = 0;
+/** Unlike `running`, this stays set inside {@link outside}. */
+let entered: SimProcess | null = null;
+
 export function enter(process: SimProcess | null): void {
+  if (process !== entered) {
+    entered?.changes?.undo();
+    entered = process;
+    process?.changes?.apply();
+  }
+  if (process === null) interruptions++;
   running = process;
 }
 
@@ -46,6 +57,20 @@ export interface ProcessOptions {
   readonly argv: readonly string[];
   /** Called once, after the resources have been released. */
   readonly onEnd: (ending: Ending) => void;
+  /** Default: derived from the machine's seed and `number`. */
+  readonly seed?: Seed;
+  readonly pid?: number;
+  /** Set for a worker thread. */
+  readonly parent?: SimProcess;
+  /** Called for a refusal that the program may catch. Without this, a refusal ends the run. */
+  readonly onRefusal?: (refusal: Refusal) => void;
+}
+
+/** A use of something that the simulator cannot run. */
+export interface Refusal {
+  readonly error: UsageError;
+  /** Whether real machines often lack it too, as with a native addon. A program that goes on then has a fallback. */
+  readonly isOptional: boolean;
 }
 
 export interface Ending {
@@ -69,6 +94,18 @@ export class SimProcess implements Incarnation {
   readonly startedUs: number;
   readonly isClient: boolean;
   readonly loop: LoopPhases;
+  readonly options: ProcessOptions;
+  readonly mainThread: SimProcess;
+  /** The living worker threads, if this is the main thread. */
+  readonly workers = new Set<SimProcess>();
+  /** An entry for each module that is being evaluated. It gives the position of an ES module's current import. */
+  readonly importing: (() => string)[] = [];
+  /** The process's changes to built-in objects, which are in effect only while it runs. */
+  changes: {
+    apply(): void;
+    undo(): void;
+    record(target: object, key: PropertyKey, descriptor: undefined): void;
+  } | null = null;
   cwd: string;
   isAlive = true;
   /** The number of timers, sockets and pending operations that keep the process alive. */
@@ -78,11 +115,14 @@ export class SimProcess implements Incarnation {
   readonly #labels = new Map<string, EventLabel>();
   readonly #locals = new Map<unknown, unknown>();
 
-  constructor({ simulation, machine, number, env, cwd, argv, onEnd }: ProcessOptions) {
+  constructor(options: ProcessOptions) {
+    const { simulation, machine, number, env, cwd, argv, onEnd } = options;
+    this.options = options;
+    this.mainThread = options.parent?.mainThread ?? this;
     this.simulation = simulation;
     this.machine = machine;
     this.number = number;
-    this.seed = deriveSeed(machine.seed, "incarnation", number);
+    this.seed = options.seed ?? deriveSeed(machine.seed, "incarnation", number);
     this.env = env;
     this.cwd = cwd;
     this.argv = argv;
@@ -147,20 +187,36 @@ export class SimProcess implements Incarnation {
     return world.at(atUs, label, () => this.loop.deliver(phase, causedIn, run));
   }
 
-  refuse(what: string, hint = "Remove the call, or run this system with --on local."): never {
-    throw this.reportEscape(what, hint);
+  refuse(
+    what: string,
+    hint = "Remove the call, or run this system with --on local.",
+    isOptional = false,
+  ): never {
+    const { onRefusal } = this.options;
+    if (onRefusal === undefined) throw this.reportEscape(what, hint);
+    const error = this.#refusalOf(what, hint);
+    if (this.isAlive) onRefusal({ error, isOptional });
+    throw Object.assign(new Error(`${error.message}. ${hint}`), { code: "ERR_NOT_SIMULATED" });
   }
 
-  /** Like {@link SimProcess.refuse}, but returns the error instead of throwing it. */
+  /** Ends the run, because it is too late to refuse or the program must not go on. Returns the error. */
   reportEscape(what: string, hint: string): Error {
-    const who = this.isClient ? "The client" : this.machine.node;
-    const line = outside(callerOf);
-    const place = line === null ? "" : ` at ${line}`;
-    const error = new UsageError(`${who} used ${what}${place}, which the simulator cannot run`, {
-      hint,
-    });
+    const error = this.#refusalOf(what, hint);
     if (this.isAlive) this.simulation.fail(error);
     return error;
+  }
+
+  #refusalOf(what: string, hint: string): UsageError {
+    const who = this.isClient ? "The client" : this.machine.node;
+    const { line, packageName } = outside(() =>
+      originOf(this.importing.map((it) => it()).reverse()),
+    );
+    const place = line === null ? "" : ` at ${line}`;
+    const cause =
+      packageName === undefined ? "" : `. The call comes from the package ${packageName}`;
+    return new UsageError(`${who} used ${what}${place}, which the simulator cannot run${cause}`, {
+      hint,
+    });
   }
 
   onExit(release: (ending: Ending) => void): void {

@@ -1,4 +1,3 @@
-import type { SourceMap } from "node:module";
 import { isAbsolute, join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { packageRoot } from "../../node/compiled-entry.ts";
@@ -6,28 +5,32 @@ import { packageRoot } from "../../node/compiled-entry.ts";
 /** Ends the name under which transformed code is compiled, so that its frames can be recognized. */
 export const COMPILED = "?compiled";
 
-const COMPILED_FRAME = /((?:\/|[A-Z]:\\)[^\n()]*?)\?compiled:(\d+):(\d+)/g;
+const POSITION = /((?:\/|[A-Z]:\\)[^\n():]*):(\d+):(\d+)/g;
 const FRAME = /^\s+at (?:async )?(?:.*? \()?(.+?:\d+:\d+)\)?$/;
 const MAX_FRAMES = 200;
 
-const sourceMaps = new Map<string, () => SourceMap>();
+/** Maps a line and a column, which count from 0, to a position such as `/app/main.ts:3:8`. */
+export type Locate = (line: number, column: number) => string | null;
 
-/** @param read returns a map whose sources are absolute paths. It is called only when a stack needs it. */
-export function registerSourceMap(file: string, read: () => SourceMap): void {
-  let map: SourceMap | undefined;
-  sourceMaps.set(file, () => (map ??= read()));
+const locators = new Map<string, Locate>();
+
+/** @param filename the name under which the code was compiled. */
+export function registerPositions(filename: string, locate: Locate): void {
+  locators.set(filename, locate);
 }
 
 /** Replaces each position in transformed code with the position in its source file. */
 export function withSourcePositions(text: string): string {
-  if (!text.includes(COMPILED)) return text;
-  return text.replace(COMPILED_FRAME, (frame, file: string, line: string, column: string) => {
-    const entry = sourceMaps
-      .get(file)?.()
-      .findEntry(Number(line) - 1, Number(column) - 1);
-    if (entry === undefined || !("originalSource" in entry)) return frame;
-    return `${entry.originalSource}:${entry.originalLine + 1}:${entry.originalColumn + 1}`;
-  });
+  return text.replace(
+    POSITION,
+    (position, file: string, line: string, column: string) =>
+      locators.get(file)?.(Number(line) - 1, Number(column) - 1) ?? position,
+  );
+}
+
+/** @param column counts from 0. */
+export function syntaxError(file: string, line: number, column: number, text: string): SyntaxError {
+  return new SyntaxError(`${file}:${line}:${column + 1}: ${text}`);
 }
 
 /** Maps a stack to the sources, and removes the frames of the simulator. */
@@ -35,6 +38,7 @@ export function userStack(text: string): string {
   return withSourcePositions(text)
     .split("\n")
     .filter((line) => {
+      if (/^\s+at (Async)?Generator\.next \(<anonymous>\)$/.test(line)) return false;
       const place = FRAME.exec(line)?.[1];
       return (
         place === undefined || !(isOwn(place) || /^node:(vm|async_hooks)|^evalmachine/.test(place))
@@ -48,20 +52,37 @@ export function userStack(text: string): string {
  * it made the call. Null if the stack has only frames of Node.js and Faultline.
  */
 export function callerOf(): string | null {
-  const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = MAX_FRAMES;
-  const { stack = "" } = new Error();
-  Error.stackTraceLimit = stackTraceLimit;
-  const places = withSourcePositions(stack)
-    .split("\n")
-    .map((line) => pathOf(FRAME.exec(line)?.[1] ?? ""))
-    .filter((place) => isAbsolute(place) && !isOwn(place) && !place.includes(OWN_UNDICI));
-  const [innermost] = places;
-  if (innermost === undefined) return null;
-  const user = places.find((place) => !place.includes(`${sep}node_modules${sep}`)) ?? innermost;
-  return user === innermost ? short(user) : `${short(user)} (through ${short(innermost)})`;
+  return originOf([]).line;
 }
 
+/**
+ * Like {@link callerOf}, with the name of the outermost package between that line and the call.
+ * @param importers the positions of the import statements that are being evaluated, innermost first.
+ */
+export function originOf(importers: readonly string[]) {
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  // The program may format stacks in its own way.
+  Object.assign(Error, { prepareStackTrace: ownFormat, stackTraceLimit: MAX_FRAMES });
+  const { stack = "" } = new Error();
+  Object.assign(Error, { prepareStackTrace, stackTraceLimit });
+  const frames = withSourcePositions(stack).split("\n");
+  const places = [
+    ...frames.map((line) => pathOf(FRAME.exec(line)?.[1] ?? "")),
+    ...importers,
+  ].filter((place) => isAbsolute(place) && !isOwn(place) && !place.includes(OWN_UNDICI));
+  const [innermost] = places;
+  if (innermost === undefined) return { line: null, packageName: undefined };
+  const at = places.findIndex((place) => !PACKAGE.test(place));
+  const line =
+    at <= 0 ? short(innermost) : `${short(places[at] ?? "")} (through ${short(innermost)})`;
+  return {
+    line,
+    packageName: PACKAGE.exec(places.at(at === -1 ? -1 : Math.max(0, at - 1)) ?? "")?.[1],
+  };
+}
+
+const ownFormat = Error.prepareStackTrace;
+const PACKAGE = /.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/;
 const OWN_UNDICI = `${sep}node_modules${sep}undici${sep}`;
 let ownFolders: readonly string[] | undefined;
 

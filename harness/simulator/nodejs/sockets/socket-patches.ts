@@ -34,11 +34,17 @@ const connect: Simulated = (process, args, socket, original) => {
   }
   if (typeof lookup === "function")
     given[0] = { ...given[0], lookup: firstOnly(lookup as Callable) };
-  original.call(socket, given);
-  // The handle checks the address too, but by then the caller's frame has left the stack.
-  if (path) assertReachable(process, "localhost", path);
-  else if (!lookup && Number(port) > 0) assertReachable(process, host || "localhost", Number(port));
-  return socket;
+  try {
+    // The handle checks the address too, but by then the caller's frame has left the stack.
+    if (path) assertReachable(process, "localhost", path);
+    else if (!lookup && Number(port) > 0 && Number(port) < 2 ** 16)
+      assertReachable(process, String(host || "localhost"), Number(port));
+  } catch (refusal) {
+    // Libraries expect a connection to fail with an event.
+    process.schedule(1, "dns", () => socket.destroy(refusal));
+    return Object.assign(socket, { connecting: true });
+  }
+  return original.call(socket, given);
 };
 
 /** Node.js would create a native handle for each further address. */
