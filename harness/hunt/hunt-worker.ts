@@ -5,6 +5,7 @@ import { type FaultlineError, HarnessError, UsageError } from "../core/errors.ts
 import type { Plan } from "../core/plans/plan.ts";
 import { compiledEntry } from "../node/compiled-entry.ts";
 import { WITHOUT_CERTIFICATES } from "../node/without-certificates.ts";
+import { sharedWorkVariable } from "../simulator/servers/shared-work.ts";
 import type { HuntWorker } from "./hunt.ts";
 import { type RunSummary, runSummarySchema } from "./run-summary.ts";
 import {
@@ -43,7 +44,7 @@ const YOUNG_SPACE = ["--min-semi-space-size=32", "--max-semi-space-size=32"];
 export function startHuntWorker(): SimWorker {
   const child = fork(compiledEntry("harness/cli/hunt/hunt-worker-main.js"), {
     stdio: ["ignore", "ignore", "inherit", "ipc"],
-    env: { ...process.env, ...WITHOUT_CERTIFICATES },
+    env: { ...process.env, ...WITHOUT_CERTIFICATES, ...sharedWorkVariable() },
     execArgv: YOUNG_SPACE,
   });
   const pending: Pending[] = [];

@@ -122,12 +122,14 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
 function serverOf(definition: ParsedDefinition, defaults: Settings): Server {
   const { existing: given, recover, setup, sharesNetwork } = definition;
   const named = namedRolesOf(definition);
-  const roles =
+  const all =
     named &&
     inDependencyOrder(named).map((name): [string, Role] => {
       const role = named[name] as ParsedRole;
       return [name, roleFrom(role, role.client !== undefined, defaults)];
     });
+  const onceRoles = all?.filter(([name]) => named?.[name]?.once) ?? [];
+  const roles = all?.filter(([name]) => !named?.[name]?.once);
   const main = roles
     ? (roles.find(([, { client }]) => client) ?? roles[0])?.[1]
     : roleFrom(nodeFieldsOf(definition), true, defaults);
@@ -143,6 +145,7 @@ function serverOf(definition: ParsedDefinition, defaults: Settings): Server {
     setup,
     recover,
     ...(roles && { roles: Object.fromEntries(roles) }),
+    ...(onceRoles.length > 0 && { onceRoles: Object.fromEntries(onceRoles) }),
   };
 }
 
@@ -151,7 +154,8 @@ function namedRolesOf(definition: ParsedDefinition): ParsedDefinition["roles"] {
   const { existing, roles } = definition;
   if (!existing || !("kubernetes" in existing)) return roles;
   const { recover: _, setup: __, ...fields } = nodeFieldsOf(definition);
-  const names = Object.keys(existing.kubernetes.roles);
+  const onceNames = Object.keys(roles ?? {}).filter((name) => roles?.[name]?.once);
+  const names = [...Object.keys(existing.kubernetes.roles), ...onceNames];
   return Object.fromEntries(names.map((name) => [name, roles ? (roles[name] ?? {}) : fields]));
 }
 

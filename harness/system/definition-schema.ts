@@ -99,8 +99,9 @@ const ROLE_NAME = /^[A-Za-z]([\w.-]*[A-Za-z0-9])?$/;
 
 function* problemsOf(definition: ParsedDefinition): Generator<Problem> {
   const { existing, roles } = definition;
+  const lasting = Object.keys(roles ?? {}).filter((name) => !roles?.[name]?.once);
   if (existing && "kubernetes" in existing)
-    yield* problemsOfSelectors(Object.keys(existing.kubernetes.roles), Object.keys(roles ?? {}));
+    yield* problemsOfSelectors(Object.keys(existing.kubernetes.roles), lasting);
   if (roles === undefined) {
     yield* problemsOfRole(definition, [], existing !== undefined);
     if (existing && "project" in existing && !existing.services)
@@ -109,6 +110,7 @@ function* problemsOf(definition: ParsedDefinition): Generator<Problem> {
   }
   const names = Object.keys(roles);
   if (names.length === 0) yield [["roles"], "expected at least one role"];
+  else if (lasting.length === 0) yield [["roles"], "expected at least one role without `once`"];
   for (const field of Object.keys(NODE_FIELDS))
     if (!SYSTEM_WIDE.includes(field) && Reflect.get(definition, field) !== undefined)
       yield [[field], "a system with roles takes this option in each role"];
@@ -123,7 +125,8 @@ function* problemsOf(definition: ParsedDefinition): Generator<Problem> {
     if (name === "c") yield [path, "the names c1, c2, ... belong to clients; rename the role"];
     const owner = names.find((other) => isNodeOf(other, name));
     if (owner) yield [path, `this is also the name of a node of the role ${owner}; rename one`];
-    yield* problemsOfRole(role, path, existing !== undefined);
+    if (role.once) yield* problemsOfOnceRole(role, path);
+    else yield* problemsOfRole(role, path, existing !== undefined);
     for (const needed of role.dependsOn ?? [])
       if (!names.includes(needed)) {
         const near = meant(needed, names);
@@ -148,6 +151,18 @@ function* problemsOfSelectors(
   for (const name of selected)
     if (!ROLE_NAME.test(name) || name === "c" || selected.some((other) => isNodeOf(other, name)))
       yield [[...path, name], "expected a role name such as api, unlike any node or client name"];
+}
+
+const ONCE_FIELDS = ["once", "command", "env", "files", "dataFolder", "dependsOn", "readyTimeout"];
+
+function* problemsOfOnceRole(role: ParsedRole, path: string[]): Generator<Problem> {
+  if (role.command === undefined) yield [path, "a role that runs once needs a command"];
+  for (const [field, value] of Object.entries(role))
+    if (value !== undefined && !ONCE_FIELDS.includes(field) && !(field === "count" && value === 1))
+      yield [
+        [...path, field],
+        "does not apply to a role that runs once, which is one process on this machine; remove it",
+      ];
 }
 
 function* problemsOfRole(

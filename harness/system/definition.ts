@@ -98,6 +98,11 @@ export interface RoleDefinition<Name extends string = string>
   readonly count?: number | ((settings: Settings) => number);
   /** The roles that must be ready before this role starts. */
   readonly dependsOn?: readonly Name[];
+  /**
+   * Run the command to its end before the roles that depend on this one start, as for a migration. It must exit with
+   * status 0 within `readyTimeout`, which is 120 by default. No fault affects it.
+   */
+  readonly once?: boolean;
   /** The role's service in an `existing` Docker Compose project. Default: the role's name. */
   readonly service?: string;
   /** Set by `system.role()`. */

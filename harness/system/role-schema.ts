@@ -104,6 +104,7 @@ export const roleSchema = strictOptions({
     NODE_FIELDS.count.unwrap(),
   ).optional(),
   dependsOn: namesSchema.optional(),
+  once: z.boolean().optional(),
   service: nameSchema.optional(),
   origin: z
     .object({ system: nameSchema, settings: stringsSchema, count: NODE_FIELDS.count })
@@ -118,7 +119,7 @@ export type ParsedRole = z.output<typeof roleSchema>;
 export function roleFrom(options: ParsedRole, needsPort: boolean, defaultSettings: Settings): Role {
   const { command, commandInImage, condaPackage, count, env, files, leads, readyTimeout, ...rest } =
     options;
-  const { failoverTime: _, rejoinTime: __, port, ports, ...same } = rest;
+  const { failoverTime: _, rejoinTime: __, once: ___, port, ports, ...same } = rest;
   const portsAt = (index: number): Role["ports"] => {
     const named = typeof ports === "function" ? ports(index) : ports;
     const client = typeof port === "function" ? port(index) : port;

@@ -3,7 +3,7 @@ import type { NodeId } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
 import type { Cluster } from "../cluster.ts";
-import { groupByRole, roleNameOf, roleOf, rolesOf, settingsOf } from "./roles.ts";
+import { groupByRole, roleNameOf, roleOf, rolesNeededBy, rolesOf, settingsOf } from "./roles.ts";
 import { initTimeoutMsOf, type Server, type ServerEndpoint, type ServerNode } from "./server.ts";
 import { textOf } from "./server-client-pool.ts";
 
@@ -14,19 +14,25 @@ type Variables = Readonly<Record<string, string>>;
 
 export interface HooksOptions {
   readonly clock: Clock;
-  readonly cluster: Cluster;
+  /** Without `processes`, a hook cannot restart nodes. */
+  readonly cluster: Pick<Cluster, "nodes"> & Partial<Pick<Cluster, "processes">>;
   readonly server: Server;
   readonly settings: ServerNode["settings"];
   /** Filled by `trackingEndpoints`. */
   readonly endpoints: ReadonlyMap<NodeId, ServerEndpoint>;
   readonly printStatus: (message: string) => void;
+  /** Runs one of the server's `onceRoles` to its end. */
+  readonly runOnce: (role: string, signal: AbortSignal) => Promise<void>;
+  /** Whether the role starts from data on which its `setup` hook has already run. Default: no role does. */
+  readonly isSetUp?: ((role: string) => boolean) | undefined;
 }
 
 export function hasHooks(server: Server): boolean {
+  if (server.onceRoles) return true;
   return [server, ...rolesOf(server)].some(({ recover, setup }) => setup ?? recover);
 }
 
-/** Calls the `setup` and `recover` hooks of a server and of its roles, for one run. */
+/** Calls the `setup` and `recover` hooks of a server and of its roles, and runs the roles that run once, for one run. */
 export class Hooks {
   readonly #options: HooksOptions;
   readonly #setups = new Map<string | null, Promise<void>>();
@@ -39,13 +45,39 @@ export class Hooks {
 
   /** Calls the role's hook, unless that has been done. Null is the whole system. @throws HarnessError if it fails. */
   setUpRole(role: string | null): Promise<void> {
+    if (role !== null && this.#options.isSetUp?.(role)) return Promise.resolve();
     const setup = this.#setups.get(role) ?? this.#call("setup", role);
     this.#setups.set(role, setup);
     return setup;
   }
 
+  /** Runs a role that runs once, unless that has been done. The nodes that it depends on must have started. */
+  runOnceRole(role: string): Promise<void> {
+    const { printStatus, runOnce } = this.#options;
+    const run = async (): Promise<void> => {
+      await this.prepareFor(role);
+      printStatus(`Running the role ${role}.`);
+      await runOnce(role, this.#stopped.signal);
+    };
+    const running = this.#setups.get(role) ?? run();
+    this.#setups.set(role, running);
+    return running;
+  }
+
+  /** Completes the roles that this role depends on: calls their hooks, and runs those that run once. */
+  async prepareFor(role: string): Promise<void> {
+    const { onceRoles = {}, roles = {} } = this.#options.server;
+    const needed = rolesNeededBy(this.#options.server, role);
+    for (const other of Object.keys(roles)) if (needed.has(other)) await this.setUpRole(other);
+    for (const other of Object.keys(onceRoles))
+      if (needed.has(other)) await this.runOnceRole(other);
+  }
+
   async setUp(): Promise<void> {
-    for (const role of this.#owners()) await this.setUpRole(role);
+    const { onceRoles = {}, roles = {} } = this.#options.server;
+    for (const role of Object.keys(roles)) await this.setUpRole(role);
+    for (const role of Object.keys(onceRoles)) await this.runOnceRole(role);
+    await this.setUpRole(null);
   }
 
   /**
@@ -92,7 +124,7 @@ export class Hooks {
   async #isReady(node: NodeId): Promise<boolean> {
     const { clock, cluster, endpoints, server } = this.#options;
     const endpoint = endpoints.get(node);
-    if (endpoint === undefined || cluster.processes.state(node) === "down") return false;
+    if (endpoint === undefined || cluster.processes?.state(node) === "down") return false;
     const late = new AbortController();
     const probe = async () =>
       Boolean(await roleOf(server, node).ready({ ...endpoint, signal: late.signal }));
@@ -141,6 +173,8 @@ export class Hooks {
     const { nodes, processes } = this.#options.cluster;
     if (!nodes.includes(node))
       throw new Error(`there is no node ${node}, only ${nodes.join(", ")}`);
+    if (processes === undefined)
+      throw new Error("a server cannot restart while a role runs outside the simulator");
     await processes.terminate(node);
     this.#extraEnv.set(node, env);
     const { evidence, holds } = await processes

@@ -12,20 +12,29 @@ import type {
 } from "./server.ts";
 
 type Settings = ServerNode["settings"];
-type WithRoles = Pick<Server, "roles">;
+type WithRoles = Pick<Server, "onceRoles" | "roles">;
 type WithSettings = Pick<Role, "defaultSettings" | "origin">;
 
 /** The definition of a node's role. Without named roles, that is the server itself. */
 export function roleOf<S extends WithRoles>(server: S, node: NodeId): S | Role {
   if (server.roles === undefined) return server;
-  const role = server.roles[roleNameOf(server, node) ?? ""];
+  const role = allRolesOf(server)[roleNameOf(server, node) ?? ""];
   assert(role !== undefined, () => `${node} belongs to no role`);
   return role;
 }
 
 /** Null if the server has no named roles. */
-export function roleNameOf({ roles = {} }: WithRoles, node: NodeId): string | null {
-  return Object.keys(roles).find((role) => isNodeOf(role, node)) ?? null;
+export function roleNameOf(server: WithRoles, node: NodeId): string | null {
+  return Object.keys(allRolesOf(server)).find((role) => isNodeOf(role, node)) ?? null;
+}
+
+function allRolesOf({ onceRoles, roles = {} }: WithRoles): Readonly<Record<string, Role>> {
+  return onceRoles ? { ...roles, ...onceRoles } : roles;
+}
+
+/** The name of the process of a role that runs once. */
+export function onceNodeOf(role: string): NodeId {
+  return `${prefixOf(role)}1`;
 }
 
 /** The definitions of all roles. */
@@ -123,10 +132,16 @@ export function dependenciesOf(
   node: NodeId,
   nodes: readonly NodeId[],
 ): readonly NodeId[] {
-  const { roles = {} } = server;
-  const needed = new Set(roles[roleNameOf(server, node) ?? ""]?.dependsOn);
-  for (const role of needed) for (const next of roles[role]?.dependsOn ?? []) needed.add(next);
+  const needed = rolesNeededBy(server, roleNameOf(server, node));
   return nodes.filter((other) => needed.has(roleNameOf(server, other) ?? ""));
+}
+
+/** The names of the roles that a role depends on, directly or through other roles. */
+export function rolesNeededBy(server: WithRoles, name: string | null): ReadonlySet<string> {
+  const roles = allRolesOf(server);
+  const needed = new Set(roles[name ?? ""]?.dependsOn);
+  for (const role of needed) for (const next of roles[role]?.dependsOn ?? []) needed.add(next);
+  return needed;
 }
 
 /** Starts each node as soon as the nodes that it depends on have started. Rejects with the first failure. */
@@ -140,13 +155,15 @@ export async function startInOrder(
     const known = starts.get(node);
     if (known) return known;
     const needed = dependenciesOf(server, node, nodes);
+    const beforeStart = server.roles?.[roleNameOf(server, node) ?? ""]?.beforeStart;
     const afterDependencies = async (): Promise<unknown> => {
       await Promise.all(needed.map(started));
       for (const other of needed)
         await server.roles?.[roleNameOf(server, other) ?? ""]?.beforeDependents?.();
+      if (beforeStart) await beforeStart();
       return start(node);
     };
-    const own = needed.length === 0 ? start(node) : afterDependencies();
+    const own = needed.length === 0 && !beforeStart ? start(node) : afterDependencies();
     starts.set(node, own);
     return own;
   };

@@ -178,6 +178,8 @@ export interface Server extends Role {
   readonly kind: "server";
   /** The named roles, in dependency order. Default: all nodes are alike, and are named n1, n2, ... */
   readonly roles?: Readonly<Record<string, Role>> | undefined;
+  /** The roles that run to their end before their dependents start, in dependency order. They are not nodes of the cluster. */
+  readonly onceRoles?: Readonly<Record<string, Role>> | undefined;
   /** Use nodes that are already running. Default: start nodes from `command`, `packages` or `image`. */
   readonly existing?: ExistingServer | undefined;
   /** Use the host's network. Default: each node gets a network namespace if possible, to allow partitions. */
@@ -257,6 +259,8 @@ export interface Role {
   readonly setup?: ServerHook | undefined;
   /** Awaited after the role's nodes have started, and before the roles that depend on it start. */
   readonly beforeDependents?: (() => Promise<void>) | undefined;
+  /** Awaited before the first start of each of the role's nodes, after the nodes that it depends on have started. */
+  readonly beforeStart?: (() => Promise<void>) | undefined;
   /** Called if the nodes do not serve clients after all faults are healed. */
   readonly recover?: ServerHook | undefined;
 }

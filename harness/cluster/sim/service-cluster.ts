@@ -1,6 +1,7 @@
 import { HarnessError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { deriveSeed, type Seed } from "../../core/random.ts";
+import { withDeadline } from "../../core/time/waiting.ts";
 import type { Message } from "../../node/message.ts";
 import { SimClock } from "../../simulator/engine/sim-clock.ts";
 import type { World } from "../../simulator/engine/world.ts";
@@ -16,7 +17,15 @@ import type { Engine, EngineOptions } from "../../simulator/servers/server.ts";
 import type { LinkConditions, MessageCounts } from "../cluster.ts";
 import { BaseCluster } from "../common/base-cluster.ts";
 import { type FaultControls, faultControls } from "../fault-table.ts";
-import { launchOf, portsOf, roleOf, startInOrder } from "../server/roles.ts";
+import { onceFailure, onceTimeoutMsOf } from "../server/once-roles.ts";
+import {
+  launchOf,
+  onceNodeOf,
+  portsOf,
+  roleNameOf,
+  roleOf,
+  startInOrder,
+} from "../server/roles.ts";
 import {
   addressOf,
   type PlacedEndpoint,
@@ -32,6 +41,20 @@ import { verifiedLinks } from "./shared-faults.ts";
 export interface RoleEngine {
   readonly engine: Engine;
   readonly options: EngineOptions;
+}
+
+/** What is left of the roles that ran once, outside the simulator. */
+export type RealSetup = {
+  /** The output of each of those roles. */
+  readonly outputs: Readonly<Record<string, string>>;
+  /** The folder with the resulting data of each server role. */
+  readonly data: Readonly<Record<string, string>>;
+};
+
+export interface PlayOptions {
+  readonly realSetup?: RealSetup | null;
+  /** The only hosts that run. Default: all. */
+  readonly only?: readonly NodeId[];
 }
 
 export interface ServiceClusterOptions {
@@ -67,12 +90,15 @@ interface Member {
 /** Runs the roles of a system as simulated Node.js processes. The clients run in one more, which no fault affects. */
 export class ServiceCluster extends BaseCluster<Member> {
   readonly driver = "sim";
+  /** The nodes, and the processes of the roles that run once. */
+  readonly hosts: readonly NodeId[];
   protected readonly control = this.sessions.open();
   protected readonly controls: FaultControls;
   readonly #options: ServiceClusterOptions;
   readonly #loop: EventLoop;
   readonly #tcp: Tcp;
   readonly #client: SimProcess;
+  #play: PlayOptions = {};
   #isStopped = false;
 
   constructor(options: ServiceClusterOptions) {
@@ -80,12 +106,13 @@ export class ServiceCluster extends BaseCluster<Member> {
     super(nodes, world.clock);
     this.#options = options;
     this.#loop = new EventLoop(world);
-    const hosts = new Map(nodes.map((name) => [name, Object.values(portsOf(server, name))]));
+    this.hosts = [...nodes, ...Object.keys(server.onceRoles ?? {}).map(onceNodeOf)];
+    const hosts = new Map(this.hosts.map((name) => [name, Object.values(portsOf(server, name))]));
     hosts.set(CLIENT, []);
     this.#tcp = new Tcp({ world, seed: deriveSeed(seed, "network"), conditions, observer, hosts });
     useNetwork(this.#loop, this.#tcp);
     this.#client = this.#createClient();
-    for (const name of nodes) this.members.set(name, this.#createMember(name));
+    for (const name of this.hosts) this.members.set(name, this.#createMember(name));
     const links = verifiedLinks(nodes, this.#tcp.links, () => this.#tcp.links.heldPackets);
     this.controls = faultControls(SERVICE_FAULTS, {
       links: () => links,
@@ -100,8 +127,11 @@ export class ServiceCluster extends BaseCluster<Member> {
   }
 
   /** Runs `work` in virtual time, as the clients' process. @throws UsageError if a program cannot be simulated. */
-  async play<T>(work: () => Promise<T>): Promise<T> {
-    const nodes = [...this.members.values()].map(({ node }) => node);
+  async play<T>(work: () => Promise<T>, options: PlayOptions = {}): Promise<T> {
+    this.#play = options;
+    const ran = Object.keys(options.realSetup?.outputs ?? {}).map(onceNodeOf);
+    const simulated = (options.only ?? this.hosts).filter((name) => !ran.includes(name));
+    const nodes = simulated.map((name) => this.member(name).node);
     try {
       for (const node of nodes) await node.prepare();
       return await this.#loop.run(work, {
@@ -118,7 +148,8 @@ export class ServiceCluster extends BaseCluster<Member> {
   }
 
   async start(): Promise<void> {
-    await startInOrder(this.#options.server, this.nodes, async (name) => {
+    const nodes = this.nodes.filter((name) => this.#play.only?.includes(name) ?? true);
+    await startInOrder(this.#options.server, nodes, async (name) => {
       const problem = await this.#start(name);
       if (problem === null) return;
       throw (
@@ -128,6 +159,23 @@ export class ServiceCluster extends BaseCluster<Member> {
         })
       );
     });
+  }
+
+  /** Runs a role that runs once to its end. @throws HarnessError if it fails or takes too long. */
+  async runOnce(role: string): Promise<void> {
+    const { observer, server, world } = this.#options;
+    const member = this.member(onceNodeOf(role));
+    const { node } = member;
+    const output = this.#play.realSetup?.outputs[role];
+    if (output !== undefined) return observer.onOutput?.(node.name, "stdout", output);
+    const ended = new Promise<Pick<Ending, "how">>((resolve) => {
+      member.onEnded = resolve;
+    });
+    node.start();
+    const timeoutMs = onceTimeoutMsOf(roleOf(server, node.name));
+    const late = () => ({ how: `did not finish within ${timeoutMs / 1_000} s` });
+    const { how } = await withDeadline(world.clock, timeoutMs, ended, late);
+    if (how !== "exited with status 0") throw onceFailure(role, how, node.lastOutput());
   }
 
   async stop(): Promise<void> {
@@ -215,6 +263,8 @@ export class ServiceCluster extends BaseCluster<Member> {
       dataFolder: DATA_FOLDER,
     };
     const used = this.#options.engines?.get(roleOf(server, name));
+    const initialData = () =>
+      this.#play.realSetup?.data[roleNameOf(server, name) ?? ""] ?? used?.options.initialData;
     // Incidents involve the clients, so each gets an event of its own.
     const reportDeparture = (message: string): void =>
       void this.#client.schedule(0, "departure", () => this.incidentLog.departure(name, message));
@@ -225,12 +275,15 @@ export class ServiceCluster extends BaseCluster<Member> {
         openServer:
           used &&
           (async (machine) =>
-            (await used.engine.load()).open(used.options, {
-              machine,
-              port: placed.port,
-              files: () => launchOf(server, placed).files,
-              reportDeparture,
-            })),
+            (await used.engine.load()).open(
+              { ...used.options, initialData: initialData() },
+              {
+                machine,
+                port: placed.port,
+                files: () => launchOf(server, placed).files,
+                reportDeparture,
+              },
+            )),
         seed,
         folder,
         observer,

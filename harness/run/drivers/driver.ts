@@ -32,6 +32,10 @@ export interface ClusterSetup {
   readonly watch?: Watch;
   /** Calls the system's `recover` hooks if it needs them. @returns why it did, or null. */
   readonly recover?: (hasServed: boolean) => Promise<string | null>;
+  /** Runs a role that runs once. Default: its command runs on this machine. */
+  readonly runOnce?: (role: string) => Promise<void>;
+  /** Whether a role starts from data on which its `setup` hook has already run. */
+  readonly isSetUp?: (role: string) => boolean;
   /** Adapts the run's connections to the real world, if the run has its own timers and I/O. */
   readonly bridge?: (real: RunConnections) => RunConnections;
   /** Starts to record the traffic of simulated Node.js programs. Call it before `play`. */

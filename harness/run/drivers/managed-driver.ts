@@ -1,7 +1,13 @@
 import type { Cluster, Processes } from "../../cluster/cluster.ts";
 import { Hooks, hasHooks } from "../../cluster/server/hooks.ts";
-import { dependenciesOf } from "../../cluster/server/roles.ts";
-import type { Server, ServerEndpoint } from "../../cluster/server/server.ts";
+import { runOnceHere } from "../../cluster/server/once-roles.ts";
+import { dependenciesOf, portsOf } from "../../cluster/server/roles.ts";
+import {
+  addressOf,
+  type Server,
+  type ServerAddress,
+  type ServerEndpoint,
+} from "../../cluster/server/server.ts";
 import { Supervisor } from "../../cluster/server/supervisor.ts";
 import { mapRoles, trackingEndpoints } from "../../cluster/server/tracked-endpoints.ts";
 import type { NodeId } from "../../core/ids.ts";
@@ -29,6 +35,7 @@ export async function managedDriver(
         ...role,
         env: (node) => ({ ...role.env?.(node), ...current?.extraEnvOf(node.name) }),
         beforeDependents: async () => current?.setUpRole(name),
+        ...(server.onceRoles && { beforeStart: async () => current?.prepareFor(name ?? "") }),
       }))
     : server;
   const managed = { ...system, nodes };
@@ -62,7 +69,7 @@ export async function managedDriver(
           return inner.stop();
         },
       });
-      const { settings } = testCase.plan;
+      const { bugs, settings } = testCase.plan;
       const hooks = new Hooks({
         clock,
         cluster: overridden(inner, { processes: supervisor.processes }),
@@ -70,6 +77,14 @@ export async function managedDriver(
         printStatus,
         server,
         settings,
+        isSetUp: stage.isSetUp,
+        async runOnce(role, signal) {
+          if (stage.runOnce) return stage.runOnce(role);
+          const nodes = inner.nodes.map((node) =>
+            addressFromHere(server, node, endpoints.get(node)),
+          );
+          await runOnceHere(server, role, { nodes, bugs, settings, env: process.env, signal });
+        },
       });
       const restart = recoveringRestart(supervisor, hooks);
       current = hooks;
@@ -77,6 +92,14 @@ export async function managedDriver(
       return { ...stage, cluster, ...(hasHooks(server) && { recover }) };
     },
   };
+}
+
+/** This machine reaches only a node's client port, and only after the node has started. */
+function addressFromHere(server: Server, node: NodeId, reached?: ServerEndpoint): ServerAddress {
+  const ports = portsOf(server, node);
+  const [client] = Object.keys(ports);
+  if (reached === undefined || client === undefined) return addressOf(node, node, ports);
+  return addressOf(node, reached.host, { ...reached.address.ports, [client]: reached.port });
 }
 
 /** Some clusters cannot start by themselves after all nodes went down. Trying again would only cost time. */

@@ -1,5 +1,5 @@
 import type { Server } from "../../cluster/server/server.ts";
-import { ServiceCluster } from "../../cluster/sim/service-cluster.ts";
+import { type RealSetup, ServiceCluster } from "../../cluster/sim/service-cluster.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { deriveSeed } from "../../core/random.ts";
 import { Assertions } from "../../simulator/engine/assertions.ts";
@@ -11,6 +11,7 @@ import { EmittingFeed } from "../logs/emitting-feed.ts";
 import type { Watch } from "../runner/watch.ts";
 import type { ClusterSetup } from "./driver.ts";
 import { enginesOf } from "./sim-engines.ts";
+import { realSetupOf } from "./sim-once-roles.ts";
 
 /** Sets up a simulated cluster whose nodes are Node.js programs. */
 export function setUpServices(
@@ -40,7 +41,10 @@ export function setUpServices(
     linkConditions: { latency, lossPpm, duplicatePpm, reorderPpm },
   });
   const stops: (() => void)[] = [];
+  let realSetup: RealSetup | null = null;
   return {
+    runOnce: (role) => cluster.runOnce(role),
+    isSetUp: (role) => realSetup?.data[role] !== undefined,
     clock: world.clock,
     cluster,
     logs,
@@ -50,14 +54,18 @@ export function setUpServices(
       onBreach: (listener) => assertions.onViolation(plan.ignoresInvariants ? () => {} : listener),
     },
     recordMessages() {
-      const recorder = new ServiceTraceRecorder(world, nodes);
+      const recorder = new ServiceTraceRecorder(world, cluster.hosts);
       observers.push(recorder.observer);
       return recorder;
     },
-    play: (work) =>
-      cluster.play(work).finally(() => {
+    async play(work) {
+      try {
+        realSetup = await realSetupOf(server, plan);
+        return await cluster.play(work, { realSetup });
+      } finally {
         for (const stop of stops) stop();
-      }),
+      }
+    },
     bridge({ interrupt, log, memoryShort, onPhase, sink }) {
       const relayed = (signal: AbortSignal): AbortSignal => {
         const inside = new AbortController();

@@ -33,7 +33,7 @@ function createRoot(): NonNullable<typeof root> {
     detached: true,
     stdio: ["pipe", "ignore", "ignore"],
   });
-  child.unref();
+  child.on("error", () => {}).unref();
   const cleaner = child.stdin as Socket;
   cleaner.on("error", () => {}).unref();
   return { path, cleaner };

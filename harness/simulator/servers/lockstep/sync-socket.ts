@@ -1,5 +1,6 @@
 import { getSystemErrorName } from "node:util";
 import { HarnessError } from "../../../core/errors.ts";
+import { outside } from "../../nodejs/sim-process.ts";
 import { nativeLibrary } from "./native-libraries.ts";
 
 /** The functions of sync-io.c. A negative result is an errno. */
@@ -16,15 +17,13 @@ const EAGAIN = -11;
 const WRITE_TIMEOUT_MS = 60_000;
 const NOTHING: Buffer = Buffer.alloc(0);
 const chunk = Buffer.allocUnsafe(1 << 16);
-/** Captured early, because simulated processes may not load addons. */
-const { dlopen } = process;
 
 let addon: Addon | undefined;
 
 function system(): Addon {
   if (addon !== undefined) return addon;
   const module = { exports: {} as Addon };
-  dlopen(module, nativeLibrary("sync-io"));
+  outside(() => process.dlopen(module, nativeLibrary("sync-io")));
   addon = module.exports;
   return addon;
 }
