@@ -5,6 +5,7 @@ import type { NodeId } from "../core/ids.ts";
 import type { Seed } from "../core/random.ts";
 import type { Json } from "../core/values/json.ts";
 import type { NodeNote } from "../core/verdicts/blocking.ts";
+import type { NotTested } from "../core/verdicts/not-tested.ts";
 import type { NodeView } from "../node/program.ts";
 
 /**
@@ -39,6 +40,8 @@ export interface Cluster {
    * this after the cluster has stopped. Never throws.
    */
   nodeNotes(): readonly NodeNote[];
+  /** What the simulator could not show about the programs that ran. Default: nothing. */
+  limits?(): readonly NotTested[];
   /** Message counts by outcome. Null if the driver cannot observe messages. */
   messageCounts(): MessageCounts | null;
 }

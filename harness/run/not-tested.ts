@@ -33,6 +33,7 @@ export function notTestedIn(
     ...[...unsupportedKinds(history)].map(unsupported),
     ...plan.leftOutFaults.map(unavailable),
     ...engineLimits(plan),
+    ...programLimits(history),
     ...caughtRefusals(history),
   ];
 }
@@ -70,6 +71,12 @@ function caughtRefusals(history: History): readonly NotTested[] {
       ? { kind: "simulator-limit", message: it.message }
       : [],
   );
+}
+
+function programLimits(history: History): readonly NotTested[] {
+  return harnessNotes(history)
+    .flatMap((it) => (it.note === "finished" && it.limits) || [])
+    .map((limit) => ({ kind: "simulator-limit", ...limit }));
 }
 
 function unsupported(f: string): NotTested {

@@ -2,6 +2,7 @@ import { HarnessError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { deriveSeed, type Seed } from "../../core/random.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
+import type { NotTested } from "../../core/verdicts/not-tested.ts";
 import type { Message } from "../../node/message.ts";
 import { SimClock } from "../../simulator/engine/sim-clock.ts";
 import type { World } from "../../simulator/engine/world.ts";
@@ -14,6 +15,7 @@ import { destroySockets } from "../../simulator/nodejs/sockets/socket-patches.ts
 import { Tcp } from "../../simulator/nodejs/tcp/tcp.ts";
 import { untilWriting } from "../../simulator/programs/until-writing.ts";
 import type { Engine, EngineOptions } from "../../simulator/servers/server.ts";
+import { hasDatabases, SQLITE_LIMIT } from "../../simulator/servers/sqlite/database-files.ts";
 import type { LinkConditions, MessageCounts } from "../cluster.ts";
 import { BaseCluster } from "../common/base-cluster.ts";
 import { type FaultControls, faultControls } from "../fault-table.ts";
@@ -175,13 +177,20 @@ export class ServiceCluster extends BaseCluster<Member> {
     const timeoutMs = onceTimeoutMsOf(roleOf(server, node.name));
     const late = () => ({ how: `did not finish within ${timeoutMs / 1_000} s` });
     const { how } = await withDeadline(world.clock, timeoutMs, ended, late);
-    if (how !== "exited with status 0") throw onceFailure(role, how, node.lastOutput());
+    if (how !== "exited with status 0")
+      throw node.refusal ?? onceFailure(role, how, node.lastOutput());
   }
 
   async stop(): Promise<void> {
     this.#isStopped = true;
     for (const { node } of this.members.values()) node.end({ by: "power", how: "was stopped" });
     this.sessions.closeAll();
+  }
+
+  limits(): readonly NotTested[] {
+    return [...this.members.values()].some(({ node }) => hasDatabases(node.machine))
+      ? [SQLITE_LIMIT]
+      : [];
   }
 
   override messageCounts(): MessageCounts {

@@ -81,6 +81,10 @@ const noteSchema = z.discriminatedUnion("note", [
       .nullable(),
     /** How much of the nodes' logs was checked. Present if the user gave patterns, or if a part was skipped. */
     logs: z.object({ lines: z.number(), skippedBytes: z.number() }).exactOptional(),
+    /** What the simulator could not show about the programs that ran. */
+    limits: z
+      .array(z.object({ message: z.string(), hint: z.string().exactOptional() }))
+      .exactOptional(),
     /** A hash of all events of the run, if the driver is deterministic. */
     hash: z.string().exactOptional(),
   }),

@@ -150,7 +150,14 @@ export async function runPlan(given: RunOptions): Promise<History> {
     logs = logWatch?.close() ?? {};
   }
   noteBlocked(options, journal);
-  journal.note({ note: "finished", messages, ...logs, ...(watch ? { hash: watch.hash() } : {}) });
+  const limits = cluster.limits?.().map(({ kind: _, ...limit }) => limit) ?? [];
+  journal.note({
+    note: "finished",
+    messages,
+    ...logs,
+    ...(limits.length > 0 && { limits }),
+    ...(watch ? { hash: watch.hash() } : {}),
+  });
   return journal.history();
 }
 

@@ -6,6 +6,7 @@ import { parseEnv } from "node:util";
 import { messageOf, UsageError } from "../../core/errors.ts";
 import * as assertions from "../../node/assert.ts";
 import { onAssertImported } from "../engine/assertions.ts";
+import { betterSqliteAddon, isSqliteAddon, nodeSqlite } from "../servers/sqlite/bindings.ts";
 import { ADDON_HINT, refusedModules } from "./escapes.ts";
 import type { NodeDisk, Substitutes } from "./incarnation.ts";
 import { builtinCopy } from "./modules/builtins.ts";
@@ -164,9 +165,11 @@ function createLoader(process: SimProcess, program: Program, disk: NodeDisk): Lo
       instances.set(name, substitutes[name]?.() ?? builtinCopy(name, builtin));
     return instances.get(name);
   };
+  const fs = (): typeof Fs => builtin("fs") as typeof Fs;
   const substitutes: Substitutes = {
     ...refusedModules(process),
     ...disk.substitutes(process),
+    "node:sqlite": () => nodeSqlite(process, fs),
     process: () => process.local(processObject),
     console: () => process.local(consoleObject),
     worker_threads: () =>
@@ -199,8 +202,11 @@ function createLoader(process: SimProcess, program: Program, disk: NodeDisk): Lo
       if (parent !== "") onAssertImported(parent);
       return assertions;
     },
-    readOwnFile: (file) => attempt(() => (builtin("fs") as typeof Fs).readFileSync(file, "utf8")),
-    loadAddon: (file) => process.refuse(`the native addon ${file}`, ADDON_HINT, true),
+    readOwnFile: (file) => attempt(() => fs().readFileSync(file, "utf8")),
+    loadAddon: (file) =>
+      isSqliteAddon(file)
+        ? betterSqliteAddon(process, fs, file)
+        : process.refuse(`the native addon ${file}`, ADDON_HINT, true),
     cwd: () => process.cwd,
     packageFolders: () => process.env.NODE_PATH?.split(delimiter) ?? [],
     onEvaluate: () => changes.attend(),

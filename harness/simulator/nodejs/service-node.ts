@@ -6,6 +6,7 @@ import { deriveSeed, drawBelow, type Seed } from "../../core/random.ts";
 import { SimClock } from "../engine/sim-clock.ts";
 import { createDisk } from "../files/node-disk.ts";
 import type { SimulatedServer, StopKind } from "../servers/server.ts";
+import { removeDatabases } from "../servers/sqlite/database-files.ts";
 import { ContentHash } from "./content-hash.ts";
 import { networkOf } from "./hosts.ts";
 import type { Machine, NodeDisk, ServiceObserver } from "./incarnation.ts";
@@ -157,6 +158,7 @@ export class ServiceNode {
   }
 
   async dispose(): Promise<void> {
+    removeDatabases(this.machine);
     await this.#server?.close();
   }
 

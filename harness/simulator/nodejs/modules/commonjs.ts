@@ -45,7 +45,8 @@ export interface CommonJsHost {
   resolve(specifier: string, parent: string, folders: readonly string[]): string;
   read(file: string): string;
   evaluate(module: Module, source: string, file: string): unknown;
-  loadAddon(file: string): void;
+  /** Returns the exports of a native addon. */
+  loadAddon(file: string): unknown;
   cwd(): string;
   mainModule: Module | undefined;
 }
@@ -85,7 +86,9 @@ export function moduleClass(host: CommonJsHost): ModuleClass {
     ".json": (module, file) => {
       module.exports = JSON.parse(host.read(file));
     },
-    ".node": (_, file) => host.loadAddon(file),
+    ".node": (module, file) => {
+      module.exports = host.loadAddon(file);
+    },
   };
   return Object.assign(Module, loadingFunctions(Module, host), {
     Module,

@@ -26,7 +26,7 @@ export interface LoaderOptions {
   readonly provided: (specifier: string, parent: string) => unknown;
   /** Returns the text of a file that only the process's own disk has, or undefined. */
   readonly readOwnFile?: (file: string) => string | undefined;
-  readonly loadAddon?: (file: string) => void;
+  readonly loadAddon?: (file: string) => unknown;
   readonly cwd?: () => string;
   /** The folders of NODE_PATH. */
   readonly packageFolders?: () => readonly string[];
