@@ -22,7 +22,7 @@ export default defineConfig({
       axes: {
         system: ["raft-kv", ABD],
         workload: ["register", "sessions"],
-        nemesis: ["partition,kill"],
+        faults: ["partition,kill"],
         driver: ["sim", "local", "docker"],
         nodeCount: [3],
       },
@@ -30,7 +30,7 @@ export default defineConfig({
         { system: "raft-kv", workload: "sessions" },
         { system: "quorum-kv", workload: "register" },
       ],
-      run: { timeLimit: 12, nemesisInterval: 3 },
+      run: { timeLimit: 12, faultInterval: 3 },
       canaries: [
         { system: "raft-kv", bug: "stale-read", driver: "sim", timeLimit: 40 },
         { system: "raft-kv", bug: "ack-before-commit", driver: "local", timeLimit: 12 },
@@ -45,11 +45,11 @@ export default defineConfig({
       axes: {
         system: ["etcd"],
         workload: ["register", "set", "list-append", "rw-register", "watch", "lock"],
-        nemesis: ["partition", "kill", "pause", "membership", "compaction", "defragmentation"],
+        faults: ["partition", "kill", "pause", "membership", "compaction", "defragmentation"],
         driver: ["local"],
         nodeCount: [3],
       },
-      run: { timeLimit: 20, nemesisInterval: 6 },
+      run: { timeLimit: 20, faultInterval: 6 },
     },
     nightly: {
       budget: 3_000,
@@ -57,7 +57,7 @@ export default defineConfig({
       axes: {
         system: ["raft-kv", ABD],
         workload: ["register", "sessions"],
-        nemesis: ["partition", "kill", "pause", "partition,kill,pause", "all"],
+        faults: ["partition", "kill", "pause", "partition,kill,pause", "all"],
         driver: ["local", "docker"],
         nodeCount: [3, 5],
       },
@@ -66,8 +66,8 @@ export default defineConfig({
         { system: "quorum-kv", workload: "register" },
       ],
       configurationsOf: SERVERS,
-      weights: [{ match: { nemesis: "all" }, weight: 3 }],
-      run: { timeLimit: 60, nemesisInterval: 6 },
+      weights: [{ match: { faults: "all" }, weight: 3 }],
+      run: { timeLimit: 60, faultInterval: 6 },
       canaries: [
         { system: "raft-kv", bug: "stale-read", driver: "local" },
         { system: "raft-kv", bug: "ack-before-commit", driver: "docker", timeLimit: 40 },

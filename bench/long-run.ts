@@ -89,7 +89,7 @@ async function record(operations: number, out: string): Promise<void> {
   const { flags, system, workload } = await requestOf({
     system: "raft-kv",
     on: "sim",
-    nemesis: ["partition", "kill"],
+    faults: ["partition", "kill"],
     concurrency: 20,
     rate: RATE,
     timeLimit: operations / RATE,

@@ -4,7 +4,7 @@ import { type SimulatedRun, simulate } from "../harness/hunt/simulate.ts";
 import { packageRoot } from "../harness/node/compiled-entry.ts";
 import { keepPatches, simCapabilities } from "../harness/run/drivers/sim.ts";
 import { planOf } from "../harness/run/plan/plan.ts";
-import { defaultsOf, runFlagsSchema } from "../harness/run/plan/run-request.ts";
+import { runFlagsOf } from "../harness/run/plan/run-request.ts";
 import { findSystem } from "../harness/system/find-system.ts";
 import { SYSTEMS } from "../systems-under-test/registry.ts";
 
@@ -21,7 +21,7 @@ const RUN_SECONDS = 10;
 const WARM_UP_RUNS = 10;
 const RUNS_PER_LINE = 100;
 
-const named = { system: "replicated", config: join(packageRoot(), FIXTURE), args: [] };
+const named = { system: "replicated", config: join(packageRoot(), FIXTURE) };
 const system = await findSystem(named, SYSTEMS);
 await keepPatches(system);
 if (mode === "speed") await measureSpeed(Number(given ?? 20));
@@ -29,13 +29,7 @@ else if (mode === "repeat") await repeat(Number(given ?? 500));
 else throw new Error(`Unknown mode '${mode}': use speed or repeat`);
 
 function run(seed: number, options: object): Promise<SimulatedRun> {
-  const flags = runFlagsSchema.parse({
-    ...defaultsOf({}),
-    ...named,
-    ...options,
-    on: "sim",
-    json: false,
-  });
+  const flags = runFlagsOf({ ...named, ...options, on: "sim" });
   const plan = planOf(flags, seed, new Date(0), simCapabilities(system), system);
   return simulate(plan, { subject: { system } });
 }
@@ -53,7 +47,7 @@ async function measureSpeed(runs: number): Promise<void> {
       const { history } = await run(++seed, {
         rate: RATE,
         timeLimit: RUN_SECONDS,
-        nemesis: "none",
+        faults: "none",
       });
       operations += history.operations.length;
     }
@@ -70,7 +64,7 @@ async function measureSpeed(runs: number): Promise<void> {
 async function repeat(runs: number): Promise<void> {
   const hash = createHash("sha1");
   for (let seed = 1; seed <= runs; seed++) {
-    const result = await run(seed, { rate: 8, timeLimit: 2, nemesis: "all", nemesisInterval: 0.5 });
+    const result = await run(seed, { rate: 8, timeLimit: 2, faults: "all", faultInterval: 0.5 });
     hash.update(result.hash);
     if (seed % RUNS_PER_LINE !== 0 && seed !== runs) continue;
     globalThis.gc?.();

@@ -7,7 +7,7 @@ import { withBugConditions } from "../harness/hunt/detection/trial-queue.ts";
 import { appendTrial, conditionsOf, readTrials } from "../harness/hunt/detection/trials.ts";
 import { openDriver } from "../harness/run/drivers/open-driver.ts";
 import { planOf } from "../harness/run/plan/plan.ts";
-import { runArguments } from "../harness/run/plan/run-arguments.ts";
+import { runArguments } from "../harness/run/plan/run-request.ts";
 import { builtInOrGiven } from "../harness/system/find-system.ts";
 import { SYSTEMS } from "../systems-under-test/registry.ts";
 
@@ -93,7 +93,7 @@ async function setupsOf(name: string) {
   const found = new Map(
     system.bugs.map((bug) => {
       const flags = withBugConditions(common, bug);
-      return [JSON.stringify([flags.workload, flags.set]), { capabilities, flags }] as const;
+      return [JSON.stringify([flags.workload, flags.settings]), { capabilities, flags }] as const;
     }),
   );
   return [...found.values()];

@@ -23,7 +23,12 @@ const base = harness(
   "nemesis",
   "checkers",
 );
-const belowRun = [base, workloads, harness("system", "history", "report", "telemetry"), oldNames];
+const belowRun = [
+  base,
+  workloads,
+  harness("options", "system", "history", "report", "telemetry"),
+  oldNames,
+];
 
 /** Source files in `from` may import only each other and `to`. */
 const only = (name, from, to, except = []) => ({
@@ -69,8 +74,9 @@ module.exports = {
     ]),
     layer("telemetry", [harness("core"), clusterInterface]),
     layer("report", [harness("core"), oldNames, "^harness/node/compiled-entry.ts"]),
+    layer("options", [harness("core"), oldNames]),
     layer("system", [
-      harness("core", "node", "cluster/server", "nemesis/aim"),
+      harness("core", "options", "node", "cluster/server", "nemesis/aim"),
       workloads,
       oldNames,
     ]),

@@ -26,7 +26,7 @@ const BANNED = [
     pattern: /\bprocess\.std(?:out|err)\.write\(|\bconsole\./,
     instead: "print and printStatus of cli/output.ts",
     allowed:
-      /^harness\/(?:cli\/output\.ts|api\/run\.ts|cluster\/common\/requests\/|node\/|porcupine-ts\/)|-main\.ts$|^bench\//,
+      /^harness\/(?:cli\/output\.ts|api\/run\.ts|run\/drivers\/server-node\.ts|cluster\/common\/requests\/|node\/|porcupine-ts\/)|-main\.ts$|^bench\//,
   },
   {
     pattern: /\.\.\.\{/,

@@ -1,41 +1,25 @@
 import type { Validity } from "../core/verdicts/verdict.ts";
 import { huntReport } from "../hunt/hunt-report.ts";
-import { huntFlagsOf, huntFlagsSchema } from "../hunt/hunt-request.ts";
+import { huntFlagsOf } from "../hunt/hunt-request.ts";
 import { huntForSmallest } from "../hunt/hunt-smallest.ts";
 import { saveAndShrink, searchSeeds } from "../hunt/search-seeds.ts";
 import { isInThisProcess } from "../hunt/subject.ts";
+import { HUNT_OPTIONS } from "../options/hunt-options.ts";
+import type { InputOf } from "../options/option.ts";
+import { parseOptions } from "../options/parse-options.ts";
 import { unmetGoals } from "../simulator/engine/sometimes.ts";
-import { parsedOptions, type RunOptions, requestOf } from "./run-options.ts";
+import { type CodeOptions, definitionsIn } from "./run-options.ts";
 import { testCommand } from "./run-result.ts";
 
-/** The options of a hunt. Each matches a flag of `faultline hunt` and has the same default, so `nemesis` is `all`. Times are in seconds. */
+/**
+ * The options of a hunt. Each matches a flag of `faultline hunt` and has the same default; [Options](options.md) lists
+ * them. Definitions that are values run in this process, whatever `jobs` is.
+ */
 export interface HuntOptions
-  extends Pick<
-    RunOptions,
-    | "bugs"
-    | "config"
-    | "log"
-    | "nemesis"
-    | "nodeCount"
-    | "out"
-    | "seed"
-    | "settings"
-    | "signal"
-    | "system"
-    | "workload"
-  > {
-  /** The number of runs. Default: as many as fit in `timeLimit`. */
-  readonly seeds?: number;
-  /** Default: 60, or no limit if `seeds` is set. */
+  extends CodeOptions,
+    Omit<InputOf<typeof HUNT_OPTIONS>, keyof CodeOptions> {
+  /** @deprecated Use `budget`. */
   readonly timeLimit?: number;
-  /** The maximum duration of a run's fault phase, in virtual seconds. */
-  readonly runTime?: number;
-  /** The number of simulator processes. Default: one per CPU core. Definitions that are values run in this process. */
-  readonly jobs?: number;
-  /** Collects distinct violations instead of stopping at the first. */
-  readonly keepGoing?: boolean;
-  /** Set to false to keep a failing run as it is, without shrinking it. */
-  readonly shrink?: boolean;
 }
 
 /** The result of a hunt. */
@@ -65,16 +49,13 @@ export interface HuntFinding {
  * @throws UsageError for an unknown name or an invalid option.
  */
 export async function hunt(options: HuntOptions): Promise<HuntResult> {
-  const { jobs, keepGoing, runTime, seeds, shrink, timeLimit, ...run } = options;
-  const { log = () => {}, signal } = run;
-  const { flags, ...subject } = await requestOf({ nemesis: "all", ...run, on: "sim" });
-  const given = { jobs, keepGoing, runTime, seeds, shrink, timeLimit };
-  const limits = parsedOptions(huntFlagsSchema, given, "hunt");
+  const { log = () => {}, signal } = options;
+  const { named, ...subject } = await definitionsIn(options);
+  const flags = huntFlagsOf(parseOptions(HUNT_OPTIONS, named), subject);
   const commandFor = isInThisProcess(subject) ? testCommand : undefined;
   const interrupt = signal ?? new AbortController().signal;
-  const { catches, result } = await huntForSmallest(
-    { ...huntFlagsOf(limits, flags, subject), commandFor },
-    (each, workers) => searchSeeds(each, workers, { interrupt, printStatus: log }, saveAndShrink),
+  const { catches, result } = await huntForSmallest({ ...flags, commandFor }, (each, workers) =>
+    searchSeeds(each, workers, { interrupt, printStatus: log }, saveAndShrink),
   );
   return {
     valid: catches.length > 0 ? false : result.tally.isInconclusive ? "unknown" : true,

@@ -7,8 +7,8 @@ import { UsageError } from "../core/errors.ts";
 import type { History } from "../core/history/history.ts";
 import { CHECKER_MEMORY_MB } from "../core/plans/limits.ts";
 import type { Json } from "../core/values/json.ts";
+import { shellWord } from "../options/command-line.ts";
 import { modelNamed } from "../run/check/given-options.ts";
-import { shellWord } from "../run/plan/run-arguments.ts";
 import { type RunResult, testCommand } from "./run-result.ts";
 
 /** The context that vitest and Jest pass to a matcher. */

@@ -38,7 +38,7 @@ export async function recordHistory(
   const runOptions = {
     system,
     workload,
-    nemesis: "none",
+    faults: "none",
     rate: 0,
     ...(out !== undefined && { out }),
   } as const;

@@ -48,3 +48,13 @@ test("testCount runs consecutive seeds, and checkDeterminism reports each", asyn
   expect(verdict).toMatchObject({ seed: 6, valid: true });
   expect(lines.filter((line) => line.startsWith("Deterministic"))).toHaveLength(2);
 });
+
+test("the earlier names of options still work, but not together with the current ones", async () => {
+  const system = "raft-kv";
+  const current = { faults: ["kill"], faultInterval: 2, unboundedCorruption: true };
+  const earlier = { nemesis: ["kill"], nemesisInterval: 2, unboundedDamage: true };
+  const { flags } = await requestOf({ system, ...current });
+  expect(flags).toMatchObject({ ...current, faults: "kill" });
+  expect((await requestOf({ system, ...earlier })).flags).toEqual(flags);
+  await expect(requestOf({ system, ...current, ...earlier })).rejects.toThrow("are both set");
+});

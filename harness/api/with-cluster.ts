@@ -43,7 +43,7 @@ export async function withCluster(
 ): Promise<RunResult> {
   const { checkers: _, initial: __, model: ___, ...runOptions } = options;
   const workload = checkOnlyWorkload("by-hand", options);
-  const given = await requestOf({ ...runOptions, workload, nemesis: "none", rate: 0 });
+  const given = await requestOf({ ...runOptions, workload, faults: "none", rate: 0 });
   const { flags } = given;
   const { endpointOf, system } = trackEndpoints(given.system);
   const { context, on, registry } = flags;

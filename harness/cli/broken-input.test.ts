@@ -11,11 +11,12 @@ import { parseHistoryLine } from "../history/history-line.ts";
 import { readTrials } from "../hunt/detection/trials.ts";
 import { readRecording } from "../hunt/replay/recording.ts";
 import { parseFaults } from "../nemesis/packages.ts";
+import { flagsOf } from "../options/parse-options.ts";
 import { listRunsAt } from "../run/folder/list-runs.ts";
 import { ALL_CAPABILITIES } from "../run/plan/plan.ts";
 import { RUN_DEFAULTS } from "../run/plan/run-defaults.ts";
 import { builtInPlan } from "../run/testing/built-in.ts";
-import { parseBisectFlags } from "../suite/bisect/bisect-flags.ts";
+import { BISECT_FLAGS } from "../suite/bisect/bisect-flags.ts";
 import { parseResultsLog } from "../suite/results-log.ts";
 import { SuiteFolder } from "../suite/suite-folder.ts";
 import { parseConfig } from "../system/config.ts";
@@ -133,10 +134,10 @@ const PARSERS = {
       daemonAddress({ DOCKER_CONFIG: dirname(written("docker/config.json", text)), HOME: folder }),
     names: /context ".*"|config\.json/s,
   },
-  "--nemesis": {
+  "--faults": {
     samples: ["partition,kill,pause", "all", "none", "membership", "kill:target=db:duration=3s"],
     parse: (text) => parseFaults(text),
-    names: /^(?:Unknown|Invalid) fault '|\ball\b.*\bnone\b/s,
+    names: /^(?:Unknown fault|Invalid fault|Invalid list of faults) '|\ball\b.*\bnone\b/s,
   },
   "--set": {
     samples: ["election-timeout-ms=500", "election-timeout-ms=500,heartbeat-ms=50"],
@@ -170,7 +171,7 @@ const PARSERS = {
   },
   "flags of bisect": {
     samples: ["0.5", "1"],
-    parse: (text) => parseBisectFlags({ ...BISECT, rate: text }),
+    parse: (text) => flagsOf("bisect")(BISECT_FLAGS, { ...BISECT, rate: text }),
     names: /^--/,
   },
   "flags of run --every-bug": {
@@ -209,7 +210,7 @@ const REPLAY = { run: "x", on: "sim", shrink: false, out: "x", json: false };
 const SUITE = { name: "nightly", config: "x", out: "x", json: false };
 const BISECT = {
   suite: "s",
-  cell: "c",
+  job: "c",
   good: "g",
   bad: "b",
   build: "x",

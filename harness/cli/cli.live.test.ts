@@ -204,9 +204,13 @@ describe("bad input is rejected with the problem and a hint", () => {
     [
       "a concurrency of zero",
       ["run", "raft-kv", "--concurrency", "0n"],
-      /--concurrency "0n": expected/,
+      /--concurrency "0n": the value must be/,
     ],
-    ["a setting without a value", ["run", "raft-kv", "--set", "x"], /--set x: expected key=value/],
+    [
+      "a setting without a value",
+      ["run", "raft-kv", "--set", "x"],
+      /--set "x": the value must be key=value/,
+    ],
     ["an unknown setting", ["run", "raft-kv", "--set", "x=1"], /x/],
     [
       "message logging outside the local driver",

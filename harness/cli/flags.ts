@@ -1,7 +1,36 @@
 import type { Argv, Options } from "yargs";
-import type { ZodError } from "zod";
-import { UsageError } from "../core/errors.ts";
-import { RUN_DEFAULTS } from "../run/plan/run-defaults.ts";
+import { defaultTextOf, flagOf, GROUPS, type Table } from "../options/option.ts";
+
+/** Declares the options of a table as flags, under their headings. `flagsOf` checks the values and adds the defaults. */
+export function declareFlags(yargs: Argv, table: Table): Argv {
+  const options = Object.entries(table);
+  for (const [name, option] of options) {
+    const { formerly, help, isPositional, isRepeatable, isRequired, short, type } = option;
+    const defaultDescription = defaultTextOf(option);
+    const notes = [isRepeatable && "repeatable", formerly && `also --${flagOf(formerly)}`].filter(
+      Boolean,
+    );
+    const describe = notes.length === 0 ? help : `${help} (${notes.join("; ")})`;
+    const shown = {
+      describe,
+      ...(defaultDescription && { defaultDescription }),
+      ...(type && { type }),
+    };
+    if (isPositional) {
+      yargs.positional(name, shown);
+      continue;
+    }
+    const flag = { ...shown, requiresArg: type !== "boolean", demandOption: isRequired ?? false };
+    yargs.option(flagOf(name, option), { ...flag, ...(short && { alias: short }) });
+    // Not an alias of yargs, so that an error can name the flag that the user typed.
+    if (formerly) yargs.option(flagOf(formerly), { ...flag, hidden: true });
+  }
+  for (const title of GROUPS) {
+    const flags = options.flatMap(([name, it]) => (it.group === title ? flagOf(name, it) : []));
+    if (flags.length > 0) yargs.group(flags, `${title}:`);
+  }
+  return yargs;
+}
 
 /** A flag that takes a value. */
 export function valued(describe: string, more: Options = {}): Options {
@@ -13,28 +42,6 @@ export function toggle(describe: string, isOn = false): Options {
   return { describe, type: "boolean", default: isOn };
 }
 
-/** Flags that mean the same in several commands. */
-export const SHARED_FLAGS = {
-  context: valued("on Kubernetes: the context of your kubeconfig; the current one is never used", {
-    type: "string",
-  }),
-  registry: valued(
-    "on Kubernetes: push the images that Faultline builds here, as in registry.example.com/team [default: the cluster's machines already have them]",
-    { type: "string" },
-  ),
-  workload: valued(
-    "the operations that clients run (see: faultline list workloads) [default: depends on the system]",
-    { alias: "w" },
-  ),
-  bug: valued(
-    "enable a planted bug, a deliberate bug in a built-in system (repeatable; see: faultline list bugs) [default: none]",
-  ),
-  out: valued("folder to write run folders to", { default: RUN_DEFAULTS.out }),
-  unboundedDamage: toggle(
-    "let the corruption and byzantine faults hit any data on any number of nodes, which no system is guaranteed to survive",
-  ),
-} as const;
-
 /** Declares flags under the headings that `--help` shows. */
 export function declareFlagGroups<T>(
   yargs: Argv<T>,
@@ -43,22 +50,4 @@ export function declareFlagGroups<T>(
   for (const [title, flags] of Object.entries(groups))
     yargs.options(flags).group(Object.keys(flags), `${title}:`);
   return yargs;
-}
-
-/** An error that names each invalid flag, its value and what was expected. */
-export function invalidFlags(
-  command: string,
-  { issues }: ZodError,
-  argv: Readonly<Record<string, unknown>>,
-): UsageError {
-  const problems = issues.map(({ path, message }) => {
-    const key = String(path[0]);
-    const flag = key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
-    // yargs does not record which of the two names the user typed.
-    const alias = key === "nemesisInterval" ? "--fault-interval or " : "";
-    return `${alias}--${flag} ${JSON.stringify(argv[key])}: ${message}`;
-  });
-  return new UsageError(problems.join("\n"), {
-    hint: `Run faultline ${command} --help to see all flags.`,
-  });
 }

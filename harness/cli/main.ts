@@ -1,12 +1,12 @@
 #!/usr/bin/env node
-import yargs from "yargs";
+import yargs, { type Argv } from "yargs";
 import { hideBin } from "yargs/helpers";
 import { FaultlineError, UsageError } from "../core/errors.ts";
 import { packageVersion } from "../node/compiled-entry.ts";
 import { command } from "./command.ts";
 import { exitNow, forbidEarlyExit } from "./early-exit.ts";
 import { outputWritten, printStatus, watchOutput } from "./output.ts";
-import { explainUnknownFlags } from "./unknown-flags.ts";
+import { explainSpacedFaults, explainUnknownFlags } from "./unknown-flags.ts";
 
 /** Commands are loaded on demand, so that `--help` and `list` start quickly. */
 const COMMANDS = [
@@ -83,8 +83,8 @@ const COMMANDS = [
     async () => (await import("./commands/suite.ts")).suiteCommand,
   ),
   command(
-    "bisect <suite> <cell>",
-    "Find the commit at which a job (cell) of a suite started to fail",
+    "bisect <suite> <job>",
+    "Find the commit at which a job of a suite started to fail",
     async () => (await import("./commands/bisect.ts")).bisectCommand,
   ),
   command(
@@ -102,7 +102,7 @@ const allowExit = forbidEarlyExit();
 try {
   await main(hideBin(process.argv));
 } catch (thrown) {
-  process.exitCode = reportFailure(thrown);
+  process.exitCode = reportFailure(explainSpacedFaults(thrown, process.argv));
 }
 try {
   await outputWritten();
@@ -113,7 +113,7 @@ try {
 allowExit();
 
 async function main(args: readonly string[]): Promise<void> {
-  const cli = yargs([...args])
+  const cli: Argv = yargs([...args])
     .scriptName("faultline")
     .version(packageVersion())
     .parserConfiguration({ "populate--": true, "duplicate-arguments-array": true })
@@ -127,8 +127,13 @@ async function main(args: readonly string[]): Promise<void> {
     )
     .exitProcess(false)
     .fail((message, error) => {
-      if (error) throw error;
-      throw new UsageError(explainUnknownFlags(message), { hint: usageOf(args[0]) });
+      // yargs has an error of its own for a flag without a value.
+      if (error && error.name !== "YError") throw error;
+      // The types of yargs omit this method.
+      const flags = Object.keys(Reflect.get(cli, "getOptions").call(cli).key);
+      throw new UsageError(explainUnknownFlags(message ?? error.message, flags), {
+        hint: usageOf(args[0]),
+      });
     });
   // yargs formats the help before every command in case it fails. Wrapping that text takes a fifth of startup time.
   cli.middleware(({ help }) => {

@@ -34,7 +34,7 @@ async function passingRunOf(workload: string): Promise<RunData> {
   const { system, settings } = systemFor(workload) ?? {};
   const set = Object.entries(settings ?? {}).map((pair) => pair.join("="));
   const given = { system: system?.name, workload, set, on: "sim", timeLimit: 3, json: false };
-  const faults = { nemesis: "partition,kill,pause", nemesisInterval: 1 };
+  const faults = { nemesis: "partition,kill,pause", faultInterval: 1 };
   const flags = parseRunFlags({ ...RUN_DEFAULTS, ...given, ...faults });
   for (let seed = 7; ; seed++) {
     const plan = builtInPlan(flags, seed, new Date(0), SIM_CAPABILITIES);

@@ -31,7 +31,7 @@ test("tutorial: a hunt for a planted bug uses the conditions that expose it", ()
     expect(plan.settings["initial-members"]).toBe("4");
     expect(plan.faultTargets).toMatchObject({ membership: ["rivals"] });
     expect(plan.timeLimitMs).toBeLessThanOrEqual(2_500);
-    expect(plan.reproduce).toContain("--nemesis membership");
+    expect(plan.reproduce).toContain("--faults membership");
     expect(plan.reproduce).toContain("--run-time 2.5");
   }
 });

@@ -2,14 +2,17 @@ import { UsageError } from "../core/errors.ts";
 import { MOST } from "../core/plans/limits.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { Seed } from "../core/random.ts";
+import { argumentsOf, faultlineCommand } from "../options/command-line.ts";
+import { HUNT_FLAGS } from "../options/hunt-options.ts";
+import { mapOptions } from "../options/option.ts";
 import { assertStartable } from "../run/drivers/assert-startable.ts";
 import { traitsOf } from "../run/drivers/node-traits.ts";
 import { simCapabilities } from "../run/drivers/sim.ts";
 import { aimedTimeMs } from "../run/plan/fault-timing.ts";
 import { planOf } from "../run/plan/plan.ts";
-import { shellWord } from "../run/plan/run-arguments.ts";
-import type { RunFlags } from "../run/plan/run-request.ts";
+import { type RunFlags, repeatedOf } from "../run/plan/run-request.ts";
 import type { PlantedBug, System } from "../system/system.ts";
+import { withFixedOptions } from "./fixed-options.ts";
 import { DEFAULT_RUN_TIME_MS, type HuntFlags } from "./hunt-request.ts";
 import { SERVICE_RUN_TIME_MS, servicePlan } from "./service-plan.ts";
 import { type DrawSettings, swarmPlan } from "./swarm.ts";
@@ -23,7 +26,7 @@ const MAX_COPIES = 8;
  */
 export function huntPlans(flags: HuntFlags, startedAt: Date): (seed: Seed) => Plan {
   const system = huntedSystem(flags);
-  const planted = system.bugs.filter(({ name }) => flags.run.bug.includes(name));
+  const planted = system.bugs.filter(({ name }) => flags.run.bugs.includes(name));
   const run = withBugDefaults(flags.run, planted);
   // A hunt has its own run time, so no duration of a fault is too long for this plan.
   const unlimited = { ...run, timeLimit: MOST.timeLimitS };
@@ -44,7 +47,6 @@ export function huntPlans(flags: HuntFlags, startedAt: Date): (seed: Seed) => Pl
     ...withTargets(withCopies(usual, system), planted),
     timeLimitMs: runTimeMs,
     scenes: false,
-    ...(flags.invariants ? {} : { ignoresInvariants: true }),
   };
   const latency = planted.find((bug) => bug.latency)?.latency;
   const drawSettings = settingsSampler(base, system);
@@ -54,12 +56,11 @@ export function huntPlans(flags: HuntFlags, startedAt: Date): (seed: Seed) => Pl
     isService
       ? servicePlan(base, seed, drawSettings, system, fixedNodes)
       : swarmPlan(base, seed, drawSettings, fixedNodes);
-  return (seed) => ({
-    ...withinClaim(drawn(seed), system),
-    ...(latency === undefined ? {} : { latency }),
-    ...ending,
-    reproduce: reproduceCommand({ ...flags, run, runTimeMs }, seed, defaultMs),
-  });
+  return (seed) => {
+    const plan = { ...withinClaim(drawn(seed), system), ...(latency && { latency }), ...ending };
+    const reproduce = reproduceCommand({ ...flags, run, runTimeMs }, seed, defaultMs);
+    return { ...withFixedOptions(plan, usual, flags), reproduce };
+  };
 }
 
 /** The system of a hunt. @throws UsageError if the simulator cannot run it. */
@@ -76,13 +77,8 @@ function withBugDefaults(run: RunFlags, planted: readonly PlantedBug[]): RunFlag
   return {
     ...run,
     ...(workload === undefined ? {} : { workload }),
-    ...(faults === undefined || run.nemesis !== "all"
-      ? {}
-      : { nemesis: faults.join(",") || "none" }),
-    set:
-      run.set.length > 0
-        ? run.set
-        : Object.entries(settings).map(([name, value]) => `${name}=${value}`),
+    ...(faults === undefined || run.faults !== "all" ? {} : { faults: faults.join(",") || "none" }),
+    settings: Object.keys(run.settings).length > 0 ? run.settings : settings,
   };
 }
 
@@ -133,18 +129,14 @@ function settingsSampler(
 }
 
 function reproduceCommand(flags: HuntFlags, seed: Seed, defaultMs: number): string {
-  const { invariants, run, runTimeMs, commandFor } = flags;
+  const { commandFor, fixed, run, runTimeMs } = flags;
   if (commandFor) return commandFor(seed);
-  const words = ["npx", "faultline", "hunt", run.system ?? ""];
-  if (run.config !== undefined) words.push("--config", run.config);
-  if (run.nodeCount !== undefined) words.push("--node-count", String(run.nodeCount));
-  if (run.workload !== undefined) words.push("-w", run.workload);
-  if (run.nemesis !== undefined && run.nemesis !== "all") words.push("--nemesis", run.nemesis);
-  if (run.unboundedDamage) words.push("--unbounded-damage");
-  for (const bug of run.bug) words.push("--bug", bug);
-  for (const pair of run.set) words.push("--set", pair);
-  if (runTimeMs !== null && runTimeMs !== defaultMs)
-    words.push("--run-time", String(runTimeMs / 1_000));
-  if (!invariants) words.push("--no-invariants");
-  return [...words, "--seeds", "1", "--seed", String(seed)].map(shellWord).join(" ");
+  const runTime = runTimeMs === null || runTimeMs === defaultMs ? undefined : runTimeMs / 1_000;
+  const values = repeatedOf({ ...run, ...fixed, runTime });
+  const changed = argumentsOf(
+    HUNT_FLAGS,
+    values,
+    mapOptions(HUNT_FLAGS, (it) => it.default),
+  );
+  return faultlineCommand(["hunt", ...changed, "--seeds", "1", "--seed", String(seed)]);
 }

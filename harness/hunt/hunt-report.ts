@@ -16,8 +16,9 @@ export interface SavedViolation {
 
 export function huntIntroduction(flags: HuntFlags): string {
   const { jobs, run, seedCount, timeLimitMs, firstSeed } = flags;
-  const bugs = run.bug.length === 0 ? "" : `, planted: ${run.bug.join(", ")}`;
-  const settings = run.set.length === 0 ? "" : ` with ${run.set.join(",")}`;
+  const bugs = run.bugs.length === 0 ? "" : `, planted: ${run.bugs.join(", ")}`;
+  const pairs = Object.entries(run.settings).map((pair) => pair.join("="));
+  const settings = pairs.length === 0 ? "" : ` with ${pairs.join()}`;
   const limits = [
     ...(seedCount === null ? [] : [countOf(seedCount, "seed")]),
     ...(timeLimitMs === null ? [] : [`${timeLimitMs / 1_000} s`]),

@@ -1,11 +1,12 @@
 import { availableParallelism } from "node:os";
-import { z } from "zod";
-import { MOST } from "../core/plans/limits.ts";
-import type { RunFlags } from "../run/plan/run-request.ts";
+import { DEFAULT_BUDGET_S, type HUNT_FLAGS, type HUNT_OPTIONS } from "../options/hunt-options.ts";
+import { mapOptions, type ValuesOf } from "../options/option.ts";
+import type { Given } from "../options/parse-options.ts";
+import { VARIED } from "../options/run-options.ts";
+import { type RunFlags, runFlagsOf } from "../run/plan/run-request.ts";
 import type { HuntWorker } from "./hunt.ts";
 import type { Subject } from "./subject.ts";
 
-const DEFAULT_TIME_LIMIT_S = 60;
 /** In virtual time. */
 export const DEFAULT_RUN_TIME_MS = 8_000;
 
@@ -16,7 +17,7 @@ export interface RemoteWorkers {
 }
 
 export interface HuntFlags {
-  /** Null to continue until the time limit. */
+  /** Null to continue until the budget is spent. */
   readonly seedCount: number | null;
   /** Null to continue until all seeds have run. */
   readonly timeLimitMs: number | null;
@@ -33,47 +34,47 @@ export interface HuntFlags {
   readonly everyConfiguration: boolean;
   readonly keepGoing: boolean;
   readonly shrink: boolean;
-  /** If false, the nodes' internal state is not checked, only the client history. */
-  readonly invariants: boolean;
   readonly firstSeed: number;
   /** The flags that all runs share. */
   readonly run: RunFlags;
+  /** The values that the user gave to options that otherwise vary by seed. The others are undefined. */
+  readonly fixed: Given;
   readonly subject: Subject;
   /** The command that repeats a seed. Default: a `faultline hunt` command. */
   readonly commandFor?: ((seed: number) => string) | undefined;
 }
 
-const count = z.coerce.number().int().positive();
-/** The options of the hunt itself, as opposed to those of its runs. */
-export const huntFlagsSchema = z.object({
-  seeds: count.max(MOST.runs).optional(),
-  timeLimit: z.coerce.number().positive().max(MOST.timeLimitS).optional(),
-  runTime: z.coerce.number().min(0.1).max(3_600).optional(),
-  jobs: count.max(MOST.jobs).optional(),
-  redis: z.string().optional(),
-  everyBug: z.boolean().default(false),
-  everyConfiguration: z.boolean().default(false),
-  keepGoing: z.boolean().default(false),
-  invariants: z.boolean().default(true),
-  shrink: z.boolean().default(true),
-});
-
-/** @param run the flags that all runs share. */
+/** @param values those of `hunt()`, or those of `faultline hunt`, which has a few more. */
 export function huntFlagsOf(
-  options: z.infer<typeof huntFlagsSchema>,
-  run: RunFlags,
+  values: ValuesOf<typeof HUNT_OPTIONS> & Partial<ValuesOf<typeof HUNT_FLAGS>>,
   subject: Subject,
 ): HuntFlags {
-  const { jobs = availableParallelism(), runTime, seeds = null, timeLimit, ...switches } = options;
-  const timeLimitS = timeLimit ?? (seeds === null ? DEFAULT_TIME_LIMIT_S : null);
+  const {
+    budget,
+    everyBug = false,
+    everyConfiguration = false,
+    jobs = availableParallelism(),
+    keepGoing,
+    redis,
+    runTime,
+    seeds = null,
+    shrink,
+    ...ofRuns
+  } = values;
+  const budgetS = budget ?? (seeds === null ? DEFAULT_BUDGET_S : null);
   return {
-    ...switches,
-    seedCount: seeds,
+    everyBug,
+    everyConfiguration,
     jobs,
-    run,
+    keepGoing,
+    redis,
+    shrink,
     subject,
-    firstSeed: run.seed ?? 1,
+    seedCount: seeds,
+    run: runFlagsOf({ system: subject.system.name, ...ofRuns }),
+    fixed: mapOptions(VARIED, (_, name) => Reflect.get(ofRuns, name)),
+    firstSeed: values.seed ?? 1,
     runTimeMs: runTime === undefined ? null : Math.round(runTime * 1_000),
-    timeLimitMs: timeLimitS === null ? null : Math.round(timeLimitS * 1_000),
+    timeLimitMs: budgetS === null ? null : Math.round(budgetS * 1_000),
   };
 }

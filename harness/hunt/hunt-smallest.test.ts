@@ -68,7 +68,7 @@ test("a large violation triggers more searches with the remaining seeds and time
 
 test("later searches use short runs and the fault types that remained", async () => {
   const { asked } = await huntEndingWith([null, 8, 3]);
-  expect(asked.map(({ run, runTimeMs }) => [run.nemesis, runTimeMs])).toEqual([
+  expect(asked.map(({ run, runTimeMs }) => [run.faults, runTimeMs])).toEqual([
     ["all", null],
     ["kill,packet", 2_500],
     ["kill", 2_500],

@@ -28,7 +28,7 @@ async function smallestOf(
 ): Promise<HuntOutcome> {
   const first = await search(flags);
   // Shrinking a Node.js service takes too long to repeat it.
-  const isSlow = traitsOf(flags.subject?.system).isOpaque;
+  const isSlow = traitsOf(flags.subject.system).isOpaque;
   if (flags.keepGoing || !flags.shrink || isSlow) return first;
   let best = first;
   let rest = restOf(flags, first);
@@ -55,7 +55,7 @@ function narrowed(flags: HuntFlags, { catches }: HuntOutcome): HuntFlags {
   return {
     ...flags,
     runTimeMs: Math.min(flags.runTimeMs ?? SHORT_RUN_MS, SHORT_RUN_MS),
-    run: kinds.size === 0 ? flags.run : { ...flags.run, nemesis: [...kinds].join(",") },
+    run: kinds.size === 0 ? flags.run : { ...flags.run, faults: [...kinds].join(",") },
   };
 }
 

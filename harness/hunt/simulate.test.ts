@@ -11,7 +11,7 @@ import type { SimObserver } from "../simulator/programs/observer.ts";
 
 /** Three seconds of raft-kv, followed by a liveness check of a majority. */
 function planWith(flags: object, more: Partial<Plan> = {}): Plan {
-  const given = { system: "raft-kv", on: "sim", timeLimit: 3, nemesisInterval: 1, json: false };
+  const given = { system: "raft-kv", on: "sim", timeLimit: 3, faultInterval: 1, json: false };
   const parsed = parseRunFlags({ ...RUN_DEFAULTS, ...given, ...flags });
   const plan = builtInPlan(parsed, parsed.seed ?? 7, new Date(0), SIM_CAPABILITIES);
   return { ...plan, livenessMs: 10_000, isOneOfMany: true, ...more };

@@ -22,7 +22,7 @@ export function caseFor(plan: Plan, { definedFaults = [], system, workload }: Su
 export async function subjectOf(plan: Plan, registry: Registry): Promise<Subject> {
   const { service, system } = plan;
   if (service === undefined) return { system: recordedSystem(plan, registry) };
-  return { system: await findSystem({ args: [], config: service.config, system }, registry) };
+  return { system: await findSystem({ config: service.config, system }, registry) };
 }
 
 /** Whether some definition is a value in this process, which another process cannot load. */

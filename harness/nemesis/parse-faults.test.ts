@@ -55,8 +55,24 @@ test("an unknown fault is rejected with the closest match and the list", () => {
   expect(error.hint).toBe(
     `Did you mean 'partition'? Known: ${FAULT_NAMES.join(", ").replace("hand-over", "leader-transfer")}, all, none.`,
   );
-  expect(usageErrorOf(() => parseFaults("")).message).toBe("Unknown fault ''");
+  expect(usageErrorOf(() => parseFaults("")).message).toBe(
+    "Invalid list of faults '': it is empty",
+  );
   expect(usageErrorOf(() => parseFaults("all,kill")).message).toBe(
     "'all,kill': all and none cannot be combined with other faults",
+  );
+});
+
+test.each([
+  ["kill,", "'kill'"],
+  ["pause,,kill", "'pause,kill'"],
+  ["partition kill", "'partition,kill'"],
+  ["partition+kill:target=n1", "'partition,kill:target=n1'"],
+  ["kill target=n1", "'kill:target=n1'"],
+  ["kill:target=leader,duration=3s,pause", "'kill:target=leader:duration=3s,pause'"],
+  ["kill:target=n1,n2", "kill:target=n1,kill:target=n2"],
+])("the error for %s suggests %s", (text, corrected) => {
+  expect(() => parseFaults(text)).toThrow(
+    expect.objectContaining({ hint: expect.stringContaining(corrected) }),
   );
 });

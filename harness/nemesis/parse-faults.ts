@@ -7,7 +7,7 @@ import {
   type MaintenanceOperation,
 } from "../core/faults/administration.ts";
 import { ADMINISTRATIVE_FAULTS, FAULT_NAMES, type FaultName } from "../core/faults/faults.ts";
-import { unknownName } from "../core/unknown-name.ts";
+import { meant, unknownName } from "../core/unknown-name.ts";
 import { isAimed, parseFaultList } from "./aim/fault-list.ts";
 
 /** The default faults of a run, limited to those that the driver supports and the system tolerates. */
@@ -58,6 +58,13 @@ export function parseFaults(text: string, limits: FaultLimits = {}): ParsedFault
   }
   if (names[0] === "none") return { faults: [], skipped: [] };
   if (names[0] === "all") return allWithin(limits);
+  for (const [at, { fault }] of listed.entries()) {
+    const before = listed[at - 1];
+    if (before?.target !== undefined && meant(fault, [...FAULT_NAMES, "leader-transfer"]) === null)
+      throw new UsageError(`Unknown fault '${fault}'`, {
+        hint: `If it is a second target, list the fault once for each: ${before.fault}:target=${before.target},${before.fault}:target=${fault}`,
+      });
+  }
   const faults = faultsNamed(names);
   for (const fault of faults) {
     const why = limits.capabilities?.[fault] ?? null;

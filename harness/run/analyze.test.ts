@@ -45,7 +45,7 @@ test("tutorial: a valid history gives a complete verdict document", async () => 
     interrupted: false,
     durationMs: 8,
     ops: { total: { invoked: 4, ok: 4, fail: 0, info: 0 } },
-    reproduce: "npx faultline run raft-kv --nemesis none --time-limit 20 --seed 7",
+    reproduce: "npx faultline run raft-kv --faults none --time-limit 20 --seed 7",
   });
   expect(Object.keys(verdict.checkers)).toEqual([
     "linearizable",

@@ -1,34 +1,23 @@
+import { argumentsOf } from "../options/command-line.ts";
+import type { Given } from "../options/parse-options.ts";
+import { RUN_FLAGS } from "../options/run-options.ts";
 import type { SuiteJob } from "./jobs.ts";
+
+/** The options of the run that a job stands for. */
+export function jobOptions(job: SuiteJob): Given {
+  const { bug, driver, nemesis, nemesisInterval, options, workload, ...others } = job;
+  return {
+    ...options,
+    ...Object.fromEntries(Object.entries(others).filter(([name]) => name in RUN_FLAGS)),
+    on: driver,
+    bugs: bug ?? undefined,
+    workload: workload ?? undefined,
+    faults: nemesis ?? undefined,
+    faultInterval: nemesisInterval,
+  };
+}
 
 /** Returns the `faultline` arguments that run a job, for the child process or for a user to copy. */
 export function jobCommand(job: SuiteJob, seed: number): readonly string[] {
-  const { bug, driver, nemesis, settings, system, workload } = job;
-  return [
-    "run",
-    system,
-    "--on",
-    driver,
-    "--node-count",
-    String(job.nodeCount),
-    ...(workload === null ? [] : ["--workload", workload]),
-    ...(nemesis === null ? [] : ["--nemesis", nemesis]),
-    ...(bug === null ? [] : ["--bug", bug]),
-    ...Object.entries(settings).flatMap(([name, value]) => ["--set", `${name}=${value}`]),
-    ...(job.availability === undefined ? [] : ["--availability", String(job.availability)]),
-    ...Object.entries(job.thresholds).flatMap((pair) => ["--threshold", pair.join("=")]),
-    "--time-limit",
-    String(job.timeLimit),
-    "--rate",
-    String(job.rate),
-    "--nemesis-interval",
-    String(job.nemesisInterval),
-    "--concurrency",
-    job.concurrency,
-    "--key-count",
-    String(job.keyCount),
-    "--test-count",
-    String(job.testCount),
-    "--seed",
-    String(seed),
-  ];
+  return ["run", ...argumentsOf(RUN_FLAGS, jobOptions(job)), "--seed", String(seed)];
 }

@@ -24,6 +24,8 @@ export interface SuiteJob {
   readonly availability?: number | undefined;
   readonly thresholds: Readonly<Record<string, string>>;
   readonly testCount: number;
+  /** The other options of the suite's `run` that differ from their defaults. */
+  readonly options?: Readonly<Record<string, unknown>> | undefined;
   readonly weight: number;
   /** The violation that the job is expected to find, or null. */
   readonly expected: { readonly anomaly: string | null; readonly why: string } | null;
@@ -132,7 +134,7 @@ function productOf(
   const coordinates: Coordinates[] = [];
   for (const { name: system, settings } of axes.system)
     for (const workload of axes.workload)
-      for (const nemesis of axes.nemesis)
+      for (const nemesis of axes.nemesis ?? [])
         for (const driver of axes.driver)
           for (const nodeCount of nodeCountsOf(system, settings) ?? axes.nodeCount)
             coordinates.push({ system, settings, workload, nemesis, driver, nodeCount, bug: null });

@@ -34,6 +34,7 @@ const jobSchema = z.object({
   // Plans written by earlier versions lack this field.
   thresholds: z.record(z.string(), z.string()).default({}),
   testCount: z.number(),
+  options: z.record(z.string(), z.unknown()).optional(),
   weight: z.number(),
   expected: z.object({ anomaly: z.string().nullable(), why: z.string() }).nullable(),
 });

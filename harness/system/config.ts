@@ -1,16 +1,22 @@
 import { dirname, resolve } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
+import type { OldOptions } from "../api/compat/old-names.ts";
+import { withStoredFaults } from "../api/compat/old-suite-keys.ts";
 import { currentForm, type OldSystemForm } from "../api/compat/old-system-forms.ts";
 import type { Server } from "../cluster/server/server.ts";
 import { UsageError } from "../core/errors.ts";
+import { IN_PLAIN_ENGLISH } from "../core/plain-issues.ts";
 import { MOST } from "../core/plans/limits.ts";
-import { durationMs, THRESHOLD_NAMES } from "../core/plans/thresholds.ts";
 import {
   type AimedFault,
   faultText,
   parseFaultList,
   storedFaultList,
 } from "../nemesis/aim/fault-list.ts";
+import type { InputOf } from "../options/option.ts";
+import { parseOptions } from "../options/parse-options.ts";
+import { SUITE_OPTIONS } from "../options/run-options.ts";
 import { type DefinedSystem, systemOf } from "./define-system.ts";
 import type { NodeDefinition, SystemDefinition } from "./definition.ts";
 import { definitionSchema } from "./definition-schema.ts";
@@ -19,22 +25,13 @@ import type { System } from "./system.ts";
 
 const name = z.string().min(1);
 /** Job ids contain this text, so it must not depend on which name of a fault the user wrote. */
-const faultList = z
-  .custom<string | AimedFault | readonly (string | AimedFault)[]>()
-  .transform((given, context) => {
-    try {
-      const text = name.parse([given].flat().map(faultText).join());
-      parseFaultList(text);
-      return storedFaultList(text);
-    } catch (thrown) {
-      const message =
-        thrown instanceof UsageError
-          ? `${thrown.message}. ${thrown.hint}`
-          : "expected a list of faults";
-      context.issues.push({ code: "custom", message, input: given });
-      return z.NEVER;
-    }
-  });
+const faultList = z.custom<string | AimedFault | readonly (string | AimedFault)[]>().transform(
+  reporting((given) => {
+    const text = [given].flat().map(faultText).join();
+    parseFaultList(text);
+    return storedFaultList(text);
+  }),
+);
 const seconds = z.number().positive().max(MOST.timeLimitS);
 const settings = z.record(z.string(), z.coerce.string());
 
@@ -51,31 +48,54 @@ const matchSchema = strictOptions({
   system: name.optional(),
   settings: settings.optional(),
   workload: name.optional(),
+  faults: faultList.optional(),
   nemesis: faultList.optional(),
   driver: driverSchema.optional(),
   nodeCount: z.number().int().positive().optional(),
-});
+}).transform(withStoredFaults);
 export type JobMatch = z.infer<typeof matchSchema>;
 
-/** Flags of `faultline run` that apply to all jobs of a suite. */
-const runSchema = strictOptions({
-  timeLimit: seconds.default(20),
-  nemesisInterval: seconds.default(5),
-  rate: z.number().nonnegative().default(200),
-  concurrency: z.string().default("2n"),
-  keyCount: z.number().int().positive().default(5),
-  /** The fraction of operations that must succeed, from 0 to 1. */
-  availability: z.number().min(0).max(1).optional(),
-  /** Upper limits on durations, such as `{ "latency-p99": "50ms" }`. */
-  thresholds: z
-    .partialRecord(
-      z.enum(THRESHOLD_NAMES),
-      z.string().refine((text) => durationMs(text) !== null, "expected a time such as 50ms or 2s"),
-    )
-    .default({}),
-  /** Number of runs per job, with consecutive seeds. The job stops at the first violation. */
-  testCount: z.number().int().positive().default(1),
-});
+/** The options that apply to all jobs of a suite, under the keys that a job is stored with. */
+const runSchema = z
+  .custom<SuiteRun>(
+    (it) => typeof it === "object" && it !== null,
+    "expected options such as { timeLimit: 30 }",
+  )
+  .transform(
+    reporting((given) => {
+      const {
+        availability,
+        concurrency,
+        faultInterval,
+        keyCount,
+        rate,
+        testCount,
+        thresholds,
+        timeLimit,
+        ...others
+      } = parseOptions(SUITE_OPTIONS, { ...given });
+      const changed = Object.entries(others).filter(
+        ([name, value]) => !isDeepStrictEqual(value, Reflect.get(SUITE_OPTIONS, name).default),
+      );
+      return {
+        timeLimit,
+        nemesisInterval: faultInterval,
+        rate,
+        concurrency,
+        keyCount,
+        ...(availability !== undefined && { availability }),
+        thresholds,
+        testCount,
+        ...(changed.length > 0 && { options: Object.fromEntries(changed) }),
+      };
+    }),
+  );
+
+interface SuiteRun
+  extends Omit<InputOf<typeof SUITE_OPTIONS>, "concurrency">,
+    Omit<OldOptions<never>, "nemesis"> {
+  readonly concurrency?: number | string | undefined;
+}
 
 /** A canary is a planted bug that must be found. Otherwise the suite run is inconclusive. */
 const canarySchema = strictOptions({
@@ -84,12 +104,13 @@ const canarySchema = strictOptions({
   /** `settings` and `workload` default to those that the system lists for the bug. */
   settings: settings.optional(),
   workload: name.optional(),
+  faults: faultList.optional(),
   nemesis: faultList.optional(),
   driver: driverSchema.default("sim"),
   nodeCount: z.number().int().positive().default(5),
   timeLimit: seconds.optional(),
   testCount: z.number().int().positive().default(20),
-});
+}).transform(withStoredFaults);
 
 /** Declares that the matching jobs must find a violation, because their configuration lacks a guarantee. */
 const expectationSchema = strictOptions({
@@ -118,10 +139,16 @@ const suiteSchema = strictOptions({
   axes: strictOptions({
     system: z.array(systemSchema).min(1),
     workload: z.array(name).min(1),
-    nemesis: z.array(faultList).min(1),
+    faults: z.array(faultList).min(1).optional(),
+    nemesis: z.array(faultList).min(1).optional(),
     driver: z.array(driverSchema).min(1),
     nodeCount: z.array(z.number().int().positive()).min(1).default([5]),
-  }),
+  })
+    .transform(withStoredFaults)
+    .refine(({ nemesis }) => nemesis !== undefined, {
+      path: ["faults"],
+      error: 'expected a list such as ["kill", "partition,pause"]',
+    }),
   /** Adds these built-in systems' configurations as jobs, on each driver. Known anomalies become canaries. */
   configurationsOf: z.array(name).default([]),
   exclude: z.array(matchSchema).default([]),
@@ -186,7 +213,7 @@ export function defineConfig(config: Config): Config {
 
 /** @throws UsageError naming the file, and the path and value of each invalid entry. */
 export function parseConfig(document: unknown, file: string): ResolvedConfig {
-  const parsed = configSchema.safeParse(document);
+  const parsed = configSchema.safeParse(document, IN_PLAIN_ENGLISH);
   if (parsed.success) {
     const systems = Object.values(parsed.data.systems).map((definition) => [
       definition.name,
@@ -202,6 +229,19 @@ export function parseConfig(document: unknown, file: string): ResolvedConfig {
   throw new UsageError(`${file} is not a valid configuration:\n${problems.join("\n")}`, {
     hint: "See docs/nightly.md for a complete example, and docs/test-your-own-service.md for defining your own system.",
   });
+}
+
+/** A transform that reports a UsageError as an issue, so that the message has the path and the value. */
+function reporting<Given, Result>(change: (given: Given) => Result) {
+  return (given: Given, context: z.RefinementCtx): Result => {
+    try {
+      return change(given);
+    } catch (thrown) {
+      if (!(thrown instanceof UsageError)) throw thrown;
+      context.addIssue(`${thrown.message}. ${thrown.hint}`);
+      return z.NEVER;
+    }
+  };
 }
 
 function inFile<S extends { readonly nodes: Server }>(system: S, config: string): S {

@@ -10,7 +10,7 @@ import { systemGivenBy } from "./user-systems.ts";
 
 /** The flags that select a system. */
 interface Named {
-  readonly args: readonly string[];
+  readonly args?: readonly string[];
   readonly bin?: string | undefined;
   readonly config?: string | undefined;
   readonly system?: string | undefined;
@@ -33,7 +33,7 @@ export async function findSystem(request: Named, registry: Registry): Promise<Sy
 }
 
 /** Like `findSystem`, but without loading the configuration. */
-export function builtInOrGiven({ args, bin, system }: Named, registry: Registry): System {
+export function builtInOrGiven({ args = [], bin, system }: Named, registry: Registry): System {
   if (system !== undefined && bin !== undefined)
     throw new UsageError(`Pass a system or --bin, not both: got '${system}' and '${bin}'`, {
       hint: "Put the program's arguments after --, for example: faultline run --bin ./node.py -- --verbose",

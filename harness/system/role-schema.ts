@@ -10,6 +10,7 @@ import type {
 } from "../cluster/server/server.ts";
 import { UsageError } from "../core/errors.ts";
 import type { MaintenanceOperation } from "../core/faults/administration.ts";
+import { IN_PLAIN_ENGLISH } from "../core/plain-issues.ts";
 import { MOST } from "../core/plans/limits.ts";
 import { func, strictOptions, valueOrFunction } from "./strict-options.ts";
 import type { Settings } from "./system.ts";
@@ -172,7 +173,7 @@ function checked<Value>(
   schema: z.ZodType<Value>,
   result: unknown,
 ): Value {
-  const parsed = schema.safeParse(result);
+  const parsed = schema.safeParse(result, IN_PLAIN_ENGLISH);
   if (parsed.success) return parsed.data;
   const problems = parsed.error.issues.map(({ path, message }) => `${path.join(".")}: ${message}`);
   const what = option === "env" ? "environment" : "value";

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { IN_PLAIN_ENGLISH } from "../core/plain-issues.ts";
 import { meant } from "../core/unknown-name.ts";
 
 /** An object schema that rejects unknown keys, and suggests the key that the user probably meant. */
@@ -31,7 +32,7 @@ export function func<F>(example: string): z.ZodType<F, F> {
 export function valueOrFunction<Value, F>(schema: z.ZodType<Value>): z.ZodType<Value | F> {
   return z.unknown().transform((given, context) => {
     if (typeof given === "function") return given as F;
-    const parsed = schema.safeParse(given);
+    const parsed = schema.safeParse(given, IN_PLAIN_ENGLISH);
     if (parsed.success) return parsed.data;
     for (const { message, path } of parsed.error.issues)
       context.issues.push({ code: "custom", message, path, input: given });

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { storedFaultName, withCurrentNames } from "../api/compat/old-names.ts";
 import { UsageError } from "../core/errors.ts";
 import { FAULT_NAMES, type FaultName } from "../core/faults/faults.ts";
+import { IN_PLAIN_ENGLISH } from "../core/plain-issues.ts";
 import { MOST } from "../core/plans/limits.ts";
 import { CONSISTENCY_MODELS, TRANSACTION_MODELS } from "../core/verdicts/consistency.ts";
 import { strictOptions } from "./strict-options.ts";
@@ -26,6 +27,7 @@ export const SYSTEM_FIELDS = {
       .string()
       .regex(/^[1-9]\d*n?$/, 'expected "10" or "2n"')
       .exactOptional(),
+    faultInterval: secondsSchema.exactOptional(),
     nemesisInterval: secondsSchema.exactOptional(),
     timeLimit: secondsSchema.exactOptional(),
     rate: z.number().nonnegative().max(MOST.rate).exactOptional(),
@@ -64,7 +66,7 @@ export const SYSTEM_FIELDS = {
 
 /** @throws UsageError with the path of each invalid field. */
 export function parseDefinition<Parsed>(schema: z.ZodType<Parsed>, definition: unknown): Parsed {
-  const parsed = schema.safeParse(definition);
+  const parsed = schema.safeParse(definition, IN_PLAIN_ENGLISH);
   if (parsed.success) return parsed.data;
   const problems = parsed.error.issues.map(({ message, path }) => {
     const value = path.reduce<unknown>((within, step) => Object(within)[step], definition);

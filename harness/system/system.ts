@@ -175,6 +175,8 @@ export interface System {
   readonly runDefaults?: {
     readonly concurrency?: string;
     /** In seconds, like `timeLimit`. */
+    readonly faultInterval?: number;
+    /** @deprecated Use `faultInterval`. */
     readonly nemesisInterval?: number;
     readonly timeLimit?: number;
     readonly rate?: number;

@@ -77,7 +77,7 @@ test.each([
   expect(system.claimOf({}).tolerates).toEqual(["hand-over"]);
   expect(traitsOf(system).administration.transferRequest).toBeDefined();
   const { flags } = await requestOf({ system, nemesis: ["kill", fault] });
-  expect(parseFaults(flags.nemesis).faults).toEqual(["kill", "hand-over"]);
+  expect(parseFaults(flags.faults).faults).toEqual(["kill", "hand-over"]);
 
   const axes = {
     system: ["short"],
@@ -114,7 +114,7 @@ test("an option that is missing, or set under both names, is rejected", () => {
 
 test("a renamed planted bug is still accepted by its old name", async () => {
   const { flags } = await requestOf({ system: "coordination", bugs: ["takes-anybody"] });
-  expect(flags.bug).toEqual(["accepts-newer-client"]);
+  expect(flags.bugs).toEqual(["accepts-newer-client"]);
 });
 
 test("a workload accepts the earlier names of its options", async () => {

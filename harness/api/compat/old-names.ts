@@ -75,6 +75,16 @@ export function currentBugNames(names: readonly string[]): string[] {
   return names.map((name) => RENAMED_BUGS.get(name) ?? name);
 }
 
+/** The earlier names of the options of runs, hunts and suites. */
+export interface OldOptions<Faults> {
+  /** @deprecated Use `faults`. */
+  readonly nemesis?: Faults;
+  /** @deprecated Use `faultInterval`. */
+  readonly nemesisInterval?: number;
+  /** @deprecated Use `unboundedCorruption`. */
+  readonly unboundedDamage?: boolean;
+}
+
 /** The steps of a user-defined fault under their earlier names. */
 export interface OldFaultSteps<Step> {
   /** @deprecated Use `inject`. */

@@ -74,7 +74,7 @@ export function missingFailover(history: History, hasLeaders: boolean): readonly
   const kind = "no-failover";
   if (attempts.length === 0) {
     const message = "No failover happened: no fault was seen to take out the leader.";
-    return hasLeaders ? [{ kind, message, hint: "Add --nemesis partition:target=leader." }] : [];
+    return hasLeaders ? [{ kind, message, hint: "Add --faults partition:target=leader." }] : [];
   }
   const seconds = Math.max(...attempts.map(({ afterMs }) => afterMs)) / 1_000;
   const message = `No failover happened: the leader was out for up to ${seconds.toFixed(1)} s, and no other node took over.`;

@@ -28,7 +28,7 @@ const TRANSACTIONS = {
   rate: 1_000,
   consistencyModels: "read-uncommitted",
 };
-const AVAILABLE = { availability: "total", nemesis: "partition" };
+const AVAILABLE = { availability: "total", faults: "partition" };
 
 /** The Gossip Glomers challenges, with the settings and limits of https://fly.io/dist-sys/. */
 export const CHALLENGES: readonly Challenge[] = [
@@ -39,7 +39,7 @@ export const CHALLENGES: readonly Challenge[] = [
   challenge("3a", "broadcast on one node", [{ ...BROADCAST, nodeCount: 1, rate: 10 }]),
   challenge("3b", "broadcast on five nodes", [{ ...BROADCAST, nodeCount: 5, rate: 10 }]),
   challenge("3c", "broadcast with partitions", [
-    { ...BROADCAST, nodeCount: 5, rate: 10, nemesis: "partition" },
+    { ...BROADCAST, nodeCount: 5, rate: 10, faults: "partition" },
   ]),
   challenge("3d", "broadcast on 25 nodes with slow links: few messages, low latency", [EFFICIENT], {
     messagesPerOperation: 30,
@@ -52,7 +52,7 @@ export const CHALLENGES: readonly Challenge[] = [
     largestLatencyMs: 2_000,
   }),
   challenge("4", "a grow-only counter with partitions", [
-    { workload: "g-counter", nodeCount: 3, rate: 100, timeLimit: 20, nemesis: "partition" },
+    { workload: "g-counter", nodeCount: 3, rate: 100, timeLimit: 20, faults: "partition" },
   ]),
   challenge("5a", "Kafka-style log on one node", [{ ...KAFKA, nodeCount: 1 }]),
   challenge("5b", "Kafka-style log on two nodes", [{ ...KAFKA, nodeCount: 2 }]),

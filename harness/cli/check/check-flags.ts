@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { UsageError } from "../../core/errors.ts";
+import { IN_PLAIN_ENGLISH } from "../../core/plain-issues.ts";
 import { MOST } from "../../core/plans/limits.ts";
 import type { Json } from "../../core/values/json.ts";
 import { FORMATS } from "../../history/formats/index.ts";
@@ -50,7 +51,7 @@ export type CheckFlags = z.infer<typeof checkFlagsSchema>;
 
 /** @throws UsageError naming each bad flag, its value and what was expected. */
 export function parseCheckFlags(argv: Readonly<Record<string, unknown>>): CheckFlags {
-  const parsed = checkFlagsSchema.safeParse(argv);
+  const parsed = checkFlagsSchema.safeParse(argv, IN_PLAIN_ENGLISH);
   if (parsed.success) return parsed.data;
   const problems = parsed.error.issues.map(({ path: [name], message }) => {
     const flag = String(name).replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);

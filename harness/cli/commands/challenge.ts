@@ -1,7 +1,10 @@
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { findNamed } from "../../core/find-named.ts";
-import { TOPOLOGY_NAMES } from "../../core/plans/topology.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
+import { text } from "../../options/kinds.ts";
+import { inGroup, option, toggle } from "../../options/option.ts";
+import { flagsOf } from "../../options/parse-options.ts";
+import { JSON_FLAG, LOGS, RUN_FLAGS } from "../../options/run-options.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { caseOf } from "../../run/case.ts";
 import { openDriver } from "../../run/drivers/open-driver.ts";
@@ -14,43 +17,37 @@ import { type Grade, gradeLines, gradesOf } from "../challenge/grade.ts";
 import { checkLeniently } from "../challenge/leniency.ts";
 import type { Command } from "../command.ts";
 import { type ExitCode, exitCodeOf, worstExitCode } from "../exit-code.ts";
+import { declareFlags } from "../flags.ts";
 import { print, printStatus } from "../output.ts";
-import { declareLogFlags, parseRunFlags } from "../run-flags.ts";
+import { parseRunFlags } from "../run-flags.ts";
 import { runOnce } from "../run-once.ts";
+
+const { bin, initTimeout, out, seed, testCount, topology } = RUN_FLAGS;
+const FLAGS = {
+  name: option(text("a name"), "the challenge to run (see: faultline list challenges)", {
+    isPositional: true,
+  }),
+  bin: { ...bin, help: "your node program; pass its arguments after --", isRequired: true },
+  initTimeout: { ...initTimeout, help: "seconds that your program has to respond to init" },
+  testCount: {
+    ...testCount,
+    help: "number of runs, with consecutive seeds; stops at the first run that does not pass",
+  },
+  ...inGroup("Faults", {
+    hard: toggle(
+      "inject partitions more often than Maelstrom does, at the moments most likely to expose bugs",
+    ),
+  }),
+  topology,
+  seed,
+  out,
+  ...JSON_FLAG,
+  ...LOGS,
+};
 
 export const challengeCommand: Command = {
   builder: (yargs) =>
-    declareLogFlags(yargs)
-      .positional("name", {
-        describe: "the challenge to run (see: faultline list challenges)",
-        type: "string",
-      })
-      .option("bin", {
-        describe: "your node program; pass its arguments after --",
-        type: "string",
-        demandOption: true,
-        requiresArg: true,
-      })
-      .option("hard", {
-        describe:
-          "inject partitions more often than Maelstrom does, at the moments most likely to expose bugs",
-        type: "boolean",
-        default: false,
-      })
-      .option("test-count", {
-        describe:
-          "number of runs, with consecutive seeds; stops at the first run that does not pass",
-        default: RUN_DEFAULTS.testCount,
-      })
-      .option("topology", {
-        describe: `neighbor topology sent to the nodes: ${TOPOLOGY_NAMES.join(", ")} [default: grid]`,
-      })
-      .option("init-timeout", {
-        describe: "seconds that your program has to respond to init [default: 10]",
-      })
-      .option("seed", { describe: "seed for all random choices [default: random]" })
-      .option("out", { describe: "folder to write run folders to", default: RUN_DEFAULTS.out })
-      .option("json", { describe: "print the result as JSON", type: "boolean", default: false })
+    declareFlags(yargs, FLAGS)
       .example("$0 challenge 3e --bin ./broadcast", "25 nodes, 100 ms latency, a limit on messages")
       .example("$0 challenge 3c --bin ./broadcast --hard", "catch a program that passes by luck"),
   handler: async (argv) => {
@@ -75,8 +72,8 @@ async function runChallenge(
   challenge: Challenge,
   { hard, ...given }: Readonly<Record<string, unknown>>,
 ): Promise<ExitCode> {
-  const faults = hard ? { nemesisInterval: RUN_DEFAULTS.nemesisInterval } : { flipFlop: true };
-  const { json, seed = firstSeed(), testCount } = parseRunFlags(given);
+  const faults = hard ? { faultInterval: RUN_DEFAULTS.faultInterval } : { flipFlop: true };
+  const { json, seed = firstSeed(), testCount } = flagsOf("challenge")(FLAGS, given);
   const rounds = Array.from({ length: testCount }, (_, test) =>
     challenge.runs.map((settings) => ({ ...faults, ...settings, ...given, seed: seed + test })),
   );

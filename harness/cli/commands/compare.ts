@@ -8,11 +8,19 @@ import {
   hasRegisters,
 } from "../../hunt/comparison/compare.ts";
 import type { Measurement, Share } from "../../hunt/comparison/measure.ts";
+import { integer } from "../../options/kinds.ts";
+import { option } from "../../options/option.ts";
+import { flagsOf } from "../../options/parse-options.ts";
+import { JSON_FLAG } from "../../options/run-options.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import type { Command } from "../command.ts";
+import { declareFlags } from "../flags.ts";
 import { print, printStatus } from "../output.ts";
 
-const MAX_SEEDS = 100;
+const FLAGS = {
+  seeds: option(integer(1, 100), "number of runs per row", { default: 1 }),
+  ...JSON_FLAG,
+};
 
 /** The systems that are compared by default. `sharded-kv` keeps one copy of each key. */
 export const REPLICATED = BUILT_IN.filter(
@@ -33,23 +41,17 @@ const HEAD = [
 
 export const compareCommand: Command = {
   builder: (yargs) =>
-    yargs
+    declareFlags(yargs, FLAGS)
       .positional("systems", {
         describe: "built-in systems",
         defaultDescription: "all that replicate data",
         type: "string",
         array: true,
       })
-      .option("seeds", { type: "number", default: 1, describe: "number of runs per row" })
-      .option("json", { type: "boolean", default: false, describe: "print JSON on stdout" })
       .example("$0 compare", "print the table of docs/replication.md")
       .example("$0 compare raft-kv primary-backup --seeds 5", "compare two systems over five runs"),
-  handler: async ({ json, seeds, systems = [] }) => {
-    const seedCount = Number(seeds);
-    if (!Number.isInteger(seedCount) || seedCount < 1 || seedCount > MAX_SEEDS)
-      throw new UsageError(`--seeds must be an integer from 1 to ${MAX_SEEDS}`, {
-        hint: "For example: --seeds 5",
-      });
+  handler: async ({ systems = [], ...argv }) => {
+    const { json, seeds: seedCount } = flagsOf("compare")(FLAGS, argv);
     const named = [systems].flat().map((name) => findNamed("system", String(name), BUILT_IN));
     const all = candidatesOf(named.length > 0 ? named : REPLICATED);
     const comparable = all.filter(({ workload }) => workload !== null);

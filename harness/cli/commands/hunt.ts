@@ -10,10 +10,13 @@ import type { HuntFlags } from "../../hunt/hunt-request.ts";
 import { huntForSmallest } from "../../hunt/hunt-smallest.ts";
 import { saveAndShrink } from "../../hunt/search-seeds.ts";
 import { type WorkerPool, withWorkers } from "../../hunt/worker-pool.ts";
+import { HUNT_FLAGS } from "../../options/hunt-options.ts";
+import { flagsOf } from "../../options/parse-options.ts";
 import { findSystem } from "../../system/find-system.ts";
 import type { Configuration } from "../../system/system.ts";
 import type { Command } from "../command.ts";
 import { type ExitCode, worstExitCode } from "../exit-code.ts";
+import { declareFlags } from "../flags.ts";
 import { type BugRow, bugDocument, bugTable, isAsDeclared } from "../hunt/hunt-bugs.ts";
 import {
   type ConfigurationRow,
@@ -21,28 +24,21 @@ import {
   configurationTable,
   matchesPrediction,
 } from "../hunt/hunt-configurations.ts";
-import { declareHuntFlags, parseHuntFlags } from "../hunt/hunt-flags.ts";
+import { parseHuntFlags } from "../hunt/hunt-flags.ts";
 import { huntWithProgress } from "../hunt/hunt-search.ts";
 import { print, printStatus } from "../output.ts";
-import { parseRunFlags } from "../run-flags.ts";
 
 export const huntCommand: Command = {
   builder: (yargs) => buildHunt(yargs),
   handler: async (argv) => {
-    const { config, json, system } = argv;
-    const found = await findSystem(parseRunFlags({ config, json, system }), SYSTEMS);
+    const found = await findSystem(flagsOf("hunt")(HUNT_FLAGS, argv), SYSTEMS);
     const flags = parseHuntFlags(argv, found);
     process.exitCode = await withRedis(flags, modeOf(flags));
   },
 };
 
 function buildHunt(yargs: Argv): Argv {
-  return declareHuntFlags(yargs)
-    .positional("system", {
-      describe:
-        "a built-in system (see: faultline list systems), or a Node.js service defined in faultline.config.ts",
-      type: "string",
-    })
+  return declareFlags(yargs, HUNT_FLAGS)
     .example("$0 hunt raft-kv", "simulate for a minute on all cores; should find nothing")
     .example("$0 hunt my-service --faults kill:target=worker", "simulate your own Node.js service")
     .example("$0 hunt raft-kv --bug stale-read", "find a planted bug")
@@ -91,20 +87,18 @@ async function huntEveryBug(flags: HuntFlags): Promise<ExitCode> {
   const rows: BugRow[] = [];
   let isInterrupted = false;
   for (const { name, seenAs } of huntedSystem(flags).bugs) {
-    const run = { ...flags.run, bug: [...flags.run.bug, name] };
+    const run = { ...flags.run, bugs: [...flags.run.bugs, name] };
     const { isInterrupted: isStopped, ...hunted } = await huntForSmallest(
       { ...flags, run },
       huntAndSave,
     );
     isInterrupted = isStopped;
     const row = { bug: name, ...hunted };
-    if (seenAs === undefined || !flags.invariants || isInterrupted)
-      rows.push({ ...row, seen: null });
+    if (seenAs === undefined || !run.invariants || isInterrupted) rows.push({ ...row, seen: null });
     else {
       const withoutInvariants = {
         ...flags,
-        run,
-        invariants: false,
+        run: { ...run, invariants: false },
         keepGoing: false,
         shrink: false,
       };
@@ -132,7 +126,7 @@ async function compareConfigurations(flags: HuntFlags): Promise<ExitCode> {
   for (const configuration of configurations) {
     const { faults, settings } = configuration;
     const once = await withWorkers(flags, (workers) =>
-      huntWithProgress(flagsOf(flags, configuration), workers),
+      huntWithProgress(flagsFor(flags, configuration), workers),
     );
     const claimed = faults === undefined ? (claimOf(settings).models ?? []) : [];
     rows.push({ configuration, claimed, tally: once.result.tally, finds: once.result.finds });
@@ -146,16 +140,9 @@ async function compareConfigurations(flags: HuntFlags): Promise<ExitCode> {
 }
 
 /** With faults that the system does not tolerate, invariants are off so that clients get to see the anomaly. */
-function flagsOf(flags: HuntFlags, { faults, settings, workload }: Configuration): HuntFlags {
-  const set = Object.entries(settings).map(([name, value]) => `${name}=${value}`);
-  const run = { ...flags.run, set, workload };
-  if (faults === undefined) return { ...flags, keepGoing: true, run };
-  return {
-    ...flags,
-    keepGoing: true,
-    invariants: false,
-    run: { ...run, nemesis: faults.join(",") },
-  };
+function flagsFor(flags: HuntFlags, { faults, settings, workload }: Configuration): HuntFlags {
+  const untolerated = faults && { faults: faults.join(), invariants: false };
+  return { ...flags, keepGoing: true, run: { ...flags.run, settings, workload, ...untolerated } };
 }
 
 function exitCodeOf({ finds, tally }: HuntResult, isInterrupted: boolean): ExitCode {

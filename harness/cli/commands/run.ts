@@ -4,6 +4,7 @@ import { UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { assertDeterministic } from "../../hunt/determinism.ts";
 import { simulate } from "../../hunt/simulate.ts";
+import { RUN_FLAGS } from "../../options/run-options.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { caseOf } from "../../run/case.ts";
 import type { Driver } from "../../run/drivers/driver.ts";
@@ -16,14 +17,11 @@ import { findSystem } from "../../system/find-system.ts";
 import type { System } from "../../system/system.ts";
 import type { Command } from "../command.ts";
 import { measureDetection } from "../every-bug/measure.ts";
-import {
-  declareMeasureFlags,
-  type MeasureFlags,
-  parseMeasureFlags,
-} from "../every-bug/measure-flags.ts";
+import { MEASURE_FLAGS, type MeasureFlags, parseMeasureFlags } from "../every-bug/measure-flags.ts";
 import { type ExitCode, worstExitCode } from "../exit-code.ts";
+import { declareFlags } from "../flags.ts";
 import { print, printStatus } from "../output.ts";
-import { declareRunFlags, parseRunFlags } from "../run-flags.ts";
+import { parseRunFlags } from "../run-flags.ts";
 import { printSkippedFaults, type Run, runOnce } from "../run-once.ts";
 
 export const runCommand: Command = {
@@ -35,13 +33,7 @@ export const runCommand: Command = {
 };
 
 function buildRun(yargs: Argv): Argv {
-  return declareMeasureFlags(declareRunFlags(yargs))
-    .group(["every-bug", "jobs", "budget", "resume"], "Measuring bug detection:")
-    .positional("system", {
-      describe:
-        "a built-in system (see: faultline list systems), or one defined in faultline.config.ts",
-      type: "string",
-    })
+  return declareFlags(yargs, { ...RUN_FLAGS, ...MEASURE_FLAGS })
     .example("$0 run raft-kv", "five nodes with the default faults, for 20 s")
     .example(
       "$0 run raft-kv --bug stale-read --test-count 20",

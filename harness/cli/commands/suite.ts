@@ -1,10 +1,18 @@
-import type { Argv, CommandModule } from "yargs";
+import type { CommandModule } from "yargs";
+import { flagsOf } from "../../options/parse-options.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import type { Command } from "../command.ts";
 import { exitNow } from "../early-exit.ts";
+import { declareFlags } from "../flags.ts";
 import { print } from "../output.ts";
 import { prepareSuiteRun } from "../suite/prepare-suite-run.ts";
-import { declareSuiteFlags, parseSuiteFlags } from "../suite/suite-flags.ts";
+import {
+  MERGE_FLAGS,
+  PLAN_FLAGS,
+  parseSuiteFlags,
+  SUITE_RUN_FLAGS,
+  WORK_FLAGS,
+} from "../suite/suite-flags.ts";
 import { mergeSuites } from "../suite/suite-merge.ts";
 import { plannedDocument, plannedText } from "../suite/suite-plan.ts";
 import { runSuite } from "../suite/suite-run.ts";
@@ -28,7 +36,7 @@ export const suiteCommand: Command = {
 const planCommand: CommandModule = {
   command: "plan <name>",
   describe: "List the jobs in order with their estimated durations, without running them",
-  builder: (yargs) => withJobs(declareSuiteFlags(yargs)),
+  builder: (yargs) => declareFlags(yargs, PLAN_FLAGS),
   handler: async (argv) => {
     const flags = parseSuiteFlags(argv);
     const { budgetMs, jobs, plan } = await prepareSuiteRun(flags, new Date());
@@ -40,12 +48,7 @@ const planCommand: CommandModule = {
 const runCommand: CommandModule = {
   command: "run <name>",
   describe: "Start a suite run, or resume an interrupted one",
-  builder: (yargs) =>
-    withRedis(withJobs(declareSuiteFlags(yargs))).option("engine", {
-      describe: "where jobs run: local (this machine) or bullmq (on workers, through --redis)",
-      default: "local",
-      requiresArg: true,
-    }),
+  builder: (yargs) => declareFlags(yargs, SUITE_RUN_FLAGS),
   handler: async (argv) => {
     process.exitCode = await runSuite(parseSuiteFlags(argv));
   },
@@ -55,7 +58,7 @@ const mergeCommand: CommandModule = {
   command: "merge <name> <from..>",
   describe: "Merge the results of several shards and report on the whole suite run",
   builder: (yargs) =>
-    declareSuiteFlags(yargs).positional("from", {
+    declareFlags(yargs, MERGE_FLAGS).positional("from", {
       describe: "the --out folder of each shard",
       type: "string",
       array: true,
@@ -69,34 +72,9 @@ const workCommand: CommandModule = {
   command: "work",
   describe:
     "Run jobs queued by `suite run --engine bullmq` and seeds queued by `hunt --redis`, until stopped",
-  builder: (yargs) =>
-    withRedis(withJobs(yargs)).option("out", {
-      describe: "folder on this machine for the run folders",
-      default: "results/suites",
-      requiresArg: true,
-    }),
+  builder: (yargs) => declareFlags(yargs, WORK_FLAGS),
   handler: async (argv) => {
-    const {
-      jobs = 1,
-      out,
-      redis,
-    } = parseSuiteFlags({ ...argv, name: "", config: "", json: false });
     // Exit explicitly: the Redis client would otherwise retry a lost connection forever.
-    exitNow(await runSuiteWorker({ jobs, out, redis }));
+    exitNow(await runSuiteWorker(flagsOf("suite work")(WORK_FLAGS, argv)));
   },
 };
-
-function withRedis(yargs: Argv): Argv {
-  return yargs.option("redis", {
-    describe: "URL of the Redis server that holds the job queue: redis://host:6379",
-    requiresArg: true,
-    type: "string",
-  });
-}
-
-function withJobs(yargs: Argv): Argv {
-  return yargs.option("jobs", {
-    describe: "number of jobs to run in parallel [default: the suite's setting, or half the cores]",
-    requiresArg: true,
-  });
-}

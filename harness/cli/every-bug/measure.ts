@@ -50,7 +50,7 @@ export async function measureDetection(
   const startedMs = performance.now();
   const isOver = (): boolean =>
     interrupts.signal.aborted ||
-    (measure.budgetMs !== null && performance.now() - startedMs >= measure.budgetMs);
+    (measure.budget !== undefined && performance.now() - startedMs >= 1_000 * measure.budget);
   const work = async (runner: TrialRunner): Promise<void> => {
     while (!isOver()) {
       // The simulator uses virtual time, so machine load does not affect it.

@@ -1,4 +1,3 @@
-import yargs from "yargs";
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { currentBugNames } from "../../api/compat/old-names.ts";
 import { nodesByRole } from "../../cluster/server/roles.ts";
@@ -7,12 +6,12 @@ import { findNamed } from "../../core/find-named.ts";
 import { assertStartable } from "../../run/drivers/assert-startable.ts";
 import { configurationsOn } from "../../run/drivers/server-version.ts";
 import { ALL_CAPABILITIES, planOf } from "../../run/plan/plan.ts";
-import { jobCommand } from "../../suite/job-command.ts";
+import { runFlagsOf } from "../../run/plan/run-request.ts";
+import { jobOptions } from "../../suite/job-command.ts";
 import { jobsOfSuite, type SuiteJob, type SystemCatalog } from "../../suite/jobs.ts";
 import type { ResolvedConfig, Suite } from "../../system/config.ts";
 import { builtInOrGiven } from "../../system/find-system.ts";
 import type { System } from "../../system/system.ts";
-import { declareRunFlags, parseRunFlags } from "../run-flags.ts";
 
 /** Returns the jobs of a suite. @throws UsageError naming the first job that `run` would reject. */
 export function validatedJobs(
@@ -47,10 +46,12 @@ const CATALOG: SystemCatalog = {
     ) ?? null,
   configurationsOf(name, driver) {
     const system = findNamed("system", name, SYSTEMS);
-    const { nodeCount = 5, runDefaults } = system;
+    const { faultInterval, ...runDefaults } = system.runDefaults ?? {};
+    const { nodeCount = 5 } = system;
     const configurations = configurationsOn(system, driver);
     return configurations.map(({ faults, settings, shows, rationale, timeLimit, workload }) => ({
       ...runDefaults,
+      ...(faultInterval && { nemesisInterval: faultInterval }),
       ...(timeLimit === undefined ? {} : { timeLimit }),
       nemesis: faults === undefined ? null : faults.join() || "none",
       nodeCount,
@@ -63,11 +64,7 @@ const CATALOG: SystemCatalog = {
 };
 
 function check(job: SuiteJob, defined: System | undefined): void {
-  const [, system, ...args] = jobCommand(job, 0);
-  const argv = declareRunFlags(
-    yargs([...args]).parserConfiguration({ "duplicate-arguments-array": true }),
-  ).parseSync();
-  const flags = parseRunFlags({ ...argv, system });
+  const flags = runFlagsOf(jobOptions(job));
   const found = defined ?? builtInOrGiven(flags, SYSTEMS);
   assertStartable(found, flags.on);
   planOf(flags, 0, new Date(), ALL_CAPABILITIES, found);

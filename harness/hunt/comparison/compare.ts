@@ -10,8 +10,7 @@ import { caseOf } from "../../run/case.ts";
 import { setUpSim } from "../../run/drivers/sim.ts";
 import { runOnCluster } from "../../run/execute.ts";
 import { planOf } from "../../run/plan/plan.ts";
-import { RUN_DEFAULTS } from "../../run/plan/run-defaults.ts";
-import { runFlagsSchema } from "../../run/plan/run-request.ts";
+import { runFlagsOf } from "../../run/plan/run-request.ts";
 import type { BuiltIn, Settings } from "../../system/system.ts";
 import {
   CALL_TIMEOUT_MS,
@@ -67,16 +66,13 @@ export async function compare(candidate: Candidate, seedCount: number): Promise<
 }
 
 function planFor({ settings, system, workload }: Candidate, seed: Seed): Plan {
-  const flags = runFlagsSchema.parse({
-    ...RUN_DEFAULTS,
+  const flags = runFlagsOf({
     system: system.name,
     workload,
-    set: Object.entries(settings).map((pair) => pair.join("=")),
+    settings,
     on: "sim",
-    nemesis: "partition,kill",
+    faults: "partition,kill",
     nodeCount: NODES.length,
-    args: [],
-    json: false,
   });
   return {
     ...planOf(flags, seed, new Date(0), SIM_CAPABILITIES, system),

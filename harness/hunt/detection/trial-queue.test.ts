@@ -67,8 +67,8 @@ test("skips trials that the series has already completed", () => {
 test("rejects the measurement flags without --every-bug", () => {
   expect(parseMeasureFlags({ everyBug: false, resume: false })).toBe(null);
   expect(parseMeasureFlags({ everyBug: true, budget: "90" })).toEqual({
-    jobs: null,
-    budgetMs: 90_000,
+    everyBug: true,
+    budget: 90,
     resume: false,
   });
   expect(() => parseMeasureFlags({ jobs: 2 })).toThrow("--jobs requires --every-bug");

@@ -1,8 +1,8 @@
 import type { Plan } from "../../core/plans/plan.ts";
 import type { Driver } from "../../run/drivers/driver.ts";
 import { planOf } from "../../run/plan/plan.ts";
-import { runArguments } from "../../run/plan/run-arguments.ts";
 import type { RunFlags } from "../../run/plan/run-request.ts";
+import { runArguments } from "../../run/plan/run-request.ts";
 import type { PlantedBug, System } from "../../system/system.ts";
 import { type Conditions, conditionsOf, type Trial } from "./trials.ts";
 
@@ -30,7 +30,11 @@ export function trialQueue(
   const seeds = Array.from({ length: flags.testCount }, (_, test) => firstSeed + test);
   const tasks = seeds.flatMap((seed) =>
     system.bugs.map((bug): TrialTask => {
-      const run = { ...withBugConditions(flags, bug), bug: [...flags.bug, bug.name], testCount: 1 };
+      const run = {
+        ...withBugConditions(flags, bug),
+        bugs: [...flags.bugs, bug.name],
+        testCount: 1,
+      };
       const plan = planOf(run, seed, new Date(), capabilities, system);
       const args = runArguments(run, seed, system);
       return { bug: bug.name, seed, conditions: conditionsOf(plan), args, plan };
@@ -48,10 +52,9 @@ export function withBugConditions(
   flags: RunFlags,
   { settings = {}, workload }: PlantedBug,
 ): RunFlags {
-  const own = Object.entries(settings).map(([name, value]) => `${name}=${value}`);
   return {
     ...flags,
     ...(flags.workload === undefined && workload !== undefined ? { workload } : {}),
-    set: flags.set.length > 0 ? flags.set : own,
+    settings: Object.keys(flags.settings).length > 0 ? flags.settings : settings,
   };
 }

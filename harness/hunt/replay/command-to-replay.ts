@@ -1,7 +1,7 @@
 import { join, relative } from "node:path";
 import type { Plan } from "../../core/plans/plan.ts";
+import { shellWord } from "../../options/command-line.ts";
 import { runPath } from "../../run/folder/run-folder.ts";
-import { shellWord } from "../../run/plan/run-arguments.ts";
 
 /** The replay command, relative to the working directory, for a plan that its seed alone cannot reproduce. */
 export function commandToReplay(plan: Plan, out: string): string {

@@ -79,8 +79,8 @@ describe("plans", () => {
       { fault: "partition", between: ["n1", "n3"], durationMs: 3_000 },
       { fault: "kill", target: "n2" },
     ]);
-    expect(plan.reproduce).toContain(`--nemesis ${TEXT} `);
-    expect((await requestOf({ system: "raft-kv", nemesis: LIST })).flags.nemesis).toBe(TEXT);
+    expect(plan.reproduce).toContain(`--faults ${TEXT} `);
+    expect((await requestOf({ system: "raft-kv", nemesis: LIST })).flags.faults).toBe(TEXT);
     const axes = {
       system: ["raft-kv"],
       workload: ["register"],

@@ -63,6 +63,7 @@ const EXAMPLE =
 export function parseFaultList(text: string): readonly ListedFault[] {
   // `between` needs two sides, so a comma after the first one cannot end the entry.
   const entries = split(text.replaceAll(/(:between=[^,:+]+),/g, "$1+"), ENTRY_END);
+  checkSeparators(text, entries);
   return entries.map((entry) => {
     const [fault = "", ...pairs] = split(entry, OPTION_END).map((part) => part.trim());
     const options = new Map<string, string>();
@@ -77,6 +78,31 @@ export function parseFaultList(text: string): readonly ListedFault[] {
     }
     return { fault, ...aimOf(entry, options) };
   });
+}
+
+/** Recognizes the usual slips, which would otherwise be reported as unknown faults. */
+function checkSeparators(text: string, entries: readonly string[]): void {
+  const slip = (problem: string, corrected: string) =>
+    new UsageError(`Invalid list of faults '${text}': ${problem}`, {
+      hint: `Did you mean '${corrected}'?`,
+    });
+  const filled = entries.map((entry) => entry.trim()).filter((entry) => entry !== "");
+  if (filled.length === 0) throw slip("it is empty", "none");
+  if (filled.length < entries.length) throw slip("a comma has no fault on one side", filled.join());
+  const isOption = (entry: string) =>
+    [...OPTIONS, ...OWN_OPTIONS].includes(/^(\w+)\s*=/.exec(entry)?.[1] ?? "");
+  if (filled.slice(1).some(isOption))
+    throw slip(
+      "separate the options of a fault with colons, because a comma starts the next fault",
+      filled.reduce((list, entry) => `${list}${isOption(entry) ? ":" : ","}${entry}`),
+    );
+  const separated = filled.map((entry) =>
+    entry.replace(/^[^:]*[^:\s]/, (names) =>
+      names.split(/[\s;+|]+/).reduce((list, word) => `${list}${isOption(word) ? ":" : ","}${word}`),
+    ),
+  );
+  if (separated.join() !== filled.join())
+    throw slip("separate faults with commas, and their options with colons", separated.join());
 }
 
 function split(text: string, separators: RegExp): readonly string[] {

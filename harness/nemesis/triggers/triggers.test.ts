@@ -170,7 +170,7 @@ describe("syntax", () => {
       { fault: "partition", after: "restart", target: "leader" },
     ];
     const text = String.raw`kill:after=/term: \d{1,3}, a\/b[/]/i:delay=0ms,pause:after=/v1\.2 \(new\)/,partition:after=restart:target=leader`;
-    expect((await requestOf({ system: "raft-kv", nemesis: list })).flags.nemesis).toBe(text);
+    expect((await requestOf({ system: "raft-kv", nemesis: list })).flags.faults).toBe(text);
     const axes = { system: ["raft-kv"], workload: ["register"], driver: ["sim"], nemesis: [list] };
     const config = parseConfig({ suites: { own: { budget: 10, axes } } }, "faultline.config.ts");
     expect(config.suites.own.axes.nemesis).toEqual([text]);

@@ -2,7 +2,7 @@ import { displayFaultName } from "../../api/compat/old-names.ts";
 import type { NotTested } from "../../core/verdicts/not-tested.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 
-/** More skipped faults than this share one line in a summary. `--nemesis all` often skips ten. */
+/** More skipped faults than this share one line in a summary. `--faults all` often skips ten. */
 const MAX_SKIPPED = 2;
 
 /** One text for each thing that the run did not test, with the way to get it tested. */

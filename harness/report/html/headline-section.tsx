@@ -63,7 +63,7 @@ function Anomaly({ findings }: Pick<HeadlineSectionProps, "findings">) {
   );
 }
 
-/** Many entries are collapsed, because `--nemesis all` often skips ten faults. */
+/** Many entries are collapsed, because `--faults all` often skips ten faults. */
 function NotTested({ data: { verdict } }: { readonly data: RunData }) {
   const all = notTestedTexts(verdict);
   if (all.length === 0) return null;

@@ -12,7 +12,6 @@ import { builtInPlan, simulateBuiltIn } from "../testing/built-in.ts";
 
 function plansOf(nemesis: string) {
   const flags = parseHuntFlags({
-    ...RUN_DEFAULTS,
     system: "raft-kv",
     nemesis,
     json: false,

@@ -5,12 +5,10 @@ import type { History } from "../../core/history/history.ts";
 import { harnessNotes } from "../../core/history/notes.ts";
 import { huntPlans } from "../../hunt/hunt-plan.ts";
 import { scheduleOf } from "../../hunt/replay/schedule-of.ts";
-import { RUN_DEFAULTS } from "../plan/run-defaults.ts";
 import { simulateBuiltIn } from "../testing/built-in.ts";
 
 function plansOf(nemesis: string, unboundedDamage: boolean) {
   const flags = parseHuntFlags({
-    ...RUN_DEFAULTS,
     system: "raft-kv",
     nemesis,
     unboundedDamage,

@@ -2,11 +2,13 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { parseRunFlags } from "../../cli/run-flags.ts";
 import { writeNodeCommand } from "../../cluster/server/command-file.ts";
 import { History } from "../../core/history/history.ts";
 import { commandsOf } from "../../report/facts/commands.ts";
 import { defineSystem } from "../../system/define-system.ts";
+import { builtInOrGiven } from "../../system/find-system.ts";
 import { caseOf } from "../case.ts";
 import { finish } from "../finish.ts";
 import { ALL_CAPABILITIES, planOf } from "../plan/plan.ts";
@@ -16,7 +18,7 @@ import { createRunFolder } from "./run-folder.ts";
 const out = mkdtempSync(join(tmpdir(), "faultline-system-facts-"));
 afterAll(() => rmSync(out, { recursive: true }));
 
-async function finished(name, system) {
+async function finished(name, system = builtInOrGiven({ system: name }, SYSTEMS)) {
   const flags = parseRunFlags({ ...RUN_DEFAULTS, json: false, system: name });
   const plan = {
     ...planOf(flags, 1, new Date(), ALL_CAPABILITIES, system),

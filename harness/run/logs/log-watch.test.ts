@@ -82,7 +82,7 @@ test("a pattern makes a simulated run invalid", async () => {
   const { fingerprint } = await simulateBuiltIn(plan);
   expect([fingerprint, plan.reproduce]).toEqual([
     "logs/log-pattern",
-    expect.stringContaining("--fail-on-log=^leader"),
+    expect.stringContaining("--fail-on-log '^leader'"),
   ]);
   expect(() => parseRunFlags({ ...given, failOnLog: "(" })).toThrow("--fail-on-log");
 });

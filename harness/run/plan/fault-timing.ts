@@ -3,7 +3,8 @@ import { timingWith } from "../../core/plans/overload.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { targetsWithoutLeaders } from "../../nemesis/packages.ts";
 import type { System } from "../../system/system.ts";
-import { defaultsOf, type RunFlags } from "./run-request.ts";
+import { defaultsOf, RUN_DEFAULTS } from "./run-defaults.ts";
+import type { RunFlags } from "./run-request.ts";
 
 /** Duration of the fault-free period at the end of a run. */
 const RECOVERY_MS = 3_000;
@@ -35,7 +36,8 @@ export function faultTimingOf(
 ): Timing {
   const { flipFlop, timeLimit } = flags;
   const { failoverMs = 0, hasLeaders, overload } = system;
-  const isFixed = flags.isTimeLimitSet || timeLimit !== defaultsOf(flags, system).timeLimit;
+  const isFixed =
+    flags.isTimeLimitSet || timeLimit !== defaultsOf({ bin: flags.bin }, system).timeLimit;
   const neededMs = aimedTimeMs(plan);
   const usualMs = flipFlop ? 0 : Math.min(RECOVERY_MS, Math.round(250 * timeLimit));
   const { recoveryMs, timeLimitMs: shortestMs } = overload
@@ -52,13 +54,13 @@ export function faultTimingOf(
       { hint: "Raise the time limit, shorten the durations, or omit --time-limit." },
     );
   // Each aimed fault is followed by a pause of up to one interval.
-  const pausesMs = (1 + (plan.aimedFaults?.length ?? 0)) * flags.nemesisInterval * 400;
+  const pausesMs = (1 + (plan.aimedFaults?.length ?? 0)) * flags.faultInterval * 400;
   const fittingS =
     isFixed || neededMs === 0
       ? 0
       : Math.ceil((Math.max(neededMs + recoveryMs, shortestMs) + pausesMs) / 1_000);
   const failoverTimeoutMs = Math.round(flags.failoverTimeout * 1_000);
-  const isDefaultTimeout = flags.failoverTimeout === defaultsOf(flags).failoverTimeout;
+  const isDefaultTimeout = flags.failoverTimeout === RUN_DEFAULTS.failoverTimeout;
   const timing = {
     recoveryMs,
     timeLimitMs: Math.max(Math.round(Math.max(timeLimit, fittingS) * 1_000), shortestMs),

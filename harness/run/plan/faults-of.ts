@@ -43,13 +43,13 @@ export function faultsOf(
       capabilities.byzantine ?? (traitsOf(system).hasByzantineNode ? null : NO_BYZANTINE_NODE),
   };
   const parsed =
-    flags.nemesis === undefined
+    flags.faults === undefined
       ? defaultFaults(system, tolerated, able)
-      : parseFaults(flags.nemesis, { capabilities: able, tolerated });
-  const isByName = flags.nemesis !== undefined && flags.nemesis.trim() !== "all";
+      : parseFaults(flags.faults, { capabilities: able, tolerated });
+  const isByName = flags.faults !== undefined && flags.faults.trim() !== "all";
   const { faults, skipped } = withoutLinks(parsed, nodes, system);
   const beyondClaim = faults.filter((fault) => !tolerated.includes(fault));
-  if (flags.unboundedDamage && !faults.some((fault) => hasTrait(fault, "unbounded")))
+  if (flags.unboundedCorruption && !faults.some((fault) => hasTrait(fault, "unbounded")))
     throw nothingUnbounded();
   const aimedFaults = aimedOf(flags, faults, {
     nodes,
@@ -62,21 +62,21 @@ export function faultsOf(
     leftOutFaults: skipped,
     ...(isByName || faults.length === 0 ? {} : { optionalFaults: faults }),
     ...(beyondClaim.length > 0 ? { faultsBeyondClaim: beyondClaim } : {}),
-    ...(flags.unboundedDamage ? { unboundedDamage: true } : {}),
+    ...(flags.unboundedCorruption ? { unboundedDamage: true } : {}),
   };
 }
 
 /** The entries of each fault that is aimed at least once. @throws UsageError if an aim does not fit the system. */
 function aimedOf(
-  { nemesis, unboundedDamage }: RunFlags,
+  { faults: given, unboundedCorruption }: RunFlags,
   faults: readonly FaultName[],
   system: Parameters<typeof checkAim>[2],
 ): NonNullable<Plan["aimedFaults"]> {
-  const listed = nemesis === undefined ? [] : parseFaultList(nemesis);
+  const listed = given === undefined ? [] : parseFaultList(given);
   return FAULTS.flatMap((kind) => {
     const own = listed.filter(({ fault }) => storedFaultList(fault) === kind.name);
     if (!own.some(isAimed)) return [];
-    for (const aim of own) checkAim((unboundedDamage && kind.unbounded) || kind, aim, system);
+    for (const aim of own) checkAim((unboundedCorruption && kind.unbounded) || kind, aim, system);
     return faults.includes(kind.name) ? own.map((aim) => ({ ...aim, fault: kind.name })) : [];
   });
 }
@@ -112,13 +112,13 @@ function whyNoUpgrade(
 
 /** The faults that the system claims to tolerate. No system is guaranteed to survive unbounded corruption. */
 function toleratedFaults(
-  { unboundedDamage }: RunFlags,
+  { unboundedCorruption }: RunFlags,
   system: System,
   settings: Plan["settings"],
 ): readonly FaultName[] {
   const claimed = system.claimOf(settings).tolerates;
   // It is unknown which kinds of corruption a third-party server detects.
-  const isUnbounded = unboundedDamage || traitsOf(system).isOpaque;
+  const isUnbounded = unboundedCorruption || traitsOf(system).isOpaque;
   return claimed.filter((fault) => {
     if (isUnbounded && hasTrait(fault, "isLasting")) return false;
     return claimed.includes(INCLUDED_FAULTS[fault] ?? fault);
@@ -132,7 +132,7 @@ const INCLUDED_FAULTS: Partial<Record<FaultName, FaultName>> = {
 };
 
 function nothingUnbounded(): UsageError {
-  return new UsageError("--unbounded-damage has no effect with the faults of this run", {
+  return new UsageError("--unbounded-corruption has no effect with the faults of this run", {
     hint: "It applies only to the faults 'corruption', 'stale-chunk' and 'byzantine'. Name one of them, for example: --faults corruption,kill",
   });
 }

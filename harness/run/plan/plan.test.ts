@@ -39,7 +39,7 @@ test("the command that repeats a run has every non-default flag, quoted for the 
     out: "elsewhere",
   });
   expect(reproduce).toBe(
-    "npx faultline run --bin './my node' -w echo --nemesis kill --rate 250 --time-limit 5 --loss 2.5" +
+    "npx faultline run --bin './my node' -w echo --faults kill --rate 250 --loss 2.5 --time-limit 5" +
       ` --seed 7 -- --verbose 'it'\\''s'`,
   );
 });
@@ -74,7 +74,7 @@ test("an old stored command gets the flags that it needs today, and a current on
   expect(updatedReproduceCommand(today)).toBe(today.reproduce);
   const before = { ...today, reproduce: "npx faultline run --bin ./node --seed 7 -- --rate 9" };
   expect(updatedReproduceCommand(before)).toBe(
-    "npx faultline run --bin ./node --nemesis-interval 5 --rate 200 --seed 7 -- --rate 9",
+    "npx faultline run --bin ./node --fault-interval 5 --rate 200 --seed 7 -- --rate 9",
   );
   const builtIn = plan({ system: "raft-kv", rate: 9 });
   expect(updatedReproduceCommand({ ...builtIn, reproduce: "x --seed 7" })).toBe("x --seed 7");
@@ -129,9 +129,9 @@ test("corruption is bounded by default, and unbounded corruption is beyond every
   expect([bounded.unboundedDamage, bounded.faultsBeyondClaim]).toEqual([undefined, undefined]);
   const unbounded = plan({ ...corrupted, unboundedDamage: true });
   expect(unbounded).toMatchObject({ unboundedDamage: true, faultsBeyondClaim: ["corruption"] });
-  expect(unbounded.reproduce).toContain(" --nemesis corruption,kill --unbounded-damage ");
+  expect(unbounded.reproduce).toContain(" --faults corruption,kill --unbounded-corruption ");
   expect(() => plan({ system: "raft-kv", nemesis: "all", unboundedDamage: true })).toThrow(
-    "--unbounded-damage has no effect",
+    "--unbounded-corruption has no effect",
   );
 });
 

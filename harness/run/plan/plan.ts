@@ -11,8 +11,10 @@ import { FAULT_NAMES } from "../../core/faults/faults.ts";
 import { findNamed } from "../../core/find-named.ts";
 import { MOST } from "../../core/plans/limits.ts";
 import type { Plan, TransactionShape } from "../../core/plans/plan.ts";
+import { durationMs } from "../../core/plans/thresholds.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import { packageVersion } from "../../node/compiled-entry.ts";
+import { faultlineCommand } from "../../options/command-line.ts";
 import type { System } from "../../system/system.ts";
 import { traitsOf } from "../drivers/node-traits.ts";
 import { serverVersionOf } from "../drivers/server-version.ts";
@@ -20,8 +22,7 @@ import { plannedEngines } from "../drivers/sim-engines.ts";
 import { faultTimingOf } from "./fault-timing.ts";
 import { faultsOf } from "./faults-of.ts";
 import { layoutOf } from "./node-names.ts";
-import { reproduceCommand } from "./run-arguments.ts";
-import type { RunFlags } from "./run-request.ts";
+import { type RunFlags, runArguments } from "./run-request.ts";
 
 /** Capabilities that allow every fault, for validating flags before a driver is open. */
 export const ALL_CAPABILITIES = Object.fromEntries(
@@ -33,7 +34,7 @@ const MIN_CALL_TIMEOUT_MS = 1_000;
 const REQUEST_COPIES = 4;
 
 /** The seed of the first run: the given one, or a random one. */
-export function firstSeed({ seed }: Pick<RunFlags, "seed"> = {}): number {
+export function firstSeed({ seed }: Partial<RunFlags> = {}): number {
   return seed ?? randomInt(2 ** 31);
 }
 
@@ -49,7 +50,7 @@ export function planOf(
   system: System,
   ownWorkload: Workload | null = null,
 ): Plan {
-  const settings = settingsOf(flags.set);
+  const { settings } = flags;
   const serverVersion = serverVersionOf(system, settings, flags.on);
   system.checkSettings(settings, serverVersion);
   const { nodes, roles } = layoutOf(flags, system, settings);
@@ -67,7 +68,7 @@ export function planOf(
     system: system.name,
     binary: traitsOf(system).binary,
     ...(system.config === undefined ? {} : { service: { config: system.config } }),
-    bugs: checkedBugs(flags.bug, system),
+    bugs: checkedBugs(flags.bugs, system),
     settings,
     ...(serverVersion === undefined ? {} : { serverVersion }),
     ...(flags.on === "sim" && plannedEngines(system, settings)),
@@ -77,7 +78,8 @@ export function planOf(
     valueCount: flags.valueCount ?? null,
     transactions: transactionShapeOf(flags),
     ...(flags.availability === undefined ? {} : { availability: flags.availability }),
-    ...(Object.keys(flags.threshold).length === 0 ? {} : { thresholds: flags.threshold }),
+    ...thresholdsOf(flags),
+    ...invariantsOf(flags),
     ...logPatternsOf(flags, system),
     ...(flags.topology === undefined ? {} : { topology: flags.topology }),
     ...modelsToStore(flags, system, settings, workload, serverVersion),
@@ -89,9 +91,9 @@ export function planOf(
     nodes,
     ...(roles && { roles }),
     latency: { kind: flags.latency === 0 ? "none" : flags.latencyDist, meanMs: flags.latency },
-    lossPpm: flags.loss,
-    duplicatePpm: flags.duplicate,
-    reorderPpm: flags.reorder,
+    lossPpm: ppmOf(flags.loss),
+    duplicatePpm: ppmOf(flags.duplicate),
+    reorderPpm: ppmOf(flags.reorder),
     ...faults,
     ...faultTimingOf(flags, system, { ...faults, nodes }),
     readers: true,
@@ -100,11 +102,11 @@ export function planOf(
     schedule: null,
     noiseSeed: seed,
     livenessMs: 0,
-    nemesisIntervalMs: Math.round(flags.nemesisInterval * 1_000),
+    nemesisIntervalMs: Math.round(flags.faultInterval * 1_000),
     checkerTimeoutMs: Math.round(flags.checkerTimeout * 1_000),
     seed,
     startedAt: startedAt.toISOString(),
-    reproduce: reproduceCommand(flags, seed, system),
+    reproduce: faultlineCommand(runArguments(flags, seed, system)),
     versions: { faultline: packageVersion(), node: process.version },
   };
 }
@@ -116,7 +118,7 @@ function logPatternsOf(flags: RunFlags, system: System): Pick<Plan, "failOnLog" 
 }
 
 export function nodeCountOf(flags: RunFlags, system: System): number {
-  return layoutOf(flags, system, settingsOf(flags.set)).nodes.length;
+  return layoutOf(flags, system, flags.settings).nodes.length;
 }
 
 /** For an existing cluster, the driver depends on where the nodes run, not on `--on`. */
@@ -239,25 +241,24 @@ function checkedBugs(names: readonly string[], system: System): readonly string[
   return names;
 }
 
-function settingsOf(pairs: readonly string[]): Readonly<Record<string, string>> {
-  return Object.fromEntries(
-    pairs.flatMap(splitPairs).map((pair) => {
-      const at = pair.indexOf("=");
-      if (at < 1)
-        throw new UsageError(`--set ${pair}: expected key=value`, {
-          hint: "For example: --set election-timeout-ms=500",
-        });
-      return [pair.slice(0, at), pair.slice(at + 1)];
-    }),
-  );
+function ppmOf(percent: number): number {
+  return Math.round(percent * 10_000);
 }
 
-/** Splits `n=3,r=2,w=2` into three pairs. A comma that is not followed by `key=` is part of the value. */
-function splitPairs(text: string): readonly string[] {
-  return text.split(/,(?=[a-z][a-z0-9-]*=)/);
+function thresholdsOf({ thresholds }: RunFlags): Pick<Plan, "thresholds"> {
+  const limits = Object.entries(thresholds).map(([name, text]) => [name, durationMs(text)]);
+  return limits.length === 0 ? {} : { thresholds: Object.fromEntries(limits) };
 }
 
-function concurrencyOf({ concurrency }: RunFlags, nodeCount: number): number {
+function invariantsOf({ invariants, on }: RunFlags): Pick<Plan, "ignoresInvariants"> {
+  if (invariants) return {};
+  if (on === "sim") return { ignoresInvariants: true };
+  throw new UsageError(`--no-invariants does not work with --on ${on}`, {
+    hint: "Only the simulator checks the nodes' internal state. Remove the flag, or pass --on sim.",
+  });
+}
+
+export function concurrencyOf({ concurrency }: RunFlags, nodeCount: number): number {
   const given = Number.parseInt(concurrency, 10);
   const count = concurrency.endsWith("n") ? given * nodeCount : given;
   if (count <= MOST.clients) return count;

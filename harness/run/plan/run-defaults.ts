@@ -1,24 +1,20 @@
-import { DEFAULT_TRANSACTION_SHAPE } from "../../core/plans/plan.ts";
+import { mapOptions } from "../../options/option.ts";
+import type { Given } from "../../options/parse-options.ts";
+import { RUN_FLAGS } from "../../options/run-options.ts";
+import type { System } from "../../system/system.ts";
 
-/** Every command loads these for its help and its hints, so this file must not import the systems. */
-export const RUN_DEFAULTS = {
-  nemesisInterval: 5,
-  failoverTimeout: 30,
-  on: "local",
-  concurrency: "2n",
-  rate: 200,
-  timeLimit: 20,
-  keyCount: 5,
-  minTxnLength: DEFAULT_TRANSACTION_SHAPE.minLength,
-  maxTxnLength: DEFAULT_TRANSACTION_SHAPE.maxLength,
-  maxWritesPerKey: DEFAULT_TRANSACTION_SHAPE.maxWritesPerKey,
-  keyDist: DEFAULT_TRANSACTION_SHAPE.keyDistribution,
-  latency: 0,
-  latencyDist: "constant",
-  loss: 0,
-  duplicate: 0,
-  reorder: 0,
-  testCount: 1,
-  checkerTimeout: 60,
-  out: "results",
-} as const;
+const MAELSTROM_TXN_KEY_COUNT = 10;
+const TXN_WORKLOAD = /^(txn-)?(list-append|rw-register)$/;
+
+export const RUN_DEFAULTS: Given = mapOptions(RUN_FLAGS, (it) => it.default);
+
+/** The default options for this system. A `--bin` program gets Maelstrom's, which its users expect. */
+export function defaultsOf({ bin, workload }: Given, system?: Pick<System, "runDefaults">): Given {
+  if (bin !== undefined)
+    return {
+      ...mapOptions(RUN_FLAGS, (it) => it.withBin ?? it.default),
+      ...(TXN_WORKLOAD.test(String(workload)) && { keyCount: MAELSTROM_TXN_KEY_COUNT }),
+    };
+  const { nemesisInterval, ...own } = system?.runDefaults ?? {};
+  return { ...RUN_DEFAULTS, ...(nemesisInterval && { faultInterval: nemesisInterval }), ...own };
+}

@@ -1,5 +1,5 @@
 import type { Plan } from "../../core/plans/plan.ts";
-import { defaultsOf } from "./run-request.ts";
+import { defaultsOf } from "./run-defaults.ts";
 
 /**
  * The command that repeats a run. In older plans, `--bin` programs had the same defaults as other systems, so the
@@ -10,9 +10,9 @@ export function updatedReproduceCommand(plan: Plan): string {
   const seedAt = reproduce.indexOf(" --seed ");
   if (binary === null || seedAt < 0) return reproduce;
   const defaults = defaultsOf({ bin: binary.path, workload: plan.workload });
-  const flags = reproduce.slice(0, seedAt);
+  const flags = reproduce.slice(0, seedAt).replaceAll(" --nemesis-interval ", " --fault-interval ");
   const omitted = [
-    ["--nemesis-interval", plan.nemesisIntervalMs / 1_000, defaults.nemesisInterval],
+    ["--fault-interval", plan.nemesisIntervalMs / 1_000, defaults.faultInterval],
     ["--concurrency", concurrency, nodes.length],
     ["--rate", plan.rate, defaults.rate],
     ["--time-limit", plan.timeLimitMs / 1_000, defaults.timeLimit],

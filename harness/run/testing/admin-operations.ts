@@ -21,7 +21,7 @@ export async function expectAdminOperations(driver: Driver, request: object): Pr
   // Keep the client load low, so that it does not slow down the admin operations.
   const given = {
     nemesis: ADMIN_FAULTS,
-    nemesisInterval: 1,
+    faultInterval: 1,
     rate: 20,
     set: ["initial-members=3"],
     json: false,

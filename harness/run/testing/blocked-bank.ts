@@ -36,7 +36,7 @@ export async function expectBlockingReported(on: string, driver: Driver): Promis
 
 async function bankWithKills(on: string, driver: Driver, seed: number): Promise<RunData> {
   const request = { system: "two-phase-commit", workload: "bank", nemesis: "kill", on };
-  const load = { nodeCount: 3, concurrency: 12, rate: 400, timeLimit: 6, nemesisInterval: 2 };
+  const load = { nodeCount: 3, concurrency: 12, rate: 400, timeLimit: 6, faultInterval: 2 };
   const flags = parseRunFlags({ ...RUN_DEFAULTS, ...request, ...load, json: false });
   const plan = builtInPlan(flags, seed, new Date(0), driver.capabilities);
   const testCase = builtInCase(plan);

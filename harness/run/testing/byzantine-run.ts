@@ -10,7 +10,7 @@ import { runForHistory } from "./run-for-history.ts";
 
 /** Expects a live run to make a node Byzantine and heal it, and the history to stay linearizable. */
 export async function expectByzantineTolerated(driver: Driver, request: object): Promise<void> {
-  const given = { system: pbftKv.name, nemesis: "byzantine", nemesisInterval: 2, json: false };
+  const given = { system: pbftKv.name, nemesis: "byzantine", faultInterval: 2, json: false };
   const flags = parseRunFlags({ ...RUN_DEFAULTS, ...given, ...request });
   const testCase = builtInCase(builtInPlan(flags, 5, new Date(), driver.capabilities));
   const history = await runForHistory(driver, testCase);

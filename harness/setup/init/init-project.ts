@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { UsageError } from "../../core/errors.ts";
 import { writeWhole } from "../../history/files.ts";
-import { shellWord } from "../../run/plan/run-arguments.ts";
+import { shellWord } from "../../options/command-line.ts";
 import { CONFIG_FILE } from "../../system/load-config.ts";
 import type { Registry } from "../../system/registry.ts";
 import { configurationFor, MARK } from "./configuration.ts";

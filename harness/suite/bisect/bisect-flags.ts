@@ -1,26 +1,27 @@
-import { z } from "zod";
-import { UsageError } from "../../core/errors.ts";
+import { positive, text } from "../../options/kinds.ts";
+import { option, type ValuesOf } from "../../options/option.ts";
+import { JSON_FLAG } from "../../options/run-options.ts";
 
-const bisectFlagsSchema = z.object({
-  suite: z.string(),
-  cell: z.coerce.string(),
-  good: z.coerce.string(),
-  bad: z.coerce.string(),
-  rate: z.coerce.number().positive().max(1).optional(),
-  build: z.string(),
-  faultline: z.string(),
-  out: z.string(),
-  json: z.boolean(),
-});
-export type BisectFlags = z.infer<typeof bisectFlagsSchema>;
+const REQUIRED = { isPositional: true, isRequired: true } as const;
 
-/** @throws UsageError naming each bad flag, its value and what was expected. */
-export function parseBisectFlags(argv: Readonly<Record<string, unknown>>): BisectFlags {
-  const parsed = bisectFlagsSchema.safeParse(argv);
-  if (parsed.success) return parsed.data;
-  const problems = parsed.error.issues.map(
-    ({ path, message }) =>
-      `--${String(path[0])} ${JSON.stringify(argv[String(path[0])])}: ${message}`,
-  );
-  throw new UsageError(problems.join("\n"), { hint: "faultline bisect --help lists all flags." });
-}
+export const BISECT_FLAGS = {
+  suite: option(text("a name"), "the suite that found the violation", REQUIRED),
+  job: option(text("a job ID"), "a job ID or a fingerprint", REQUIRED),
+  good: option(text("a commit"), "a passing commit", { isRequired: true }),
+  bad: option(text("a commit"), "a failing commit", { default: "HEAD" }),
+  reproductionRate: option(positive(1), "how often the violation reproduces, 0 to 1", {
+    formerly: "rate",
+    defaultText: "as measured by the suite",
+  }),
+  build: option(
+    text("a command", /^/),
+    "command that builds a checkout; a commit is skipped if it fails",
+    { default: "npm ci --silent && npm run --silent build" },
+  ),
+  faultline: option(text("a command"), "command that runs Faultline in a checkout", {
+    default: "npx faultline",
+  }),
+  out: option(text("a path"), "suites folder", { default: "results/suites" }),
+  ...JSON_FLAG,
+};
+export type BisectFlags = ValuesOf<typeof BISECT_FLAGS>;

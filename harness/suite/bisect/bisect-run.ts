@@ -29,7 +29,7 @@ export async function bisectJob(
   printStatus: (message: string) => void,
 ): Promise<Bisected> {
   const line = failingLine(flags);
-  const rate = flags.rate ?? line.hits / line.tries;
+  const rate = flags.reproductionRate ?? line.hits / line.tries;
   const { missed, repeats } = repeatsFor(rate);
   const command = `${flags.faultline} ${line.result.reproduce.replace(/^npx faultline /, "")}`;
   const commits = await commitsBetween(flags);
@@ -48,12 +48,12 @@ export async function bisectJob(
 }
 
 /** Returns the most recent violation of the given job or fingerprint. */
-function failingLine({ cell, out, suite }: BisectFlags): ResultLine {
+function failingLine({ job, out, suite }: BisectFlags): ResultLine {
   const log = readResultsLog(new SuiteFolder(out, suite).log);
   const failed = log.filter(({ fingerprint }) => fingerprint !== null);
-  const line = failed.findLast((each) => each.cell === cell || each.fingerprint === cell);
+  const line = failed.findLast((each) => each.cell === job || each.fingerprint === job);
   if (line) return line;
-  throw unknownName("failing job or fingerprint", cell, [
+  throw unknownName("failing job or fingerprint", job, [
     ...new Set(failed.flatMap((each) => [each.cell, each.fingerprint ?? ""])),
   ]);
 }

@@ -37,7 +37,7 @@ export const cassandra: DefinedSystem = defineSystem({
   readyTimeout: 180,
   setup,
   client: CassandraClient,
-  runDefaults: { nemesisInterval: 10, timeLimit: 55 },
+  runDefaults: { faultInterval: 10, timeLimit: 55 },
   settings: SETTINGS.list,
   checkSettings: SETTINGS.read,
   workloads: ["register", "set", "queue", "sessions"],

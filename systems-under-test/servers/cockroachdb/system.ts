@@ -30,7 +30,7 @@ export const cockroachdb: DefinedSystem = defineSystem({
   setup: (cluster) => createTable(cluster, connectToCockroach),
   client: sqlClient(COCKROACH_DIALECT),
   // Other nodes need a few seconds to take over a failed node's ranges.
-  runDefaults: { nemesisInterval: 10, timeLimit: 55 },
+  runDefaults: { faultInterval: 10, timeLimit: 55 },
   versionCommand: ["cockroach", "version"],
   settings: SETTINGS.list,
   checkSettings: SETTINGS.read,

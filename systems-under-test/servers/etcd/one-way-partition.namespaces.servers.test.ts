@@ -6,8 +6,7 @@ import { execa } from "execa";
 import { expect, test } from "vitest";
 import { openLocalDriver } from "../../../harness/run/drivers/local.ts";
 import { createRunFolder } from "../../../harness/run/folder/run-folder.ts";
-import { RUN_DEFAULTS } from "../../../harness/run/plan/run-defaults.ts";
-import { runFlagsSchema } from "../../../harness/run/plan/run-request.ts";
+import { runFlagsOf } from "../../../harness/run/plan/run-request.ts";
 import { builtInCase, builtInPlan } from "../../../harness/run/testing/built-in.ts";
 import { etcd } from "./system.ts";
 
@@ -18,13 +17,7 @@ const LINKS = ["n1->n2", "n1->n3", "n2->n1", "n2->n3", "n3->n1", "n3->n2"];
 test("a one-way partition blocks all bytes in that direction, whichever node connected, and etcd logs it", async () => {
   const out = realpathSync(mkdtempSync(join(tmpdir(), "faultline-one-way-")));
   const driver = await openLocalDriver(etcd, 3, {});
-  const flags = runFlagsSchema.parse({
-    ...RUN_DEFAULTS,
-    system: "etcd",
-    json: false,
-    args: [],
-    out,
-  });
+  const flags = runFlagsOf({ system: "etcd", out });
   const plan = builtInPlan(flags, 1, new Date(), driver.capabilities);
   const folder = createRunFolder(out, plan);
   const { cluster } = driver.stage(builtInCase(plan), folder);

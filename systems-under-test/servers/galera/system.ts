@@ -28,7 +28,7 @@ export const galera: DefinedSystem = defineSystem({
   recover,
   client: sqlClient({ ...DIALECT, begin: () => ["START TRANSACTION"] }),
   // Nodes detect a failed peer after 1.5 seconds.
-  runDefaults: { nemesisInterval: 10, concurrency: "8n", timeLimit: 40 },
+  runDefaults: { faultInterval: 10, concurrency: "8n", timeLimit: 40 },
   versionCommand: ["mariadbd", "--version"],
   settings: SETTINGS.list,
   checkSettings(settings, version) {

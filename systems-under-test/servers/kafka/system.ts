@@ -29,7 +29,7 @@ export const kafka: DefinedSystem = defineSystem({
   },
   readyTimeout: 90,
   client: KafkaClient,
-  runDefaults: { nemesisInterval: 10, timeLimit: 55 },
+  runDefaults: { faultInterval: 10, timeLimit: 55 },
   settings: SETTINGS.list,
   checkSettings: SETTINGS.read,
   workloads: ["messages"],

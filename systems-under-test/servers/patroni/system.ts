@@ -44,7 +44,7 @@ export const patroni: DefinedSystem = defineSystem({
   }),
   // A partitioned primary is replaced after 5 s, and the new primary then has to restart.
   failoverTime: 10,
-  runDefaults: { nemesisInterval: 40, timeLimit: 60 },
+  runDefaults: { faultInterval: 40, timeLimit: 60 },
   versionCommand: ["patroni", "--version"],
   settings: SETTINGS.list,
   checkSettings: SETTINGS.read,

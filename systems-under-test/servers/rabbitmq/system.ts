@@ -32,7 +32,7 @@ export const rabbitmq: DefinedSystem = defineSystem({
   readyTimeout: 120,
   client: RabbitmqClient,
   // Nodes detect a failed peer after one second, and need several more to restart.
-  runDefaults: { nemesisInterval: 10, timeLimit: 45 },
+  runDefaults: { faultInterval: 10, timeLimit: 45 },
   // Each queue has a leader, and the other nodes need several seconds to detect its failure.
   failoverTime: 10,
   // A node on the minority side of a partition stops itself, and has to restart.

@@ -52,7 +52,7 @@ export const seaweedfs: DefinedSystem = defineSystem({
   // Writes stall until the masters have a leader and the volume servers have found it.
   rejoinTime: 30,
   // Each of the three default faults is followed by the time to rejoin.
-  runDefaults: { concurrency: "4n", nemesisInterval: 30, timeLimit: 120 },
+  runDefaults: { concurrency: "4n", faultInterval: 30, timeLimit: 120 },
   settings: SETTINGS.list,
   checkSettings: SETTINGS.read,
   workloads: ["register", "queue", "sessions"],

@@ -15,7 +15,7 @@ export function argumentsOf(
     ...["run", name],
     ...(workload === workloads?.[0] ? [] : ["-w", workload]),
     ...(set.length === 0 ? [] : ["--set", set.join()]),
-    ...(faults === undefined ? [] : ["--nemesis", faults.join() || "none"]),
+    ...(faults === undefined ? [] : ["--faults", faults.join() || "none"]),
     ...(timeLimit === undefined ? [] : ["--time-limit", String(timeLimit)]),
   ];
 }

@@ -46,7 +46,7 @@ export const eventStore: DefinedSystem = defineSystem({
     assumptions: "every state equals a replay of the log, if the store recovers with its disk",
   }),
   callTimeout: 2,
-  runDefaults: { rate: 100, nemesisInterval: 1 },
+  runDefaults: { rate: 100, faultInterval: 1 },
   bugs: BUGS,
   configurations: [
     {

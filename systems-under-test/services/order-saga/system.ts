@@ -38,7 +38,7 @@ export const orderSaga: DefinedSystem = defineSystem({
       "every order ends complete or fully compensated, if each service recovers with its disk",
   }),
   callTimeout: 2,
-  runDefaults: { concurrency: "6", rate: 100, nemesisInterval: 1 },
+  runDefaults: { concurrency: "6", rate: 100, faultInterval: 1 },
   bugs: BUGS,
   configurations: [
     {

@@ -1,0 +1,46 @@
+import type { Plan } from "../core/plans/plan.ts";
+import type { VARIED } from "../options/run-options.ts";
+import { traitsOf } from "../run/drivers/node-traits.ts";
+import { concurrencyOf } from "../run/plan/plan.ts";
+import type { HuntFlags } from "./hunt-request.ts";
+
+/** The field of a plan that each option decides. One option of transactions fixes their whole shape. */
+const FIELDS = {
+  concurrency: "concurrency",
+  rate: "rate",
+  keyCount: "keyCount",
+  valueCount: "valueCount",
+  minTxnLength: "transactions",
+  maxTxnLength: "transactions",
+  maxWritesPerKey: "transactions",
+  keyDist: "transactions",
+  faultInterval: "nemesisIntervalMs",
+  latency: "latency",
+  latencyDist: "latency",
+  loss: "lossPpm",
+  duplicate: "duplicatePpm",
+  reorder: "reorderPpm",
+} as const satisfies Record<keyof typeof VARIED, keyof Plan>;
+
+/**
+ * Replaces what a seed has sampled with the values that the user gave.
+ * @param usual the plan that `run` makes of the same options.
+ */
+export function withFixedOptions(
+  sampled: Plan,
+  usual: Plan,
+  { fixed, run, subject }: HuntFlags,
+): Plan {
+  const { kind, meanMs } = sampled.latency;
+  const source = {
+    ...usual,
+    ...(fixed.concurrency !== undefined && {
+      concurrency: concurrencyOf(run, traitsOf(subject.system).clientNodes(sampled.nodes).length),
+    }),
+    ...(fixed.latency === undefined && {
+      latency: { kind: kind === "none" ? kind : run.latencyDist, meanMs },
+    }),
+  };
+  const fields = Object.entries(FIELDS).filter(([name]) => Reflect.get(fixed, name) !== undefined);
+  return { ...sampled, ...Object.fromEntries(fields.map(([, field]) => [field, source[field]])) };
+}

@@ -1,0 +1,84 @@
+// The options of a hunt: those of its search, and those that it shares with a run.
+
+import { MOST } from "../core/plans/limits.ts";
+import { integer, number, oneOf, positive, text } from "./kinds.ts";
+import { inGroup, mapOptions, type Option, option, toggle } from "./option.ts";
+import { COMMON, JSON_FLAG, RUN_FLAGS, SUBJECT, VARIED } from "./run-options.ts";
+
+export const DEFAULT_BUDGET_S = 60;
+
+export const SEARCH = inGroup("Search", {
+  seeds: option(integer(1, MOST.runs), "number of runs", {
+    defaultText: "as many as fit in the budget",
+  }),
+  budget: option(positive(MOST.timeLimitS, "a number of seconds"), "seconds to search", {
+    formerly: "timeLimit",
+    defaultText: `${DEFAULT_BUDGET_S}; unlimited with --seeds`,
+  }),
+  runTime: option(
+    number(0.1, 3_600, "a number of seconds"),
+    "maximum simulated seconds of faults per run",
+    { defaultText: "8; 4 for Node.js services" },
+  ),
+  jobs: option(integer(1, MOST.jobs), "number of simulator processes", {
+    short: "j",
+    defaultText: "one per core",
+  }),
+  keepGoing: toggle("collect all distinct violations instead of stopping at the first"),
+  shrink: toggle("reduce a failing run to the smallest run with the same violation", {
+    default: true,
+  }),
+});
+
+/** Without their defaults, so that a value is there only if the user gave it. */
+type Varied = {
+  [Name in keyof typeof VARIED]: (typeof VARIED)[Name] extends Option<infer Input, infer Value>
+    ? Option<Input, Value | undefined>
+    : never;
+};
+
+/** The options of each run of a hunt. */
+const EACH_RUN = {
+  ...SUBJECT,
+  nodeCount: { ...SUBJECT.nodeCount, defaultText: "varies by seed; 3 for Node.js services" },
+  settings: { ...SUBJECT.settings, defaultText: "varies by seed" },
+  seed: { ...SUBJECT.seed, group: "Search" as const, help: "the first seed", defaultText: "1" },
+  faults: { ...SUBJECT.faults, default: "all", defaultText: "all; each seed uses some of them" },
+  ...(mapOptions(VARIED, ({ default: _, ...it }) => ({
+    ...it,
+    defaultText: "varies by seed",
+  })) as Varied),
+  ...COMMON,
+  checkerTimeout: { ...COMMON.checkerTimeout, default: 20 },
+};
+
+/** The options of `hunt()`. */
+export const HUNT_OPTIONS = {
+  ...EACH_RUN,
+  ...SEARCH,
+  ...inGroup("System", {
+    on: option(oneOf(["sim"]), "driver: a hunt is always simulated", { default: "sim" }),
+  }),
+};
+
+/** The flags of `faultline hunt`. */
+export const HUNT_FLAGS = {
+  system: {
+    ...RUN_FLAGS.system,
+    help: "a built-in system (see: faultline list systems), or a Node.js service defined in faultline.config.ts",
+  },
+  ...HUNT_OPTIONS,
+  ...inGroup("Search", {
+    redis: option(
+      text("a URL"),
+      "split the seeds among the machines that run `faultline suite work` with this Redis URL",
+    ),
+  }),
+  ...inGroup("System", {
+    everyBug: toggle("hunt for each planted bug of the system in turn, and print a table"),
+    everyConfiguration: toggle(
+      "hunt in each configuration of the system, and print which consistency models held",
+    ),
+  }),
+  ...JSON_FLAG,
+};

@@ -1,0 +1,43 @@
+import { expect, test } from "vitest";
+import { HUNT_OPTIONS } from "./hunt-options.ts";
+import { defaultTextOf, flagOf, GROUPS } from "./option.ts";
+import { RUN_OPTIONS, SUITE_OPTIONS } from "./run-options.ts";
+
+const INTRODUCTION = `# Options
+
+An option has the same meaning as a flag, in \`run()\` and \`hunt()\`, and in the \`run\` field of a [suite](configuration.md#suites).
+Times are in seconds unless the description gives another unit. [Command line](cli.md) also has the flags that are not options.
+
+\`\`\`ts
+await run({ system: "raft-kv", faults: ["kill"], faultInterval: 2, settings: { "heartbeat-ms": 40 } });
+// The same as: faultline run raft-kv --faults kill --fault-interval 2 --set heartbeat-ms=40
+\`\`\`
+
+In code, a repeatable flag is a list, and \`key=value\` pairs are an object. Where a hunt's default varies by seed, a value that you give
+applies to all seeds. One of \`minTxnLength\`, \`maxTxnLength\`, \`maxWritesPerKey\` and \`keyDist\` fixes all four.
+
+<!-- Generated. To update: npx vitest run options-page --update -->
+`;
+const HEAD = "| option | flag | in | meaning | default |\n|---|---|---|---|---|";
+const PLACES = { run: RUN_OPTIONS, hunt: HUNT_OPTIONS, suite: SUITE_OPTIONS };
+const ALL = Object.entries({ ...HUNT_OPTIONS, ...RUN_OPTIONS });
+
+function rowOf([name, option]) {
+  const places = Object.keys(PLACES).filter((place) => name in PLACES[place]);
+  const usual = defaultTextOf(option) ?? (option.type === "boolean" ? "false" : "none");
+  const inHunts = (name in HUNT_OPTIONS && defaultTextOf(HUNT_OPTIONS[name])) || usual;
+  const former = option.formerly ? ` (also \`${option.formerly}\`)` : "";
+  const meaning = option.help.replaceAll(/(?<![\w`])--[a-z-]+/g, "`$&`");
+  const defaults = inHunts === usual ? usual : `${usual}. In a hunt: ${inHunts}`;
+  return `| \`${name}\`${former} | \`--${flagOf(name, option)}\` | ${places.join(", ")} | ${meaning} | ${defaults} |`;
+}
+
+test("docs/options.md shows every option", async () => {
+  const sections = GROUPS.flatMap((group) => {
+    const rows = ALL.filter(([, option]) => option.group === group).map(rowOf);
+    return rows.length === 0 ? [] : `## ${group}\n\n${HEAD}\n${rows.join("\n")}\n`;
+  });
+  const page = [INTRODUCTION, ...sections].join("\n");
+  for (const [name] of ALL) expect(page).toContain(`| \`${name}\``);
+  await expect(page).toMatchFileSnapshot("../../docs/options.md");
+});

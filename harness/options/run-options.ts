@@ -1,0 +1,328 @@
+// The options of a run. The section of an entry decides which commands, API functions and suite keys have it.
+
+import { z } from "zod";
+import { currentBugNames } from "../api/compat/old-names.ts";
+import { logPatternSchema } from "../core/history/log-lines.ts";
+import { MOST } from "../core/plans/limits.ts";
+import { DEFAULT_TRANSACTION_SHAPE, KEY_DISTRIBUTIONS } from "../core/plans/plan.ts";
+import { durationMs, THRESHOLD_NAMES, type ThresholdName } from "../core/plans/thresholds.ts";
+import { TOPOLOGY_NAMES } from "../core/plans/topology.ts";
+import type { ClaimedModel } from "../core/verdicts/consistency.ts";
+import {
+  commaSeparated,
+  integer,
+  type Kind,
+  listOf,
+  number,
+  oneOf,
+  pairs,
+  positive,
+  text,
+} from "./kinds.ts";
+import { inGroup, option, toggle } from "./option.ts";
+
+const SHAPE = DEFAULT_TRANSACTION_SHAPE;
+const seconds = (min: number) => number(min, MOST.timeLimitS, "a number of seconds");
+const percent = number(0, 100, "a percentage");
+const logPatterns = listOf<RegExp | string, string>({
+  expected: "a regular expression",
+  schema: logPatternSchema,
+});
+
+const settings = pairs<
+  Readonly<Record<string, string | number | boolean>>,
+  Readonly<Record<string, string>>
+>("key=value, such as election-timeout-ms=500", z.record(z.string(), z.string()));
+
+type Durations = Readonly<Partial<Record<ThresholdName, string>>>;
+const thresholds = pairs<Durations, Durations>(
+  `NAME=TIME, such as latency-p99=50ms or recovery=2s, for one of ${THRESHOLD_NAMES.join(", ")}`,
+  z.partialRecord(
+    z.enum(THRESHOLD_NAMES),
+    z.stringFormat("duration", (it) => durationMs(it) !== null),
+  ),
+);
+
+const bugs: Kind<readonly string[], readonly string[]> = {
+  expected: "the name of a planted bug",
+  schema: commaSeparated("").schema.transform((it) => currentBugNames(it.match(/[^,]+/g) ?? [])),
+  isRepeatable: true,
+};
+
+const availability: Kind<number | "total", number> = {
+  expected: "a fraction from 0 to 1, or total",
+  schema: z.union([z.literal("total").transform(() => 1), number(0, 1).schema]),
+};
+
+/** What is tested. For `run` and `hunt`; a suite has its axes instead. */
+export const SUBJECT = {
+  ...inGroup("Workload", {
+    workload: option(
+      text("a name"),
+      "the operations that clients run (see: faultline list workloads)",
+      { short: "w", defaultText: "depends on the system" },
+    ),
+    // The maximum keeps the following seeds within the safe integers.
+    seed: option(
+      integer(0, 2 ** 52),
+      "seed for all random choices of the workload and the faults",
+      { defaultText: "random" },
+    ),
+  }),
+  ...inGroup("Faults", {
+    faults: option(
+      commaSeparated("partition,kill"),
+      "faults to inject: a comma-separated list, all or none (see: faultline list faults). Aim a fault with target, between or duration, as in kill:target=worker,partition:target=db:duration=3s. Make it wait for a trigger with after=/LOG PATTERN/, after=leader-change, after=restart or after=rare-log",
+      {
+        formerly: "nemesis",
+        defaultText:
+          "those of partition, kill, pause, power-loss, packet and byzantine that the system and driver support; none with --bin",
+      },
+    ),
+  }),
+  ...inGroup("System", {
+    config: option(text("a path"), "file that defines your own systems", {
+      defaultText: "faultline.config.ts",
+    }),
+    nodeCount: option(integer(1, MOST.nodes), "number of nodes", {
+      defaultText: "5, or the system's usual cluster size",
+    }),
+    bugs: option(
+      bugs,
+      "planted bugs to enable, which are deliberate bugs in a built-in system (see: faultline list bugs)",
+      { flag: "bug", default: [] },
+    ),
+    settings: option(settings, "system settings, as key=value (see: faultline list settings)", {
+      flag: "set",
+      default: {},
+    }),
+  }),
+  ...inGroup("Output", {
+    out: option(text("a path"), "folder to write run folders to", { default: "results" }),
+  }),
+};
+
+/** For `run`, `hunt` and suites. A hunt varies each by seed unless it is given; see `hunt/fixed-options.ts`. */
+export const VARIED = {
+  ...inGroup("Workload", {
+    concurrency: option(
+      text<number | `${number}n`>(
+        "a number of clients such as 10, or 2n for two per node",
+        /^[1-9]\d*n?$/,
+      ),
+      "number of clients; 2n means two per node",
+      { default: "2n", withBin: "1n" },
+    ),
+    rate: option(number(0, MOST.rate), "average operations per second, over all clients", {
+      default: 200,
+      withBin: 5,
+    }),
+    keyCount: option(integer(1, MOST.keys), "number of keys", {
+      default: 5,
+      defaultText: "5; 10 with --bin and transactions",
+    }),
+    valueCount: option(integer(1), "number of distinct values to write, starting at 0", {
+      defaultText: "every value is unique",
+    }),
+    minTxnLength: option(
+      integer(1, MOST.transactionLength),
+      "minimum micro-operations per transaction",
+      { default: SHAPE.minLength },
+    ),
+    maxTxnLength: option(
+      integer(1, MOST.transactionLength),
+      "maximum micro-operations per transaction",
+      { default: SHAPE.maxLength },
+    ),
+    maxWritesPerKey: option(
+      integer(1),
+      "transactional writes to a key before a new key replaces it",
+      { default: SHAPE.maxWritesPerKey },
+    ),
+    keyDist: option(
+      oneOf(KEY_DISTRIBUTIONS),
+      "key distribution in transactions: exponential or uniform",
+      { default: SHAPE.keyDistribution },
+    ),
+  }),
+  ...inGroup("Faults", {
+    faultInterval: option(seconds(0.1), "average seconds between two faults of the same type", {
+      formerly: "nemesisInterval",
+      default: 5,
+      withBin: 10,
+    }),
+  }),
+  ...inGroup("Network", {
+    latency: option(number(0, MOST.latencyMs), "mean delay between nodes, in milliseconds", {
+      default: 0,
+    }),
+    latencyDist: option(
+      oneOf(["constant", "uniform", "exponential"]),
+      "delay distribution: constant, uniform or exponential",
+      { default: "constant" },
+    ),
+    loss: option(percent, "percent of messages between nodes that are lost", { default: 0 }),
+    duplicate: option(percent, "percent of messages between nodes that are delivered twice", {
+      default: 0,
+    }),
+    reorder: option(percent, "percent of messages between nodes that may arrive out of order", {
+      default: 0,
+    }),
+  }),
+};
+
+/** For `run`, `hunt` and suites. */
+export const COMMON = {
+  ...inGroup("Workload", {
+    topology: option(
+      oneOf(TOPOLOGY_NAMES),
+      `neighbor topology for broadcast: ${TOPOLOGY_NAMES.join(", ")}`,
+      { defaultText: "grid" },
+    ),
+  }),
+  ...inGroup("Faults", {
+    failoverTimeout: option(
+      seconds(0),
+      "maximum seconds that a fault on the leader waits for another node to lead; a run without --time-limit is extended by up to this much",
+      { default: 30 },
+    ),
+    flipFlop: toggle(
+      "inject and heal faults at random times, as Maelstrom does, instead of in targeted scenarios",
+    ),
+    unboundedCorruption: toggle(
+      "let the corruption and byzantine faults hit any data on any number of nodes, which no system is guaranteed to survive",
+      { formerly: "unboundedDamage" },
+    ),
+  }),
+  ...inGroup("Checking", {
+    consistencyModels: option(
+      commaSeparated<string | readonly ClaimedModel[]>("sequential,causal"),
+      "comma-separated consistency models to check",
+      { defaultText: "those that the system claims, or else strict-serializable for transactions" },
+    ),
+    availability: option(
+      availability,
+      "fraction of operations that must succeed: 0 to 1, or total",
+      { defaultText: "no minimum" },
+    ),
+    thresholds: option(
+      thresholds,
+      `time limits such as latency-p99=50ms, for: ${THRESHOLD_NAMES.join(", ")}`,
+      { flag: "threshold", default: {} },
+    ),
+    failOnLog: option(
+      logPatterns,
+      "a regular expression for node log lines that make the run invalid; panics and failed assertions always do",
+      { default: [] },
+    ),
+    ignoreLog: option(
+      logPatterns,
+      "a regular expression for node log lines that never make the run invalid",
+      { default: [] },
+    ),
+    invariants: toggle(
+      "in the simulator: check the nodes' internal state after every event; --no-invariants checks only the client history",
+      { default: true },
+    ),
+    checkerTimeout: option(
+      positive(MOST.timeLimitS, "a number of seconds"),
+      "seconds allowed for checking the history of a run",
+      { default: 60 },
+    ),
+  }),
+};
+
+/** For `run` and suites. */
+export const SINGLE_RUNS = {
+  ...inGroup("Workload", {
+    timeLimit: option(seconds(1), "seconds to run the workload and the faults", {
+      default: 20,
+      withBin: 60,
+    }),
+    testCount: option(
+      integer(1, MOST.runs),
+      "number of runs, with consecutive seeds; stops at the first violation",
+      { default: 1 },
+    ),
+  }),
+  ...inGroup("Faults", {
+    partitionPort: option(
+      listOf(integer(1, 65_535)),
+      "with --on docker or kubernetes: partition only this port",
+      { default: [], defaultText: "all ports" },
+    ),
+  }),
+  ...inGroup("Checking", {
+    checkDeterminism: toggle(
+      "with --on sim: first run the plan twice, and report the first event that differs",
+    ),
+  }),
+  ...inGroup("Output", {
+    telemetry: toggle(
+      "send operations and faults to the OpenTelemetry collector at OTEL_EXPORTER_OTLP_ENDPOINT",
+    ),
+  }),
+};
+
+/** For `run` and `replay`. */
+export const DRIVER = {
+  ...inGroup("System", {
+    on: option(
+      oneOf(["local", "docker", "kubernetes", "sim"]),
+      "driver: local (processes), docker (containers), kubernetes (pods) or sim (deterministic simulator)",
+      { default: "local" },
+    ),
+  }),
+  ...inGroup("Kubernetes", {
+    context: option(
+      text("a name"),
+      "on Kubernetes: the context of your kubeconfig; the current one is never used",
+    ),
+    registry: option(
+      text("a prefix such as registry.example.com/team", /^\w[\w.-]*(:\d+)?(\/[\w.-]+)*\/?$/),
+      "on Kubernetes: push the images that Faultline builds here, as in registry.example.com/team",
+      { defaultText: "the cluster's machines already have them" },
+    ),
+  }),
+};
+
+/** For `run` and `challenge`. */
+export const LOGS = inGroup("Output", {
+  logStderr: toggle("show the nodes' stderr during the run"),
+  logNetSend: toggle("with --on local: show each message when it is sent"),
+  logNetRecv: toggle("with --on local: show each message when it is received"),
+});
+
+export const JSON_FLAG = inGroup("Output", { json: toggle("print the result as JSON on stdout") });
+
+/** The keys of a suite's `run`. */
+export const SUITE_OPTIONS = { ...VARIED, ...COMMON, ...SINGLE_RUNS };
+
+/** The options of `run()`. */
+export const RUN_OPTIONS = { ...SUBJECT, ...DRIVER, ...SUITE_OPTIONS, ...LOGS };
+
+/** The flags of `faultline run`. */
+export const RUN_FLAGS = {
+  system: option(
+    text("a name"),
+    "a built-in system (see: faultline list systems), or one defined in faultline.config.ts",
+    { isPositional: true },
+  ),
+  ...inGroup("System", {
+    bin: option(
+      text("a path"),
+      "test this Maelstrom program instead of a named system; pass its arguments after --",
+    ),
+    nodes: option(commaSeparated("a,b,c"), "with --bin: comma-separated node names", {
+      defaultText: "n1 to n5",
+    }),
+    initTimeout: option(seconds(0.1), "with --bin: seconds that a node has to respond to init", {
+      defaultText: "10",
+    }),
+  }),
+  ...RUN_OPTIONS,
+  ...inGroup("Kubernetes", {
+    dryRun: toggle("check the permissions, print what the run would touch, and change nothing"),
+  }),
+  ...JSON_FLAG,
+};
