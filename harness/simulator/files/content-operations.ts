@@ -1,7 +1,11 @@
 import { constants, type Stats } from "node:fs";
 import {
+  buffersOf,
   bytesOf,
+  checkedOptionsOf,
+  checkOwner,
   flagsOf,
+  integerOf,
   modeOf,
   optionsOf,
   pathOf,
@@ -13,7 +17,7 @@ import {
 import type { Steps } from "./file-host.ts";
 import type { OpenFiles } from "./open-files.ts";
 import { statsOf } from "./stats.ts";
-import { invalidType, systemCall } from "./system-error.ts";
+import { systemCall } from "./system-error.ts";
 
 // The operations of `node:fs` on file descriptors and file contents. Each is named after its function in `node:fs`, and
 // takes the same arguments after the first.
@@ -24,9 +28,9 @@ export function* open(
   flags?: unknown,
   mode?: unknown,
 ): Steps<number> {
-  const [name, bits] = [pathOf(path), flagsOf(flags, "r")];
+  const [name, bits, permissions] = [pathOf(path), flagsOf(flags, "r"), modeOf(mode, 0o666)];
   yield "io";
-  return systemCall("open", [name], () => files.open(name, bits, modeOf(mode, 0o666)));
+  return systemCall("open", [name], () => files.open(name, bits, permissions));
 }
 
 export function close(files: OpenFiles, fd: unknown): Steps<void> {
@@ -49,7 +53,7 @@ export function readv(
   buffers: readonly unknown[],
   position?: unknown,
 ): Steps<number> {
-  const targets = buffers.map((buffer) => bytesOf(buffer));
+  const targets = buffersOf(buffers);
   const length = targets.reduce((sum, target) => sum + target.length, 0);
   return onDescriptor("read", fd, (valid) => {
     const bytes = files.read(valid, length, positionOf(position));
@@ -78,7 +82,7 @@ export function writev(
   buffers: readonly unknown[],
   position?: unknown,
 ): Steps<number> {
-  return write(files, fd, Buffer.concat(buffers.map((buffer) => bytesOf(buffer))), { position });
+  return write(files, fd, Buffer.concat(buffersOf(buffers)), { position });
 }
 
 export function* fsync(files: OpenFiles, fd: unknown): Steps<void> {
@@ -109,8 +113,8 @@ export function fchmod(files: OpenFiles, fd: unknown, mode: unknown): Steps<void
   });
 }
 
-/** Owners are not simulated, so only the descriptor is checked. */
-export function fchown(files: OpenFiles, fd: unknown): Steps<void> {
+export function fchown(files: OpenFiles, fd: unknown, uid: unknown, gid: unknown): Steps<void> {
+  checkOwner(uid, gid);
   return onDescriptor("fchown", fd, (valid) => void files.inodeOf(valid));
 }
 
@@ -130,7 +134,7 @@ export function* readFile(
   file: unknown,
   given?: unknown,
 ): Steps<string | Buffer> {
-  const options = optionsOf(given);
+  const options = checkedOptionsOf(given);
   const bytes = yield* withFile(files, file, options.flag ?? "r", undefined, (fd) => {
     throwIfAborted(options);
     return onDescriptor("read", fd, () => files.read(fd, Number.POSITIVE_INFINITY, null));
@@ -145,12 +149,14 @@ export function* writeFile(
   data: unknown,
   given?: unknown,
 ): Steps<void> {
-  const options = optionsOf(given);
+  const options = checkedOptionsOf(given);
   const bytes = bytesOf(data, options.encoding);
   if (options.signal?.aborted) yield "io";
   throwIfAborted(options);
   yield* withFile(files, file, options.flag ?? "w", options.mode, function* (fd) {
+    throwIfAborted(options);
     yield* write(files, fd, bytes);
+    throwIfAborted(options);
     if (options.flush) yield* fsync(files, fd);
   });
 }
@@ -161,7 +167,7 @@ export function appendFile(
   data: unknown,
   given?: unknown,
 ): Steps<void> {
-  const options = optionsOf(given);
+  const options = checkedOptionsOf(given);
   return writeFile(files, file, data, { ...options, flag: options.flag ?? "a" });
 }
 
@@ -212,7 +218,7 @@ function* withFile<T>(
 }
 
 function* onDescriptor<T>(syscall: string, fd: unknown, call: (fd: number) => T): Steps<T> {
-  if (typeof fd !== "number") throw invalidType("fd", "of type number", fd);
+  const valid = integerOf("fd", fd, 0, 2 ** 31 - 1);
   yield "io";
-  return systemCall(syscall, [], () => call(fd));
+  return systemCall(syscall, [], () => call(valid));
 }

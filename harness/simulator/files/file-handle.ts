@@ -88,8 +88,8 @@ export class FileHandle extends EventEmitter {
     return this.#run("fchmod", content.fchmod, mode);
   }
 
-  chown(): Promise<void> {
-    return this.#run("fchown", content.fchown);
+  chown(uid: unknown, gid: unknown): Promise<void> {
+    return this.#run("fchown", content.fchown, uid, gid);
   }
 
   utimes(atime: unknown, mtime: unknown): Promise<void> {

@@ -12,7 +12,11 @@ const REFUSAL_HINT =
 
 /** Creates a node's disk. @param projectFolder stays readable even if it is in the temporary folder. */
 export function createDisk(machine: Machine, projectFolder: string): NodeDisk {
-  const volume = new Volume({ visible: [projectFolder], folders: [machine.dataFolder] });
+  const volume = new Volume({
+    visible: [projectFolder],
+    folders: [machine.dataFolder],
+    nowMs: () => machine.wallClockMs(),
+  });
   const syncTimes = new SyncTimes(machine.seed, machine.node);
   return Object.assign(volume, {
     substitutes(incarnation: Incarnation) {

@@ -5,7 +5,8 @@ import { File, type Inode } from "./inodes.ts";
 import { Errno } from "./system-error.ts";
 import type { Entry, Volume } from "./volume.ts";
 
-const { O_APPEND, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_RDWR, O_TRUNC, O_WRONLY } = constants;
+const { O_APPEND, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOFOLLOW, O_RDWR, O_TRUNC, O_WRONLY } =
+  constants;
 export const UMASK = 0o022;
 const FIRST_FD = 20;
 
@@ -40,6 +41,12 @@ export class OpenFiles {
   /** Looks up a path as the program wrote it. */
   find(name: string, follow: boolean): Entry {
     if (name === "") throw new Errno("ENOENT");
+    // Each folder before a `..` must exist, and may be a symbolic link.
+    const [, before, after] = name.includes("/..")
+      ? (/^(.+?)\/\.\.(\/.*|)$/s.exec(name) ?? [])
+      : [];
+    if (before !== undefined)
+      return this.find(path.dirname(this.existing(`${before}/`, true).path) + after, follow);
     const entry = this.volume.find(path.resolve(this.host.cwd(), name), follow);
     if (name.endsWith("/") && entry.inode?.kind === "file") throw new Errno("ENOTDIR");
     return entry;
@@ -111,14 +118,16 @@ export class OpenFiles {
 
   #inodeToOpen(name: string, flags: number, mode: number): Inode {
     const isExclusive = (flags & O_CREAT) !== 0 && (flags & O_EXCL) !== 0;
-    const entry = this.find(name, !isExclusive);
+    const entry = this.find(name, !isExclusive && !(flags & O_NOFOLLOW));
     const { inode } = entry;
     if (inode === undefined || isExclusive) {
       if (!(flags & O_CREAT)) throw new Errno("ENOENT");
+      if (name.endsWith("/")) throw new Errno("EISDIR");
       const file = new File(mode & ~UMASK, this.host.nowMs());
       this.volume.link(entry, file);
       return file;
     }
+    if (inode.kind === "symlink") throw new Errno("ELOOP");
     if (inode.kind === "directory" && isWritable(flags)) throw new Errno("EISDIR");
     if (inode.kind !== "directory" && flags & O_DIRECTORY) throw new Errno("ENOTDIR");
     if (inode.kind === "file" && flags & O_TRUNC) {

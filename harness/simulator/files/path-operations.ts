@@ -1,6 +1,6 @@
-import type { Dirent, Stats } from "node:fs";
+import { constants, type Dirent, type Stats } from "node:fs";
 import path from "node:path";
-import { encodeName, modeOf, optionsOf, pathOf, timeMsOf } from "./arguments.ts";
+import { checkOwner, encodeName, modeOf, optionsOf, pathOf, timeMsOf } from "./arguments.ts";
 import type { Steps } from "./file-host.ts";
 import { Directory, type Inode, Symlink } from "./inodes.ts";
 import { type OpenFiles, UMASK } from "./open-files.ts";
@@ -10,13 +10,19 @@ import { Errno, systemCall } from "./system-error.ts";
 // The operations of `node:fs` on paths and directories. Each is named after its function in `node:fs`, and takes the same
 // arguments after the first.
 
-/** Permissions are stored but not enforced, as for the root user. */
-export function access(files: OpenFiles, at: unknown): Steps<void> {
-  return onPath("access", at, (name) => void files.existing(name, true));
+/** Permissions are stored but not enforced, as for the root user, who can execute only files with an execute bit. */
+export function access(files: OpenFiles, at: unknown, mode?: unknown): Steps<void> {
+  return onPath("access", at, (name) => {
+    const { inode } = files.existing(name, true);
+    if (Number(mode) & constants.X_OK && inode.kind === "file" && !(inode.mode & 0o111))
+      throw new Errno("EACCES");
+  });
 }
 
 export const stat = statOperation("stat", true);
 export const lstat = statOperation("lstat", false);
+export const chown = ownerOperation("chown", true);
+export const lchown = ownerOperation("lchown", false);
 export const utimes = timesOperation("utime", true);
 export const lutimes = timesOperation("lutime", false);
 
@@ -24,15 +30,6 @@ export function chmod(files: OpenFiles, at: unknown, mode: unknown): Steps<void>
   return onPath("chmod", at, (name) => {
     files.existing(name, true).inode.mode = modeOf(mode, 0) & 0o7777;
   });
-}
-
-/** Owners are not simulated, so only the path is checked. */
-export function chown(files: OpenFiles, at: unknown): Steps<void> {
-  return onPath("chown", at, (name) => void files.existing(name, true));
-}
-
-export function lchown(files: OpenFiles, at: unknown): Steps<void> {
-  return onPath("lchown", at, (name) => void files.existing(name, false));
 }
 
 export function mkdir(files: OpenFiles, at: unknown, given?: unknown): Steps<string | undefined> {
@@ -93,10 +90,10 @@ export function readdir(
 }
 
 export function rmdir(files: OpenFiles, at: unknown, given?: unknown): Steps<void> {
-  if (optionsOf(given).recursive) return rm(files, at, given);
   return onPath("rmdir", at, (name) => {
     const entry = files.existing(name, false);
-    requireEmptyDirectory(files, entry.inode);
+    if (!optionsOf(given).recursive || entry.inode.kind !== "directory")
+      requireEmptyDirectory(files, entry.inode);
     files.volume.unlink(entry);
   });
 }
@@ -173,6 +170,13 @@ function statOperation(syscall: string, follow: boolean) {
       const { inode } = files.existing(name, follow);
       return statsOf(inode, files.volume.numberOf(inode), bigint);
     });
+}
+
+function ownerOperation(syscall: string, follow: boolean) {
+  return (files: OpenFiles, at: unknown, uid: unknown, gid: unknown): Steps<void> => {
+    checkOwner(uid, gid);
+    return onPath(syscall, at, (name) => void files.existing(name, follow));
+  };
 }
 
 function timesOperation(syscall: string, follow: boolean) {

@@ -42,6 +42,24 @@ describe.each([
     return { fs, at: (name) => path.join(folder, name) };
   }
 
+  test("paths are looked up name by name, and arguments are checked", () => {
+    const { fs, at } = fresh();
+    fs.writeFileSync(at("file"), "");
+    fs.symlinkSync("file", at("link"));
+    const failures = {
+      ENOENT: () => fs.readFileSync(`${at("missing")}/../file`),
+      ENAMETOOLONG: () => fs.writeFileSync(at("n".repeat(256)), ""),
+      EISDIR: () => fs.writeFileSync(`${at("new")}/`, ""),
+      ELOOP: () => fs.openSync(at("link"), fs.constants.O_NOFOLLOW),
+      EACCES: () => fs.accessSync(at("file"), fs.constants.X_OK),
+      ERR_INVALID_ARG_VALUE: () => fs.readFileSync(at("file"), "utf-9"),
+      ERR_INVALID_ARG_TYPE: () => fs.writevSync(1, "text"),
+      ERR_OUT_OF_RANGE: () => fs.fsyncSync(-1),
+    };
+    for (const [code, fail] of Object.entries(failures))
+      expect(fail).toThrow(expect.objectContaining({ code }));
+  });
+
   test("descriptors have positions, and appends go to the end", () => {
     const { fs, at } = fresh();
     const fd = fs.openSync(at("a"), "w+");

@@ -1,6 +1,6 @@
 import realFs from "node:fs";
 import { promisify } from "node:util";
-import { optionsOf } from "./arguments.ts";
+import { checkedOptionsOf, optionsOf } from "./arguments.ts";
 import * as content from "./content-operations.ts";
 import { bufferFirst, FileHandle, isChunks, type Streams } from "./file-handle.ts";
 import { type FileHost, runLater, runNow, runPromised, type Steps } from "./file-host.ts";
@@ -100,7 +100,7 @@ function rethrow(error: unknown): void {
 /** Node's own stream classes, which accept a replacement for `node:fs` as an option. */
 function streamsOf(fs: Module): Streams & Module {
   const withFs = (given: unknown): object => {
-    const options: Module = { fs, ...(optionsOf(given) as object) };
+    const options: Module = { fs, ...(checkedOptionsOf(given) as object) };
     const handle = options.fd;
     if (!(handle instanceof FileHandle)) return options;
     const close = (_: number, done: Callback): void => void handle.close().then(done, done);
@@ -155,8 +155,10 @@ function existsFunctions(files: OpenFiles): Module {
       return false;
     }
   };
-  const exists = (path: unknown, callback: (exists: boolean) => void): void =>
+  const exists = (path: unknown, callback: (exists: boolean) => void): void => {
+    if (typeof callback !== "function") throw invalidType("cb", "of type function", callback);
     files.host.later("io", () => callback(existsSync(path)));
+  };
   const promised = (path: unknown): Promise<boolean> => new Promise((done) => exists(path, done));
   return { existsSync, exists: Object.assign(exists, { [promisify.custom]: promised }) };
 }

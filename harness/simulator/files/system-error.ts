@@ -1,15 +1,17 @@
-import { getSystemErrorMap } from "node:util";
+import { getSystemErrorMap, inspect } from "node:util";
 
 const KNOWN = new Map(
   [...getSystemErrorMap()].map(([errno, [code, text]]) => [code, { errno, text }]),
 );
 
 export type ErrorCode =
+  | "EACCES"
   | "EBADF"
   | "EEXIST"
   | "EINVAL"
   | "EISDIR"
   | "ELOOP"
+  | "ENAMETOOLONG"
   | "ENOENT"
   | "ENOSPC"
   | "ENOTDIR"
@@ -49,4 +51,14 @@ export function invalidType(name: string, expected: string, value: unknown): Typ
   const received = value === null || value === undefined ? value : `type ${typeof value}`;
   const message = `The "${name}" argument must be ${expected}. Received ${received}`;
   return Object.assign(new TypeError(message), { code: "ERR_INVALID_ARG_TYPE" });
+}
+
+export function invalidValue(name: string, value: unknown, problem = "is invalid"): TypeError {
+  const error = new TypeError(`The argument '${name}' ${problem}. Received ${inspect(value)}`);
+  return Object.assign(error, { code: "ERR_INVALID_ARG_VALUE" });
+}
+
+export function outOfRange(name: string, expected: string, value: number): RangeError {
+  const message = `The value of "${name}" is out of range. It must be ${expected}. Received ${value}`;
+  return Object.assign(new RangeError(message), { code: "ERR_OUT_OF_RANGE" });
 }

@@ -7,6 +7,7 @@ import { realEntries, withRealPaths } from "./real-files.ts";
 import { Errno } from "./system-error.ts";
 
 const MAX_SYMLINKS = 40;
+const MAX_NAME_BYTES = 255;
 const TEMPORARY = tmpdir();
 
 export interface VolumeOptions {
@@ -14,6 +15,8 @@ export interface VolumeOptions {
   readonly visible: readonly string[];
   /** Absolute paths of folders that start empty, such as the node's data folder. */
   readonly folders: readonly string[];
+  /** The wall clock, for the modification times of directories. Default: they never change. */
+  readonly nowMs?: () => number;
 }
 
 /** A name in a directory, and what it refers to. */
@@ -94,6 +97,7 @@ export class Volume {
     this.#root = Object.assign(new Directory(0o755), { unread: "/", links: 1 });
     for (const folder of ["/tmp", TEMPORARY]) this.#provide(folder, false);
     for (const folder of this.#options.folders) this.#provide(folder, true);
+    this.install("/dev/null", "");
     return { files };
   }
 
@@ -123,6 +127,7 @@ export class Volume {
       if (parent === undefined) throw new Errno("ENOENT");
       if (parent.kind !== "directory") throw new Errno("ENOTDIR");
       const inode = this.entriesOf(parent).get(name);
+      if (!inode && Buffer.byteLength(name) > MAX_NAME_BYTES) throw new Errno("ENAMETOOLONG");
       entry = { parent, name, inode, path: at === "/" ? `/${name}` : `${at}/${name}` };
       if (inode?.kind === "symlink" && (follow || index < names.length - 1))
         entry = this.find(path.resolve(at, inode.target), true, depth + 1);
@@ -198,6 +203,7 @@ export class Volume {
   }
 
   #record(before: readonly Entry[], created: Inode | null): void {
+    for (const { parent } of before) parent.mtimeMs = this.#options.nowMs?.() ?? parent.mtimeMs;
     this.#journal.push({ sequence: ++this.#sequence, before, created });
   }
 

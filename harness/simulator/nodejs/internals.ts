@@ -85,14 +85,22 @@ export const HTTP_PATCHES: readonly Patch[] = [
     "_storeHeader",
     (_, [line, headers], self, original) => {
       if (!self.sendDate) return original.call(self, line, headers);
-      const names: unknown[] = Array.isArray(headers) ? headers.flat() : Object.keys(headers ?? {});
-      const hasDate = names.some((name) => String(name).toLowerCase() === "date");
-      self.sendDate = false;
-      return original.call(
-        self,
-        hasDate ? line : `${line}Date: ${new Date().toUTCString()}\r\n`,
-        headers,
-      );
+      const date = ["Date", new Date().toUTCString()];
+      if (headers && headers === hidden(self, "kOutHeaders")) {
+        if (headers.date) return original.call(self, line, headers);
+        headers.date = date;
+        try {
+          return original.call(self, line, headers);
+        } finally {
+          delete headers.date;
+        }
+      }
+      const list = Array.isArray(headers) ? headers : Object.entries(headers ?? {});
+      const isFlat = list.length > 0 && !Array.isArray(list[0]);
+      const names = isFlat ? list.filter((_, at) => at % 2 === 0) : list.map(([name]) => name);
+      if (names.some((name) => String(name).toLowerCase() === "date"))
+        return original.call(self, line, headers);
+      return original.call(self, line, isFlat ? [...list, ...date] : [...list, date]);
     },
   ),
 ];

@@ -1,11 +1,11 @@
 import { deriveSeed, drawBelow, type Seed } from "../../core/random.ts";
 import type { EventLabel, World } from "../engine/world.ts";
 
-/** The phases of libuv's loop. `pending` has the callbacks of requests that completed without waiting. */
+/** The phases of libuv's loop. `pending` has the callbacks of requests that completed without waiting, and repeats after `poll`. */
 export type Phase = "timers" | "pending" | "poll" | "check" | "close";
 
 const TURN: readonly Phase[] = ["timers", "pending", "poll", "pending", "check", "close"];
-const [TIMERS, POLL, CHECK, CLOSE] = [0, 2, 4, 5];
+const [TIMERS, POLL, AFTER_POLL, CHECK, CLOSE] = [0, 2, 3, 4, 5];
 /** The way to the check phase takes time, so that a loop of immediates that waits for the clock ends. */
 const TURN_US = { least: 10, spread: 90 } as const;
 /** Some turns are slow, which lets a new timer overtake an immediate where Node.js allows that. */
@@ -136,7 +136,8 @@ export class LoopPhases {
     this.#isScheduled = false;
     if (this.isPaused || this.#count === 0) return;
     while (this.#batch.length === 0) {
-      this.#begin((this.#position + 1) % TURN.length);
+      const isRepeated = this.#position === AFTER_POLL && this.#ready.pending.length > 0;
+      this.#begin(isRepeated ? AFTER_POLL : (this.#position + 1) % TURN.length);
       const callbacks = this.#ready[TURN[this.#position] as Phase].splice(0);
       // libuv keeps closing handles on a stack.
       this.#batch = this.#position === CLOSE ? callbacks : callbacks.reverse();

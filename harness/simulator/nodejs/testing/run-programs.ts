@@ -15,6 +15,8 @@ export interface Scenario {
   /** Default: one. The nodes are named n1, n2, and so on, and get their name in NODE. */
   readonly nodeCount?: number;
   readonly seed?: number;
+  /** More environment variables for every node. */
+  readonly env?: Readonly<Record<string, string>>;
   /** Runs in the clients' process after the nodes have been started. Default: waits for a minute. */
   readonly drive?: (cluster: Cluster, wait: (ms: number) => Promise<void>) => Promise<unknown>;
 }
@@ -63,7 +65,7 @@ export async function runInFolder(folder: string, scenario: Scenario): Promise<O
     server: {
       kind: "server",
       command: () => ["node", Object.keys(files)[0] ?? ""],
-      env: ({ name }) => ({ NODE: name, PORT: String(PORT) }),
+      env: ({ name }) => ({ NODE: name, PORT: String(PORT), ...scenario.env }),
       ports: { client: PORT },
       ready: () => true,
     },

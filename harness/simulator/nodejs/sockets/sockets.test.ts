@@ -1,9 +1,9 @@
 import { fileURLToPath } from "node:url";
 import { execaNode } from "execa";
 import { expect, test } from "vitest";
-import { runInFolder } from "./testing/run-programs.ts";
+import { runInFolder } from "../testing/run-programs.ts";
 
-const FIXTURES = fileURLToPath(new URL("fixtures/", import.meta.url));
+const FIXTURES = fileURLToPath(new URL("../fixtures/", import.meta.url));
 
 const CONTRACT = [
   'order of events: ["opening","connect","ready","finish","data","end","close","closed",1,1]',
@@ -14,6 +14,11 @@ const CONTRACT = [
   'reset: ["ECONNRESET","read"]',
   'write after the peer has closed: "EPIPE"',
   "back pressure: [true,true]",
+  'close with unread data: "ECONNRESET"',
+  "largest chunk: 65536",
+  'onread: ["he","ll","o"]',
+  'custom lookup: "found"',
+  'timeouts of an HTTP server: ["408","408"]',
   'reused buffer: "ab"',
   "idle timeout: false",
   'server waits for its connections: ["ending","closed"]',
