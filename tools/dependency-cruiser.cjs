@@ -101,7 +101,7 @@ module.exports = {
       [
         harness("core", "node"),
         "^harness/cluster/server/server.ts",
-        "^harness/system/(define-system|definition|registry|system-fields)\\.ts$",
+        "^harness/system/(define-system|definition|registry|settings)\\.ts$",
         systemInterface,
       ],
       [services],
