@@ -4,12 +4,13 @@ import {
   withCurrentNames,
 } from "../harness/api/compat/old-names.ts";
 import type { Checker } from "../harness/checkers/checker.ts";
-import { homeClient } from "../harness/client/exchange.ts";
+import { type Exchange, homeClient } from "../harness/client/exchange.ts";
 import { UsageError } from "../harness/core/errors.ts";
-import { type Random, random } from "../harness/core/random.ts";
-import { unknownName } from "../harness/core/unknown-name.ts";
+import type { Invocation } from "../harness/core/history/op.ts";
+import { type Random, random, type Seed } from "../harness/core/random.ts";
+import { meant, unknownName } from "../harness/core/unknown-name.ts";
 import type { Json } from "../harness/core/values/json.ts";
-import type { OpTemplate } from "../harness/generator/generator.ts";
+import type { Generator, OpTemplate } from "../harness/generator/generator.ts";
 import {
   clients,
   concat,
@@ -19,7 +20,8 @@ import {
   untilOk,
 } from "../harness/generator/index.ts";
 import type { Body } from "../harness/node/message.ts";
-import { type FinalCheck, finalChecker } from "./final-check.ts";
+import { awaitFinalState, type FinalCheck, finalChecker } from "./final-check.ts";
+import { millisecondsOf, runningTest } from "./waiting.ts";
 import type { Workload } from "./workload.ts";
 
 /** One type of request that clients send. */
@@ -51,6 +53,7 @@ export interface WorkloadOfRequests extends OldWorkloadOptions {
 }
 
 const OPTIONS = ["name", "summary", "requests", "finalRequests", "finalCheck", "checkers"];
+const FINAL_OPTIONS = ["request", "within", "check"];
 
 /**
  * Builds a workload from its requests. A full {@link Workload}, with its own generator and client, is returned as is.
@@ -75,6 +78,16 @@ export function defineWorkload(given: Workload | WorkloadOfRequests): Workload {
     f,
     value: requests.get(f)?.argument?.(stream, count) ?? null,
   });
+  const awaited = finalCheck?.within === undefined ? null : finalCheck;
+  const finalOperation = (f: string, seed: Seed): Generator => {
+    const once = emit(draw(f, random(seed, "end", f), 0));
+    return f === awaited?.request ? once : untilOk(once);
+  };
+  const exchangeOf = ({ f, value }: Invocation): Exchange => {
+    const { fields = asValue, isRead = false, result = valueOfReply } = requests.get(f) ?? {};
+    const changesState = !isRead && f !== finalCheck?.request;
+    return { request: { type: f, ...fields(value) }, changesState, result };
+  };
   const workload: Workload = {
     name,
     aliases: [],
@@ -90,24 +103,23 @@ export function defineWorkload(given: Workload | WorkloadOfRequests): Workload {
     finalGenerator: ({ seed }) =>
       finalRequests.length === 0
         ? null
-        : clients(
-            eachThread(
-              concat(
-                ...finalRequests.map((f) => untilOk(emit(draw(f, random(seed, "end", f), 0)))),
-              ),
-            ),
-          ),
+        : clients(eachThread(concat(...finalRequests.map((f) => finalOperation(f, seed))))),
+    waitingOperations: awaited ? [awaited.request] : [],
     requiredOperations: (client, { seed }, attempt) =>
       [...requests.keys()].map((f) => draw(f, random(seed, "demand", client, attempt, f), attempt)),
-    openClient: (session, home, { callTimeoutMs }) =>
-      homeClient({ session, home, callTimeoutMs }, ({ f, value }) => {
-        const { fields = asValue, isRead = false, result = valueOfReply } = requests.get(f) ?? {};
-        return {
-          request: { type: f, ...fields(value) },
-          changesState: !isRead && f !== finalCheck?.request,
-          result,
-        };
-      }),
+    openClient(session, home, options) {
+      const client = homeClient(
+        { session, home, callTimeoutMs: options.callTimeoutMs },
+        exchangeOf,
+      );
+      return {
+        ...client,
+        invoke: (op) =>
+          op.f === awaited?.request
+            ? awaitFinalState(awaited, runningTest(options), () => client.invoke(op))
+            : client.invoke(op),
+      };
+    },
     checkers: (claimed, settings) => [
       ...(typeof checkers === "function" ? checkers(claimed, settings) : checkers),
       ...(finalCheck ? [finalChecker(finalCheck)] : []),
@@ -126,6 +138,10 @@ function assertValid(definition: WorkloadOfRequests): void {
     throw new UsageError(`Workload ${name}: finalCheck needs a request and a check`, {
       hint: 'For example: finalCheck: { request: "total", check: (total) => total === 100 }, where total is a method of your client.',
     });
+  const stray = Object.keys(finalCheck).find((option) => !FINAL_OPTIONS.includes(option));
+  if (stray !== undefined && meant(stray, ["within"]))
+    throw unknownName("option of finalCheck", stray, FINAL_OPTIONS);
+  millisecondsOf(`Workload ${name}: finalCheck.within`, finalCheck.within ?? 0);
   // The check would otherwise be applied to states from the middle of the run.
   if (finalCheck.request in requests)
     throw new UsageError(

@@ -1,15 +1,20 @@
 import type { Checker } from "../harness/checkers/checker.ts";
 import { defineChecker, type Violation } from "../harness/checkers/define-checker.ts";
 import type { History, Operation } from "../harness/core/history/history.ts";
+import type { Completion } from "../harness/core/history/op.ts";
 import type { Json } from "../harness/core/values/json.ts";
+import { type Duration, millisecondsOf, poll } from "./waiting.ts";
+import type { RunningTest } from "./workload.ts";
 
 /** Nothing or true if the state is correct. Otherwise false, or one message or {@link Violation} for each problem. */
 export type FinalCheckResult = undefined | boolean | string | Iterable<string | Violation>;
 
 /** Reads the system's state after all faults are healed, and checks it. */
 export interface FinalCheck {
-  /** The client method that returns the state. It is retried while it throws, so it can wait for a queue to drain. */
+  /** The client method that returns the state. It is retried while it throws. */
   readonly request: string;
+  /** Repeat the request until the check holds, for at most this long, such as `"2m"`. Default: check the first response. */
+  readonly within?: Duration;
   /** Checks what the request returned. A failed `assert` or `expect` also counts as a violation. */
   // biome-ignore lint/suspicious/noConfusingVoidType: a check that only asserts returns nothing.
   check(state: Json, history: History): FinalCheckResult | void | Promise<FinalCheckResult | void>;
@@ -41,11 +46,44 @@ export function finalChecker(finalCheck: FinalCheck): Checker {
   return {
     ...checker,
     async check(history, budget) {
+      const { within } = finalCheck;
+      const waited =
+        within === undefined
+          ? ""
+          : ` within ${typeof within === "number" ? `${within} s` : within}`;
+      const advice = `If the system needs longer, ${waited ? "raise" : "set"} finalCheck.within.`;
       if (readsOf(history).length === 0)
-        return { valid: "unknown", reason: `No final '${request}' request succeeded.` };
-      return checker.check(history, budget);
+        return {
+          valid: "unknown",
+          reason: `No final '${request}' request succeeded${waited}. ${advice}`,
+        };
+      const result = await checker.check(history, budget);
+      if (result.valid !== false || within === undefined) return result;
+      return { ...result, reason: `${result.reason}. The check did not hold${waited}. ${advice}` };
     },
   };
+}
+
+/** Repeats the final request until the check holds or `within` has passed. Completes with the last state that it saw. */
+export async function awaitFinalState(
+  finalCheck: FinalCheck,
+  run: RunningTest,
+  request: () => Promise<Completion>,
+): Promise<Completion> {
+  const withinMs = millisecondsOf("finalCheck.within", finalCheck.within ?? 0);
+  let last: Completion = { type: "fail", error: "interrupted" };
+  await poll(run, async (waitedMs) => {
+    const completion = await request();
+    if (completion.type === "ok" || last.type !== "ok") last = completion;
+    if (waitedMs >= withinMs) return null;
+    if (completion.type !== "ok") return `a response to '${finalCheck.request}'`;
+    // If the check itself is broken, the checker runs into the same error and reports it.
+    const problems = await problemsOf(finalCheck, completion.value ?? null, run.history()).catch(
+      () => [],
+    );
+    return problems.length === 0 ? null : "the final check to hold";
+  });
+  return run.interrupt.aborted ? { type: "fail", error: "interrupted" } : last;
 }
 
 async function violationsOf(
@@ -53,18 +91,27 @@ async function violationsOf(
   read: Operation,
   history: History,
 ): Promise<readonly Violation[]> {
-  const violation = (it: string | Violation): Violation =>
-    typeof it === "string" ? { anomaly: NAME, message: it, operations: [read] } : it;
+  const problems = await problemsOf(finalCheck, read.completion?.value ?? null, history);
+  return problems.map((it) =>
+    typeof it === "string" ? { anomaly: NAME, message: it, operations: [read] } : it,
+  );
+}
+
+async function problemsOf(
+  finalCheck: FinalCheck,
+  state: Json,
+  history: History,
+): Promise<readonly (string | Violation)[]> {
   try {
-    const result = (await finalCheck.check(read.completion?.value ?? null, history)) ?? true;
+    const result = (await finalCheck.check(state, history)) ?? true;
     if (result === true) return [];
-    if (result === false) return [violation("The final check returned false")];
-    return typeof result === "string" ? [violation(result)] : [...result].map(violation);
+    if (result === false) return ["The final check returned false"];
+    return typeof result === "string" ? [result] : [...result];
   } catch (thrown) {
     // Any other error is a bug in the check, and must not be reported as a bug in the system.
     const isAssertion =
       (thrown as Error | null)?.name === "AssertionError" || "matcherResult" in Object(thrown);
     if (!isAssertion) throw thrown;
-    return [violation((thrown as Error).message)];
+    return [(thrown as Error).message];
   }
 }

@@ -2,13 +2,29 @@ import type { OldWorkloadMembers } from "../harness/api/compat/old-names.ts";
 import type { Checker } from "../harness/checkers/checker.ts";
 import type { Client, Session } from "../harness/client/client.ts";
 import type { History } from "../harness/core/history/history.ts";
+import type { MockRequest } from "../harness/core/history/mock-calls.ts";
 import type { NodeId } from "../harness/core/ids.ts";
 import type { Plan, TransactionShape } from "../harness/core/plans/plan.ts";
 import type { TopologyName } from "../harness/core/plans/topology.ts";
 import type { Seed } from "../harness/core/random.ts";
+import type { Clock } from "../harness/core/time/clock.ts";
 import type { ClaimedModel } from "../harness/core/verdicts/consistency.ts";
 import type { Generator, OpTemplate } from "../harness/generator/generator.ts";
 import type { Body } from "../harness/node/message.ts";
+
+/** What a client that waits can use of the run that it is part of. */
+export interface RunningTest {
+  readonly clock: Clock;
+  readonly interrupt: AbortSignal;
+  /** Whether time is virtual, so that waiting costs little. */
+  readonly isSimulated: boolean;
+  /** Shows progress to the user. */
+  log(message: string): void;
+  /** The history so far. */
+  history(): History;
+  /** The task of each call that a mock has performed so far. Undefined if the role is no mock. */
+  effectsAt(role: string): readonly string[] | undefined;
+}
 
 /** The run options that a workload may depend on. */
 export interface WorkloadOptions {
@@ -32,6 +48,8 @@ export interface WorkloadOptions {
   readonly topology?: TopologyName;
   /** The shape of generated transactions. Default: `DEFAULT_TRANSACTION_SHAPE`. */
   readonly transactions?: TransactionShape;
+  /** Set for the clients of a run. */
+  readonly run?: RunningTest;
 }
 
 /** @param attempt differs on each retry. */
@@ -66,6 +84,15 @@ export interface Workload extends OldWorkloadMembers<RequiredOperations> {
   introduction?(options: Pick<WorkloadOptions, "nodes" | "topology">): Body;
   /** The final operations end when none has succeeded for this long. Default: 10 seconds. */
   readonly finalTimeoutMs?: number;
+  /** Operation types that have no timeout, because their client limits its own waiting. Default: none. */
+  readonly waitingOperations?: readonly string[];
+  /** Where the effects of tasks show: at a mock, whose calls `idOf` assigns to tasks, or in a client method's list. */
+  readonly effects?: {
+    readonly source: string;
+    readonly idOf?: ((request: MockRequest) => unknown) | undefined;
+  };
+  /** The default rate of a system whose first workload this is, in requests per second. Default: that of all runs. */
+  readonly rate?: number;
   /** Opens a client whose home node is `node`. */
   openClient(session: Session, node: NodeId, options: WorkloadOptions): Client;
   /**

@@ -9,6 +9,11 @@ export {
   type WorkloadOfRequests,
 } from "../../workloads/define-workload.ts";
 export type { FinalCheck } from "../../workloads/final-check.ts";
+export {
+  type ReservationsOptions,
+  reservations,
+} from "../../workloads/reservations/reservations.ts";
+export { type TasksOptions, tasks } from "../../workloads/tasks/tasks.ts";
 export type { Workload } from "../../workloads/workload.ts";
 export type { Checker } from "../checkers/checker.ts";
 export {
@@ -16,6 +21,13 @@ export {
   defineChecker,
   type Violation,
 } from "../checkers/define-checker.ts";
+export {
+  type HttpClientOptions,
+  type HttpRequest,
+  type HttpResponse,
+  httpClient,
+} from "../cluster/server/http-client.ts";
+export type { MockResponse } from "../cluster/server/server.ts";
 export {
   DefiniteFailure,
   type ServerClient,
@@ -25,9 +37,11 @@ export {
   type ServerNode as ServiceNode,
 } from "../cluster/server/server.ts";
 export type { History, Operation } from "../core/history/history.ts";
+export type { MockRequest } from "../core/history/mock-calls.ts";
 export type { Json } from "../core/values/json.ts";
 export type { Measurement } from "../core/verdicts/verdict.ts";
 export { type Config, defineConfig } from "../system/config.ts";
+export { type MockServiceOptions, mockService } from "../system/mock-role.ts";
 export type { PlantedBug } from "../system/system.ts";
 export {
   type DefinedSystem,

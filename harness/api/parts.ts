@@ -69,6 +69,7 @@ export {
   History,
   outcomeOf,
 } from "../core/history/history.ts";
+export { mockCalls } from "../core/history/mock-calls.ts";
 export {
   /** @internal */
   harnessNote,
@@ -81,7 +82,9 @@ export {
 } from "../core/history/wrong-line.ts";
 export { NEMESIS, NS_PER_MS } from "../core/ids.ts";
 export { DEFAULT_TRANSACTION_SHAPE } from "../core/plans/plan.ts";
+export { durationMs } from "../core/plans/thresholds.ts";
 export { random } from "../core/random.ts";
+export { sleep as sleepOn } from "../core/time/waiting.ts";
 export { unknownName } from "../core/unknown-name.ts";
 export {
   /** @internal */

@@ -24,6 +24,7 @@ import { LogWatch } from "./logs/log-watch.ts";
 import { matchingResponsesNeeded } from "./matching-responses.ts";
 import { guardMemory } from "./memory-guard.ts";
 import { activityOf, triggersOf } from "./run-schedule.ts";
+import type { Journal } from "./runner/journal.ts";
 import type { LivenessOptions } from "./runner/liveness.ts";
 import { type RunOptions, type RunPhase, runPlan } from "./runner/run.ts";
 import { votersOf } from "./voters.ts";
@@ -142,10 +143,21 @@ export function runOnCluster(
   const { plan, system, workload } = testCase;
   const traits = traitsOf(system);
   const clientNodes = traits.clientNodes(plan.nodes);
-  const workloadOptions = workloadOptionsOf({ ...plan, nodes: clientNodes });
   const logs = logsOf(testCase, stage, folder);
   const triggers = triggersOf(testCase, stage, logs);
   const observers = { ...given, ...stage.bridge?.(given) };
+  let journal: Journal;
+  const workloadOptions: WorkloadOptions = {
+    ...workloadOptionsOf({ ...plan, nodes: clientNodes }),
+    run: {
+      clock,
+      interrupt: observers.interrupt,
+      isSimulated: cluster.driver === "sim",
+      log: observers.log,
+      history: () => journal.history(),
+      effectsAt: (role) => stage.mocks?.effectsAt(role),
+    },
+  };
   const logWatch = new LogWatch(logs, clock, testCase, folder);
   const history = stage.play(() =>
     runPlan({
@@ -169,6 +181,15 @@ export function runOnCluster(
         requiredOperationsOf(workload)(client, workloadOptions, attempt),
       ),
       opTimeoutMs: CALLS_PER_OP * plan.callTimeoutMs,
+      waitingOperations: workload.waitingOperations,
+      onJournal(opened) {
+        journal = opened;
+        const { idOf, source } = workload.effects ?? {};
+        stage.mocks?.observe({
+          record: (note) => opened.note(note),
+          taskOf: (role, request) => (role === source ? idOf?.(request) : undefined),
+        });
+      },
       startMs: traits.startMs,
       ...observers,
       logWatch,

@@ -76,6 +76,8 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
     1_000 *
     Math.max(...[definition, ...Object.values(definition.roles ?? {})].map((it) => it[field] ?? 0));
   const listed = typeof workloads === "object" ? workloads : undefined;
+  const [first] = listed ?? [];
+  const rate = typeof first === "object" ? first.rate : undefined;
   const hasVersions = rolesOf(nodes).some((it) => it.image ?? it.packages ?? it.versionedPackage);
   const implied = hasVersions ? ["version", "upgrade"] : [];
   const table =
@@ -105,6 +107,7 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
     ...(count && { nodeCount: count }),
     ...(configurations && { configurations }),
     ...(runDefaults && { runDefaults }),
+    ...(rate && { runDefaults: { rate, ...runDefaults } }),
     ...(overload && {
       overload,
       runDefaults: { concurrency: OVERLOAD_CLIENTS, ...runDefaults },

@@ -105,6 +105,8 @@ export interface RoleDefinition<Name extends string = string>
   readonly once?: boolean;
   /** The role's service in an `existing` Docker Compose project. Default: the role's name. */
   readonly service?: string;
+  /** Set by `mockService`. */
+  readonly mock?: Role["mock"];
   /** Set by `system.role()`. */
   readonly origin?: Role["origin"];
 }

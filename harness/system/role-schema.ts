@@ -107,6 +107,7 @@ export const roleSchema = strictOptions({
   dependsOn: namesSchema.optional(),
   once: z.boolean().optional(),
   service: nameSchema.optional(),
+  mock: z.custom<Role["mock"]>().optional(),
   origin: z
     .object({ system: nameSchema, settings: stringsSchema, count: NODE_FIELDS.count })
     .optional(),

@@ -51,6 +51,8 @@ export async function callClient(client: ServerClient, body: Body): Promise<Body
     const hint = type === "cas" ? ": run with -w sessions" : "";
     return errorReply(NOT_SUPPORTED, `the client has no method '${type}'${hint}`);
   }
+  if (Array.isArray(body.arguments))
+    return { type: `${type}_ok`, value: (await method.apply(client, body.arguments)) ?? null };
   const isUserDefined = ALWAYS_KEYED.includes(type) && body.key === undefined;
   if (isUserDefined || !REQUEST_NAMES.some((name) => name === type))
     return { type: `${type}_ok`, value: (await method.call(client, operand(body.value))) ?? null };
@@ -118,7 +120,7 @@ export async function callClient(client: ServerClient, body: Body): Promise<Body
   }
 }
 
-type Method = (value: Json) => Promise<Json | undefined> | Json | undefined;
+type Method = (...values: Json[]) => Promise<Json | undefined> | Json | undefined;
 
 function methodOf(client: ServerClient, type: string): Method | null {
   if (NO_REQUESTS.includes(type) || type in Object.prototype) return null;

@@ -1,3 +1,6 @@
+import type { Server as HttpServer } from "node:http";
+import type { MockRequest } from "../../core/history/mock-calls.ts";
+import type { MockFault } from "../../core/history/notes.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Json } from "../../core/values/json.ts";
 
@@ -207,6 +210,8 @@ export interface Role {
         readonly count?: number | undefined;
       }
     | undefined;
+  /** Set if `mockService` made this role. */
+  readonly mock?: Mock | undefined;
   readonly defaultSettings?: ServerNode["settings"] | undefined;
   /** The server's Debian packages. `faultline doctor --fix` installs them, and Docker images are built from them. */
   readonly packages?: readonly string[] | undefined;
@@ -263,6 +268,25 @@ export interface Role {
   readonly beforeStart?: (() => Promise<void>) | undefined;
   /** Called if the nodes do not serve clients after all faults are healed. */
   readonly recover?: ServerHook | undefined;
+}
+
+/** What a mock responds. The default status is 200. */
+export interface MockResponse {
+  readonly status?: number;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly json?: unknown;
+  readonly text?: string;
+}
+
+/** An outside service that Faultline stands in for. `mockService` documents the fields. */
+export interface Mock {
+  readonly hosts: readonly string[];
+  readonly idempotencyHeader?: string | undefined;
+  readonly respond: (request: MockRequest) => MockResponse | Promise<MockResponse>;
+  readonly faults: readonly MockFault[];
+  readonly maxFaultsPerTask: number;
+  /** Creates the HTTP server of the current run. Set when the system is opened on a driver. */
+  readonly createServer?: () => HttpServer;
 }
 
 /** Throw this from a client when the operation definitely had no effect. */

@@ -14,7 +14,7 @@ import { CLIENT, type Ending, outside, SimProcess } from "../../simulator/nodejs
 import { destroySockets } from "../../simulator/nodejs/sockets/socket-patches.ts";
 import { Tcp } from "../../simulator/nodejs/tcp/tcp.ts";
 import { untilWriting } from "../../simulator/programs/until-writing.ts";
-import type { Engine, EngineOptions } from "../../simulator/servers/server.ts";
+import type { Engine, EngineOptions, SimulatedServer } from "../../simulator/servers/server.ts";
 import { hasDatabases, SQLITE_LIMIT } from "../../simulator/servers/sqlite/database-files.ts";
 import type { LinkConditions, MessageCounts } from "../cluster.ts";
 import { BaseCluster } from "../common/base-cluster.ts";
@@ -30,6 +30,7 @@ import {
 } from "../server/roles.ts";
 import {
   addressOf,
+  type Mock,
   type PlacedEndpoint,
   type Role,
   reachedAt,
@@ -111,7 +112,20 @@ export class ServiceCluster extends BaseCluster<Member> {
     this.hosts = [...nodes, ...Object.keys(server.onceRoles ?? {}).map(onceNodeOf)];
     const hosts = new Map(this.hosts.map((name) => [name, Object.values(portsOf(server, name))]));
     hosts.set(CLIENT, []);
-    this.#tcp = new Tcp({ world, seed: deriveSeed(seed, "network"), conditions, observer, hosts });
+    const mocks = new Map(
+      nodes.flatMap((name) => {
+        const { mock } = roleOf(server, name);
+        return mock ? [[name, mock.hosts] as const] : [];
+      }),
+    );
+    this.#tcp = new Tcp({
+      mocks,
+      world,
+      seed: deriveSeed(seed, "network"),
+      conditions,
+      observer,
+      hosts,
+    });
     useNetwork(this.#loop, this.#tcp);
     this.#client = this.#createClient();
     for (const name of this.hosts) this.members.set(name, this.#createMember(name));
@@ -277,22 +291,24 @@ export class ServiceCluster extends BaseCluster<Member> {
     // Incidents involve the clients, so each gets an event of its own.
     const reportDeparture = (message: string): void =>
       void this.#client.schedule(0, "departure", () => this.incidentLog.departure(name, message));
+    const { mock } = roleOf(server, name);
     const member: Member = {
       node: new ServiceNode({
         simulation: this.#loop,
         name,
-        openServer:
-          used &&
-          (async (machine) =>
-            (await used.engine.load()).open(
-              { ...used.options, initialData: initialData() },
-              {
-                machine,
-                port: placed.port,
-                files: () => launchOf(server, placed).files,
-                reportDeparture,
-              },
-            )),
+        openServer: mock
+          ? async () => simulatedMock(mock, placed.port)
+          : used &&
+            (async (machine) =>
+              (await used.engine.load()).open(
+                { ...used.options, initialData: initialData() },
+                {
+                  machine,
+                  port: placed.port,
+                  files: () => launchOf(server, placed).files,
+                  reportDeparture,
+                },
+              )),
         seed,
         folder,
         observer,
@@ -340,4 +356,14 @@ export class ServiceCluster extends BaseCluster<Member> {
 /** On the other drivers a reply travels as JSON, which also converts values such as dates. */
 function asSent(reply: Message): Message {
   return JSON.parse(JSON.stringify(reply));
+}
+
+/** A mock also listens on the ports of `http:` and `https:`, where calls to its real host name arrive. */
+function simulatedMock({ createServer }: Mock, port: number): SimulatedServer {
+  return {
+    main() {
+      for (const each of [port, 80, 443]) createServer?.().listen(each);
+    },
+    close: async () => {},
+  };
 }

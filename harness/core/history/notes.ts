@@ -6,6 +6,10 @@ import type { History } from "./history.ts";
 import { LOG_ANOMALIES } from "./log-lines.ts";
 import type { Op } from "./op.ts";
 
+/** The faults that a `mockService` injects by itself. */
+export const MOCK_FAULTS = ["refuse", "delay", "lose-response"] as const;
+export type MockFault = (typeof MOCK_FAULTS)[number];
+
 const noteSchema = z.discriminatedUnion("note", [
   /** The start of the run in Unix milliseconds, used to align node logs with the history. */
   z.object({ note: z.literal("began"), realtimeMs: z.number() }),
@@ -32,6 +36,21 @@ const noteSchema = z.discriminatedUnion("note", [
     pattern: z.string().exactOptional(),
     /** True if the log was read only after the run, so that the time of the line is unknown. */
     isLate: z.boolean().exactOptional(),
+  }),
+  /** The application called a mock. `repeated`: the idempotency key was known, so the call had no effect. */
+  z.object({
+    note: z.literal("call"),
+    role: z.string(),
+    /** What the workload's `idOf` returned. */
+    task: z.string().nullable(),
+    method: z.string(),
+    path: z.string(),
+    /** The start of the body. Headers are not recorded, because they carry credentials. */
+    body: z.string(),
+    idempotencyKey: z.string().exactOptional(),
+    status: z.number(),
+    outcome: z.enum(["performed", "repeated", "refused"]),
+    fault: z.enum(MOCK_FAULTS).exactOptional(),
   }),
   /** An error in the harness itself. */
   z.object({ note: z.literal("problem"), message: z.string() }),

@@ -178,3 +178,9 @@ export const planSchema = z
   .readonly();
 
 export type Plan = z.infer<typeof planSchema>;
+
+/** The nodes that faults can hit. Mocks have their own faults, and belong to no role of the plan. */
+export function faultableNodes({ nodes, roles }: Pick<Plan, "nodes" | "roles">): Plan["nodes"] {
+  if (roles === undefined) return nodes;
+  return nodes.filter((node) => Object.values(roles).some((members) => members.includes(node)));
+}

@@ -8,6 +8,7 @@ import type { Case } from "../case.ts";
 import type { RunFolder } from "../folder/run-folder.ts";
 import type { RunOptions } from "../runner/run.ts";
 import type { Watch } from "../runner/watch.ts";
+import type { Mocks } from "./mocks.ts";
 
 /** A driver that is ready to create clusters on this machine. */
 export interface Driver {
@@ -36,6 +37,8 @@ export interface ClusterSetup {
   readonly runOnce?: (role: string) => Promise<void>;
   /** Whether a role starts from data on which its `setup` hook has already run. */
   readonly isSetUp?: (role: string) => boolean;
+  /** Undefined unless the nodes are servers. */
+  readonly mocks?: Mocks;
   /** Adapts the run's connections to the real world, if the run has its own timers and I/O. */
   readonly bridge?: (real: RunConnections) => RunConnections;
   /** Starts to record the traffic of simulated Node.js programs. Call it before `play`. */

@@ -11,9 +11,11 @@ import {
 import { Supervisor } from "../../cluster/server/supervisor.ts";
 import { mapRoles, trackingEndpoints } from "../../cluster/server/tracked-endpoints.ts";
 import type { NodeId } from "../../core/ids.ts";
+import { faultableNodes } from "../../core/plans/plan.ts";
 import { sleep } from "../../core/time/waiting.ts";
 import type { System } from "../../system/system.ts";
 import type { ClusterSetup, Driver } from "./driver.ts";
+import { Mocks } from "./mocks.ts";
 
 const PROGRESS_EVERY_MS = 3_000;
 
@@ -38,7 +40,8 @@ export async function managedDriver(
         ...(server.onceRoles && { beforeStart: async () => current?.prepareFor(name ?? "") }),
       }))
     : server;
-  const managed = { ...system, nodes };
+  let mocks: Mocks;
+  const managed = { ...system, nodes: Mocks.serving(nodes, () => mocks) };
   const driver = await open(managed);
   return {
     ...driver,
@@ -46,9 +49,11 @@ export async function managedDriver(
       endpoints.clear();
       const stage = driver.stage({ ...testCase, system: managed }, ...others);
       const { clock, cluster: inner } = stage;
+      mocks = new Mocks(server, testCase.plan, inner.driver === "sim");
       const supervisor = new Supervisor(inner, server, clock, printStatus);
       const healed = <T>(healing: Promise<T>) => healing.finally(() => supervisor.onHealed());
       const cluster = overridden(inner, {
+        nodes: faultableNodes({ ...testCase.plan, nodes: inner.nodes }),
         processes: { ...supervisor.processes, restart: (node) => restart(node) },
         network: overridden(inner.network, { heal: () => healed(inner.network.heal()) }),
         nodeFaults: overridden(inner.nodeFaults, {
@@ -65,6 +70,7 @@ export async function managedDriver(
         },
         async stop() {
           hooks.close();
+          mocks.close();
           await supervisor.close();
           return inner.stop();
         },
@@ -89,7 +95,7 @@ export async function managedDriver(
       const restart = recoveringRestart(supervisor, hooks);
       current = hooks;
       const recover = (hasServed: boolean) => hooks.recover(hasServed);
-      return { ...stage, cluster, ...(hasHooks(server) && { recover }) };
+      return { ...stage, cluster, mocks, ...(hasHooks(server) && { recover }) };
     },
   };
 }

@@ -44,7 +44,10 @@ export function layoutOf(
       hint: `The maximum is ${MOST.nodes}. Lower a role's count.`,
     });
   if (flags.nodes === undefined && (flags.nodeCount ?? nodes.length) === nodes.length)
-    return { nodes, roles };
+    return {
+      nodes,
+      roles: Object.fromEntries(Object.entries(roles).filter(([name]) => !defined[name]?.mock)),
+    };
   const flag = flags.nodes === undefined ? `--node-count ${flags.nodeCount}` : "--nodes";
   throw new UsageError(
     `${flag} does not apply to ${system.name}, whose roles have the nodes ${nodes.join(", ")}`,

@@ -11,6 +11,7 @@ import { FAULT_NAMES } from "../../core/faults/faults.ts";
 import { findNamed } from "../../core/find-named.ts";
 import { MOST } from "../../core/plans/limits.ts";
 import type { Plan, TransactionShape } from "../../core/plans/plan.ts";
+import { faultableNodes } from "../../core/plans/plan.ts";
 import { durationMs } from "../../core/plans/thresholds.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import { packageVersion } from "../../node/compiled-entry.ts";
@@ -56,7 +57,7 @@ export function planOf(
   const { nodes, roles } = layoutOf(flags, system, settings);
   const faults = faultsOf(flags, system, {
     capabilities,
-    nodes,
+    nodes: faultableNodes({ nodes, ...(roles && { roles }) }),
     settings,
     ...(roles && { roles }),
   });
@@ -167,9 +168,20 @@ function modelsToStore(
 function understood(workload: Workload, system: System): Workload {
   const { server } = traitsOf(system);
   if (server === null) return workload;
+  const { effects } = workload;
+  const isAtMock = effects !== undefined && server.roles?.[effects.source]?.mock !== undefined;
+  if (isAtMock && effects.idOf === undefined)
+    throw new UsageError(
+      `The workload ${workload.name} needs idOf, because ${effects.source} is a mock`,
+      {
+        hint: "Read the task's id from a call, as in idOf: (request) => request.json.order.",
+      },
+    );
+  const needed = [...workload.requests, ...(effects && !isAtMock ? [effects.source] : [])];
   const clients = rolesOf(server).flatMap(({ client }) => client ?? []);
   for (const client of clients.length > 0 ? clients : [undefined])
-    if (!(client && "open" in client)) assertKnown(workload, system.name, requestsOf(client));
+    if (!(client && "open" in client))
+      assertKnown({ ...workload, requests: needed }, system.name, requestsOf(client));
   return workload;
 }
 

@@ -89,6 +89,10 @@ export interface RunOptions {
   readonly logWatch?: LogObserver;
   /** The timeout for each client operation. */
   readonly opTimeoutMs: number;
+  /** Operation types to which that timeout does not apply. Default: none. */
+  readonly waitingOperations?: readonly string[] | undefined;
+  /** Called before the cluster starts. */
+  readonly onJournal?: (journal: Journal) => void;
   /** Stops the workload and the faults. Active faults are healed. */
   readonly interrupt: AbortSignal;
   /** Ends the workload and the faults early. Unlike after `interrupt`, recovery and the final operations follow. */
@@ -119,6 +123,7 @@ export async function runPlan(given: RunOptions): Promise<History> {
   const clock = new RunClock(given.clock);
   const options = { ...given, clock };
   const journal = new Journal(clock, options.sink);
+  options.onJournal?.(journal);
   const problem = (message: string): void => journal.note({ note: "problem", message });
   const { cluster, logWatch, watch } = options;
   cluster.onIncident((incident) => {
@@ -337,11 +342,14 @@ function mainGenerator(options: RunOptions): Generator {
 }
 
 function createWorkers(options: RunOptions, journal: Journal): ReadonlyMap<ThreadId, Worker> {
-  const { clock, openClient, opTimeoutMs } = options;
+  const { clock, openClient, opTimeoutMs, waitingOperations } = options;
   const workers = new Map<ThreadId, Worker>();
   for (let thread = 0; thread < options.concurrency; thread++) {
     const node = homeOf(options, thread);
-    workers.set(thread, createClientWorker({ clock, node, openClient, opTimeoutMs }));
+    workers.set(
+      thread,
+      createClientWorker({ clock, node, openClient, opTimeoutMs, waitingOperations }),
+    );
   }
   for (const { name, nemesis } of options.nemeses) {
     const onProblem = (message: string): void => journal.note({ note: "problem", message });

@@ -21,6 +21,8 @@ export interface ClientWorkerOptions {
   readonly node: NodeId;
   readonly openClient: OpenClient;
   readonly opTimeoutMs: number;
+  /** Operation types that have no timeout. Default: none. */
+  readonly waitingOperations?: readonly string[] | undefined;
 }
 
 /** Runs client operations against one node, opening a new client for each new process. */
@@ -69,9 +71,10 @@ class ClientWorker implements Worker {
   }
 
   #invoke(client: Client, op: Invocation): Promise<Completion> {
-    const { clock, opTimeoutMs } = this.#options;
+    const { clock, opTimeoutMs, waitingOperations } = this.#options;
     this.#deadline = clock.now() + opTimeoutMs * NS_PER_MS;
-    this.#alarm.setFor(this.#deadline);
+    if (waitingOperations?.includes(op.f)) this.#alarm.clear();
+    else this.#alarm.setFor(this.#deadline);
     return new Promise((resolve) => {
       this.#end = resolve;
       client.invoke(op).then(resolve, (thrown: unknown) => resolve(this.#crashed(thrown)));

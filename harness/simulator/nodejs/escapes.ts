@@ -161,7 +161,6 @@ export const ESCAPE_PATCHES: readonly Patch[] = [
     refusedClass(it, "worker_threads", "BroadcastChannel", HINTS.channel),
   ),
   ...refused(dgram.Socket.prototype, "dgram.Socket", ["bind", "connect", "send"], HINTS.protocol),
-  ...refused(tls, "tls", ["connect"], HINTS.protocol),
   ...refused(tls.Server.prototype, "tls.Server", ["listen"], HINTS.protocol),
   ...refused(tls.TLSSocket.prototype, "tls.TLSSocket", ["connect", "_start"], HINTS.protocol),
   ...[dns, dns.promises].flatMap(({ Resolver }) =>

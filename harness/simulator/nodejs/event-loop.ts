@@ -10,6 +10,7 @@ import { FETCH_PATCHES } from "./fetch.ts";
 import { GLOBAL_PATCHES } from "./globals.ts";
 import { HOST_PATCHES } from "./hosts.ts";
 import { clearAsyncIds, drainQueues, HTTP_PATCHES } from "./internals.ts";
+import { MOCK_TLS_PATCHES } from "./mock-tls.ts";
 import { exitIfIdle, isIdle, onUncaught, PROCESS_PATCHES } from "./process-object.ts";
 import { PROGRAM_PATCHES } from "./program.ts";
 import { RANDOMNESS_PATCHES } from "./randomness.ts";
@@ -36,6 +37,7 @@ const PATCHES = [
   ...HOST_PATCHES,
   ...HTTP_PATCHES,
   ...FETCH_PATCHES,
+  ...MOCK_TLS_PATCHES,
   ...PROCESS_PATCHES,
   ...ESCAPE_PATCHES,
   ...THREAD_PATCHES,

@@ -57,11 +57,7 @@ function agentSlot(): { agent: unknown } {
 function assertUrl(process: SimProcess, input: unknown): void {
   const url = URL.parse(input instanceof Request ? input.url : String(input));
   if (url?.protocol === "http:") assertReachable(process, url.hostname, Number(url.port || 80));
-  if (url?.protocol === "https:")
-    process.refuse(
-      `TLS, to fetch ${url.origin}`,
-      "The simulator carries plain HTTP between nodes. Add a role that stands in for that service.",
-    );
+  if (url?.protocol === "https:") assertReachable(process, url.hostname, Number(url.port || 443));
 }
 
 /** `fetch` records each request in a buffer of the real process, which starts a real timer when it is full. */
@@ -72,7 +68,7 @@ const unlimitedTimings: Patch = () => {
 
 export const FETCH_PATCHES: readonly Patch[] = [
   unlimitedTimings,
-  redirectGlobalAgent((process) => process.local(agentSlot).agent),
+  redirectGlobalAgent(http, (process) => process.local(agentSlot).agent),
   patchFunction(globalThis, "fetch", (process, args, _, original) => {
     try {
       assertUrl(process, args[0]);

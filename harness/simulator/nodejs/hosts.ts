@@ -39,14 +39,19 @@ export function hostNamed(process: SimProcess, name: string, port?: Port): strin
   if (LOOPBACK.test(lower) || ANY.test(lower)) return process.machine.node;
   const hosts = [...tcp.options.hosts.keys()];
   const found = hosts.find((host) => host.toLowerCase() === lower || ipOf(tcp, host) === name);
-  return found ?? refuseHost(process, port === undefined ? name : `${name}:${port}`);
+  const mock = [...(tcp.options.mocks ?? [])].find(([, names]) => names.includes(lower))?.[0];
+  return found ?? mock ?? refuseHost(process, port === undefined ? name : `${name}:${port}`);
 }
 
 function refuseHost(process: SimProcess, address: string): never {
   const hosts = [...tcpOf(process).options.hosts.keys()].slice(0, -1).join(", ");
+  const outside = /^((?:[\w-]+\.)+[a-z]+)(:\d+)?$/i.exec(address)?.[1];
+  const advice = outside
+    ? `To stand in for an outside service, add a role such as mockService({ host: "${outside}" }).`
+    : "Take their addresses from the definition, and add a role for each service that they need.";
   return process.refuse(
     `a real socket, to ${address}`,
-    `Only the nodes exist in the simulator: ${hosts}. Take their addresses from the definition, and add a role for each service that they need.`,
+    `Only the nodes exist in the simulator: ${hosts}. ${advice}`,
   );
 }
 

@@ -138,9 +138,12 @@ export function compressionPatches(later: (process: SimProcess, run: () => void)
 }
 
 /** Requests without an agent of their own use a private reference to the real process's global agent. */
-export function redirectGlobalAgent(agentOf: (process: SimProcess) => unknown): Patch {
+export function redirectGlobalAgent(
+  owner: { readonly globalAgent: unknown },
+  agentOf: (process: SimProcess) => unknown,
+): Patch {
   return patchFunction(http.Agent.prototype, "addRequest", (process, args, self, original) => {
-    if (self !== outside(() => http.globalAgent)) return original.apply(self, args);
+    if (self !== outside(() => owner.globalAgent)) return original.apply(self, args);
     const [request] = args;
     request.agent = agentOf(process);
     return request.agent.addRequest(...args);

@@ -1,7 +1,7 @@
 import type { SimProcess } from "../sim-process.ts";
 import { chunksOf } from "./chunks.ts";
 import { KeepAlive } from "./keep-alive.ts";
-import { isBetweenNodes, type Link } from "./links.ts";
+import type { Link } from "./links.ts";
 import { type Chunk, type Control, type Packet, SendQueue } from "./send-queue.ts";
 import type { Address, Tcp } from "./tcp.ts";
 
@@ -169,7 +169,7 @@ export class End {
     const port = Number((this.#isOpener ? this.remote : this.local).port) || 0;
     const segment = { connection, from, to, isFromOpener: this.#isOpener, port, data };
     counts.sent++;
-    if (isBetweenNodes(link)) counts.betweenServers++;
+    if (link.isBetweenNodes) counts.betweenServers++;
     options.observer.onSent?.(segment);
     this.#process?.machine.contentHash?.addSent(segment);
     const { eventCount: sentIn, nowUs } = options.world;

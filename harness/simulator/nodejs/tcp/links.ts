@@ -27,6 +27,8 @@ export interface Link {
   readonly seed: Seed;
   readonly baseline: LinkBaseline;
   readonly label: EventLabel;
+  /** False for loopback connections, clients and mocks, which network faults spare. */
+  readonly isBetweenNodes: boolean;
   count: number;
   isBlocked: boolean;
 }
@@ -34,6 +36,8 @@ export interface Link {
 export interface LinksOptions {
   readonly seed: Seed;
   readonly conditions: LinkConditions;
+  /** The nodes that are mocks, with the outside host names that lead to each. Default: none. */
+  readonly mocks?: ReadonlyMap<string, readonly string[]>;
 }
 
 /** The links between hosts: their delays and their faults. TCP hides loss, so every fault here only delays data. */
@@ -61,7 +65,10 @@ export class Links {
     const baseline =
       from === to ? { baseUs: FASTEST_US, tailPpm: 0, tailUs: 0 } : { baseUs, ...this.#tail };
     const label = eventLabel("deliver", to, `tcp from ${from}`);
-    const link = { from, to, seed, baseline, label, count: 0, isBlocked: false };
+    const isSpared = (host: string): boolean =>
+      host === CLIENT || this.#options.mocks?.has(host) === true;
+    const isBetweenNodes = from !== to && !isSpared(from) && !isSpared(to);
+    const link = { from, to, seed, baseline, label, isBetweenNodes, count: 0, isBlocked: false };
     this.#links.set(name, link);
     return link;
   }
@@ -69,7 +76,7 @@ export class Links {
   /** The delay of the link's next packet, including its retransmissions. */
   delayUs(link: Link): number {
     const shaped = this.#shaped.get(link.from);
-    const conditions = isBetweenNodes(link)
+    const conditions = link.isBetweenNodes
       ? [this.#options.conditions, ...(shaped ? [shaped] : [])]
       : [];
     for (let losses = 0; ; losses++) {
@@ -96,9 +103,4 @@ export class Links {
     if (conditions) this.#shaped.set(node, conditions);
     else this.#shaped.delete(node);
   }
-}
-
-/** Network faults spare clients and loopback connections, as on the other drivers. */
-export function isBetweenNodes({ from, to }: Link): boolean {
-  return from !== to && from !== CLIENT && to !== CLIENT;
 }

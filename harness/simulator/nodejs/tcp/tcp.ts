@@ -1,11 +1,10 @@
-import type { LinkConditions } from "../../../cluster/cluster.ts";
-import { random, type Seed } from "../../../core/random.ts";
+import { random } from "../../../core/random.ts";
 import type { World } from "../../engine/world.ts";
 import type { ServiceObserver } from "../incarnation.ts";
 import { CLIENT, type SimProcess } from "../sim-process.ts";
 import { CHUNKINGS, type Chunking } from "./chunks.ts";
 import type { End } from "./end.ts";
-import { isBetweenNodes, type Link, Links } from "./links.ts";
+import { type Link, Links, type LinksOptions } from "./links.ts";
 
 const FIRST_EPHEMERAL_PORT = 32_768;
 const EPHEMERAL_PORTS = 28_232;
@@ -29,10 +28,8 @@ export interface Listener {
   onConnection(end: End, causedIn: number): void;
 }
 
-export interface TcpOptions {
+export interface TcpOptions extends LinksOptions {
   readonly world: World;
-  readonly seed: Seed;
-  readonly conditions: LinkConditions;
   readonly observer: ServiceObserver;
   /** The declared ports of each host. */
   readonly hosts: ReadonlyMap<string, readonly number[]>;
@@ -141,7 +138,7 @@ export class Tcp {
   }
 
   isRefused(link: Link): boolean {
-    return isBetweenNodes(link) && (this.resetting.has(link.from) || this.resetting.has(link.to));
+    return link.isBetweenNodes && (this.resetting.has(link.from) || this.resetting.has(link.to));
   }
 
   #watchAll(): void {

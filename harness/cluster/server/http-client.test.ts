@@ -1,0 +1,101 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { text } from "node:stream/consumers";
+import { afterAll, expect, test } from "vitest";
+import { httpClient } from "./http-client.ts";
+import { requestsOf } from "./server-requests.ts";
+
+/** Responds with the status in the path and the body in the query, or else with the request itself. */
+const server = createServer(async (request, response) => {
+  const { pathname, searchParams } = new URL(request.url, "http://x");
+  const { method, headers } = request;
+  const echo = {
+    method,
+    type: headers["content-type"],
+    key: headers.key,
+    body: await text(request),
+  };
+  if (pathname === "/reset") return void response.destroy();
+  response
+    .writeHead(Number(pathname.slice(1)))
+    .end(searchParams.get("body") ?? JSON.stringify(echo));
+});
+await once(server.listen(0, "127.0.0.1"), "listening");
+afterAll(() => server.close());
+
+async function send(name, request, options = {}, port = server.address().port) {
+  const client = new (httpClient({ [name]: () => request }, options))({ host: "127.0.0.1", port });
+  try {
+    return { ok: await client[name]() };
+  } catch (error) {
+    return error.definite ? "fail" : "info";
+  } finally {
+    client.close();
+  }
+}
+
+test.each([
+  ["POST", "/400", "fail"],
+  ["POST", "/429", "fail"],
+  ["POST", "/408", "info"],
+  ["POST", "/303", "info"],
+  ["POST", "/500", "info"],
+  ["POST", "/503", "info"],
+  ["POST", "/reset", "info"],
+  ["GET", "/500", "fail"],
+  ["GET", "/reset", "fail"],
+])("%s %s completes as %s", async (method, path, outcome) => {
+  expect(await send("submit", { method, path })).toBe(outcome);
+});
+
+test("a refused connection is definite", async () => {
+  const closed = createServer();
+  await once(closed.listen(0, "127.0.0.1"), "listening");
+  const { port } = closed.address();
+  await once(closed.close(), "close");
+  expect(await send("submit", { method: "POST", path: "/200" }, {}, port)).toBe("fail");
+});
+
+test("a request overrides the client's rules, which override the defaults", async () => {
+  const options = { outcome: ({ status }) => (status === 503 ? "fail" : undefined) };
+  expect(await send("submit", { json: 1, path: "/503" }, options)).toBe("fail");
+  expect(await send("submit", { json: 1, path: "/500" }, options)).toBe("info");
+  expect(
+    await send("submit", { json: 1, path: "/503?body=7", outcome: () => "ok" }, options),
+  ).toEqual({ ok: 7 });
+  expect(await send("submit", { json: 1, path: "/reset" }, { errorOutcome: () => "fail" })).toBe(
+    "fail",
+  );
+});
+
+test("sends JSON, forms and headers", async () => {
+  expect(
+    await send("submit", { path: "/200", json: { id: 1 } }, { headers: { key: "k" } }),
+  ).toEqual({
+    ok: { method: "POST", type: "application/json", key: "k", body: '{"id":1}' },
+  });
+  const request = {
+    method: "put",
+    path: "/200",
+    form: { "a[b]": 1 },
+    result: ({ json }) => json.body,
+  };
+  expect(await send("submit", request)).toEqual({ ok: "a%5Bb%5D=1" });
+});
+
+test.each([
+  ["read", "/404", null],
+  ["cas", "/412", false],
+  ["reserve", "/409", false],
+  ["reserve", "/201?body=", true],
+  ["reserve", "/200?body=false", false],
+  ["reserve", '/200?body={"ok":false}', false],
+  ["reserve", '/200?body={"error":"none"}', false],
+])("%s of %s returns %s", async (name, path, ok) => {
+  expect(await send(name, { method: "POST", path: encodeURI(path) })).toEqual({ ok });
+});
+
+test("the routes are the client's requests, and a wrong one is named", () => {
+  expect(requestsOf(httpClient({ add: () => ({ path: "/" }) }))).toEqual(["add"]);
+  expect(() => httpClient({ add: { path: "/" } })).toThrow("The route add");
+});

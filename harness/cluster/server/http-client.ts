@@ -1,0 +1,195 @@
+import http from "node:http";
+import { text as textOf } from "node:stream/consumers";
+import { traceparent } from "../../client/correlation.ts";
+import { UsageError } from "../../core/errors.ts";
+import { unknownName } from "../../core/unknown-name.ts";
+import type { Json } from "../../core/values/json.ts";
+import { DefiniteFailure, type ServerEndpoint } from "./server.ts";
+
+type Headers = Readonly<Record<string, string>>;
+
+/** A response to a request of {@link httpClient}. */
+export interface HttpResponse {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
+  readonly text: string;
+  /** The parsed body, or undefined if it is not JSON. */
+  // biome-ignore lint/suspicious/noExplicitAny: like JSON.parse, so that users can read fields without a cast.
+  readonly json: any;
+}
+
+/** Options for all requests of a client. Each request can override them. */
+export interface HttpClientOptions {
+  readonly headers?: Headers;
+  /**
+   * Decides what a response means: `ok`, `fail` if the request definitely had no effect, or `info` if that is unknown.
+   * Return undefined for the default: 2xx is `ok`, 4xx other than 408 and 499 is `fail`, and all others are `info`.
+   */
+  readonly outcome?: (response: HttpResponse) => "ok" | "fail" | "info" | undefined;
+  /** Decides the same for an error without a response. Default: `fail` if no connection was made, otherwise `info`. */
+  readonly errorOutcome?: (
+    error: Error & { readonly code?: string },
+  ) => "fail" | "info" | undefined;
+}
+
+/** One HTTP request to the client's node. */
+export interface HttpRequest extends HttpClientOptions {
+  /** Default: POST if there is a body, otherwise GET. */
+  readonly method?: string;
+  /** The path and the query, such as `/orders?limit=10`. */
+  readonly path: string;
+  readonly json?: unknown;
+  readonly form?: Readonly<Record<string, string | number | boolean>>;
+  readonly text?: string;
+  /** Reads the operation's result from a successful response. Default: the JSON body, or else the text. */
+  readonly result?: (response: HttpResponse) => unknown;
+}
+
+/** A function for each request of a workload. The names below are those of the built-in workloads. */
+export interface HttpRoutes {
+  readonly submit?: (id: number) => HttpRequest;
+  readonly reserve?: (item: number, id: number) => HttpRequest;
+  readonly stock?: (item: number, capacity: number) => HttpRequest;
+  // biome-ignore lint/suspicious/noExplicitAny: the workload decides what the arguments are.
+  readonly [name: string]: ((...values: any[]) => HttpRequest) | undefined;
+}
+
+/** The client that {@link httpClient} builds. Its results come from the network, so they have no static type. */
+export type HttpClient<Names extends PropertyKey> = new (
+  endpoint: ServerEndpoint,
+  // biome-ignore lint/suspicious/noExplicitAny: each method must fit the signature that its workload expects.
+) => { readonly [Name in Names]: (...values: any[]) => Promise<any> };
+
+/**
+ * Builds a client from functions that map each request of a workload to an HTTP request.
+ * @throws UsageError if a route is not a function.
+ */
+export function httpClient<Routes extends HttpRoutes>(
+  routes: Routes & HttpRoutes,
+  options: HttpClientOptions = {},
+): HttpClient<keyof Routes> {
+  assertKnown("option of httpClient", options, CLIENT_OPTIONS);
+  class Client {
+    // Unlike fetch, node:http is cheap enough for a hunt, and it never resends a request.
+    readonly #agent = new http.Agent({ keepAlive: true });
+    readonly #endpoint: ServerEndpoint;
+
+    constructor(endpoint: ServerEndpoint) {
+      this.#endpoint = endpoint;
+    }
+
+    close(): void {
+      this.#agent.destroy();
+    }
+
+    static {
+      for (const [name, route] of Object.entries(routes)) {
+        if (typeof route !== "function")
+          throw new UsageError(`The route ${name} of httpClient is not a function`, {
+            hint: `Write ${name}: (value) => ({ method: "POST", path: "/${name}", json: { value } }).`,
+          });
+        Reflect.set(Client.prototype, name, function (this: Client, ...values: Json[]) {
+          return call(name, route(...values), options, this.#endpoint, this.#agent);
+        });
+      }
+    }
+  }
+  return Client as unknown as HttpClient<keyof Routes>;
+}
+
+const CLIENT_OPTIONS = ["headers", "outcome", "errorOutcome"];
+const REQUEST_OPTIONS = [...CLIENT_OPTIONS, "method", "path", "json", "form", "text", "result"];
+const READ_ONLY_METHODS = ["GET", "HEAD"];
+/** A server or a proxy gave up waiting, so the handler may still run. */
+const TIMEOUT_STATUSES = [408, 499];
+const SHOWN_CHARACTERS = 200;
+
+/** For these requests of built-in workloads, some error statuses are regular results. */
+const REFUSALS: Readonly<Record<string, { statuses: readonly number[]; result: Json }>> = {
+  read: { statuses: [404], result: null },
+  dequeue: { statuses: [404], result: null },
+  cas: { statuses: [404, 409, 412], result: false },
+  reserve: { statuses: [409, 410, 422], result: false },
+};
+
+async function call(
+  name: string,
+  request: HttpRequest,
+  options: HttpClientOptions,
+  endpoint: ServerEndpoint,
+  agent: http.Agent,
+): Promise<unknown> {
+  assertKnown(`field of the request ${name}`, request, REQUEST_OPTIONS);
+  const { errorOutcome = options.errorOutcome, outcome = options.outcome, path } = request;
+  const { body, type } = bodyOf(request);
+  const method = request.method?.toUpperCase() ?? (body === undefined ? "GET" : "POST");
+  const trace = traceparent();
+  const headers = {
+    ...(type && { "content-type": type }),
+    ...(trace && { traceparent: trace }),
+    ...options.headers,
+    ...request.headers,
+  };
+  const failure = (kind: "fail" | "info", what: string): Error =>
+    kind === "fail"
+      ? new DefiniteFailure(`${method} ${path}: ${what}`)
+      : new Error(`${method} ${path}: ${what}`);
+  const { host, port } = endpoint;
+  const response = await send({ agent, host, port, method, path, headers }, body).catch((error) => {
+    const wasNotSent = error.syscall === "connect" || error.syscall === "getaddrinfo";
+    const usual = wasNotSent || READ_ONLY_METHODS.includes(method) ? "fail" : "info";
+    throw failure(errorOutcome?.(error) ?? usual, error.message);
+  });
+  const { status, text } = response;
+  const chosen = outcome?.(response);
+  const refusal = Object.hasOwn(REFUSALS, name) ? REFUSALS[name] : undefined;
+  if (chosen === undefined && refusal?.statuses.includes(status)) return refusal.result;
+  const kind = chosen ?? outcomeOf(status, method);
+  if (kind !== "ok") throw failure(kind, `${status} ${text.slice(0, SHOWN_CHARACTERS)}`.trim());
+  if (request.result) return request.result(response);
+  if (refusal?.result === false) return hasSucceeded(response);
+  return response.json === undefined ? text || null : response.json;
+}
+
+function bodyOf({ form, json, text }: HttpRequest): { body: string | undefined; type?: string } {
+  if (json !== undefined) return { body: JSON.stringify(json), type: "application/json" };
+  if (form === undefined) return { body: text };
+  const fields = Object.entries(form).map(([key, it]): [string, string] => [key, String(it)]);
+  return { body: String(new URLSearchParams(fields)), type: "application/x-www-form-urlencoded" };
+}
+
+async function send(options: http.RequestOptions, body?: string): Promise<HttpResponse> {
+  const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
+    http.request(options, resolve).on("error", reject).end(body);
+  });
+  const text = await textOf(response);
+  return { status: response.statusCode ?? 0, headers: response.headers, text, json: jsonIn(text) };
+}
+
+/** The value of a JSON text, or undefined if the text is not JSON. */
+export function jsonIn(text: string): Json | undefined {
+  try {
+    return text === "" ? undefined : JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+function outcomeOf(status: number, method: string): "ok" | "fail" | "info" {
+  if (status >= 200 && status < 300) return "ok";
+  const isRefused = status >= 400 && status < 500 && !TIMEOUT_STATUSES.includes(status);
+  return isRefused || READ_ONLY_METHODS.includes(method) ? "fail" : "info";
+}
+
+/** Some services refuse with the status 200, and say so in the body. */
+function hasSucceeded({ json }: HttpResponse): boolean {
+  const flag = [json, json?.ok, json?.success, json?.granted, json?.reserved].find(
+    (it) => typeof it === "boolean",
+  );
+  return flag ?? json?.error == null;
+}
+
+function assertKnown(what: string, given: object, known: readonly string[]): void {
+  const unknown = Object.keys(given).find((key) => !known.includes(key));
+  if (unknown !== undefined) throw unknownName(what, unknown, known);
+}

@@ -1,0 +1,95 @@
+import type { Checker } from "../../harness/checkers/checker.ts";
+import { defineChecker, type Violation } from "../../harness/checkers/define-checker.ts";
+import { UsageError } from "../../harness/core/errors.ts";
+import { groupBy, type History, type Operation } from "../../harness/core/history/history.ts";
+import { unknownName } from "../../harness/core/unknown-name.ts";
+import { opRefs, text } from "../../harness/core/verdicts/text.ts";
+import { clients, emitEach } from "../../harness/generator/index.ts";
+import type { Workload } from "../workload.ts";
+import { openReservationsClient } from "./client.ts";
+
+/** The options of {@link reservations}. */
+export interface ReservationsOptions {
+  /** Default: `reservations`. */
+  readonly name?: string;
+  /** How often each item may be granted. */
+  readonly capacity: number;
+}
+
+const OPTIONS = ["name", "capacity"];
+/** Each item gets this many requests beyond its capacity. */
+const EXTRA_REQUESTS = 3;
+/** Keeps the items of the liveness check apart from the others. */
+const FIRST_LIVENESS_ITEM = 1_000_000_000;
+
+/**
+ * A workload that calls `reserve(item, id)` concurrently, and checks that no item is granted more than `capacity` times.
+ * If the client has `stock(item, capacity)`, that is called first for each item.
+ * @throws UsageError for an invalid option.
+ */
+export function reservations(options: ReservationsOptions): Workload {
+  const unknown = Object.keys(Object(options)).find((option) => !OPTIONS.includes(option));
+  if (unknown !== undefined) throw unknownName("option of reservations", unknown, OPTIONS);
+  const { capacity, name = "reservations" } = options ?? {};
+  if (!Number.isInteger(capacity) || capacity < 1)
+    throw new UsageError(`reservations: capacity is ${capacity}: expected a positive integer`, {
+      hint: "For example: reservations({ capacity: 2 }).",
+    });
+  const itemOf = (count: number): number => Math.floor(count / (capacity + EXTRA_REQUESTS)) + 1;
+  return {
+    name,
+    aliases: [],
+    summary: `no item is granted more often than its capacity of ${capacity}`,
+    requests: ["reserve"],
+    generator: () =>
+      clients(
+        emitEach((count) => ({ f: "reserve", key: itemOf(count), value: { id: count + 1 } })),
+      ),
+    finalGenerator: () => null,
+    requiredOperations(client, { concurrency }, attempt) {
+      const id = FIRST_LIVENESS_ITEM + attempt * concurrency + client;
+      return [{ f: "reserve", key: id, value: { id } }];
+    },
+    openClient: (session, home, given) => openReservationsClient(session, home, given, capacity),
+    checkers: () => [reservationsChecker(capacity)],
+  };
+}
+
+function reservationsChecker(capacity: number): Checker {
+  const checker = defineChecker({
+    name: "reservations",
+    anomalies: { oversold: "An item was granted more often than its capacity allows." },
+    *violations(history): Iterable<Violation> {
+      for (const requests of requestsByItem(history)) {
+        const grants = requests.filter(isGrant);
+        if (grants.length <= capacity) continue;
+        const lines = opRefs(grants.map(({ completion }) => completion?.index ?? 0));
+        const message = text`Item ${String(grants[0]?.invoke.key)} has a capacity of ${capacity}, but was granted ${grants.length} times, at ${lines}`;
+        yield { anomaly: "oversold", message, operations: grants };
+      }
+    },
+  });
+  return {
+    ...checker,
+    async check(history, budget) {
+      const result = await checker.check(history, budget);
+      const reason = result.valid === true ? whyUntested(requestsByItem(history), capacity) : null;
+      return reason === null ? result : { valid: "unknown", reason };
+    },
+  };
+}
+
+function whyUntested(items: readonly (readonly Operation[])[], capacity: number): string | null {
+  if (!items.some((requests) => requests.some(isGrant)))
+    return "No reservation was granted, so nothing was tested. If items must exist first, give the client a method stock(item, capacity).";
+  if (items.some((requests) => requests.length > capacity)) return null;
+  return `No item got more than ${capacity} requests, so none could be oversold. Run longer, or lower the capacity.`;
+}
+
+function requestsByItem({ operations }: History): readonly (readonly Operation[])[] {
+  return [...groupBy(operations, ({ invoke }) => String(invoke.key)).values()];
+}
+
+function isGrant({ completion }: Operation): boolean {
+  return completion?.type === "ok" && Object(completion.value).granted === true;
+}

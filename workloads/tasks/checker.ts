@@ -1,0 +1,183 @@
+import type { Checker } from "../../harness/checkers/checker.ts";
+import { verdictOn } from "../../harness/checkers/findings.ts";
+import { faultRecords } from "../../harness/core/faults/faults.ts";
+import type { History, Operation } from "../../harness/core/history/history.ts";
+import { mockCalls } from "../../harness/core/history/mock-calls.ts";
+import type { Op } from "../../harness/core/history/op.ts";
+import { type DraftFinding, renderFinding } from "../../harness/core/verdicts/render.ts";
+import { joinText, opRef, opRefs, type Text, text } from "../../harness/core/verdicts/text.ts";
+
+export const DELIVERIES = ["at-least-once", "exactly-once"] as const;
+export type Delivery = (typeof DELIVERIES)[number];
+
+/** The last operation of a run, which waits for the effects of all accepted tasks. */
+export const SETTLE = "settle";
+
+/** The result of {@link SETTLE}. */
+export type Settlement = {
+  /** What the client method listed. Absent if a mock saw the effects. */
+  readonly effects?: readonly string[];
+  readonly deadLetters: readonly string[];
+  /** How long no task had finished when the wait ended. Null if the wait ended for another reason. */
+  readonly gaveUpAfterMs: number | null;
+};
+
+/** What the history says about one task. */
+interface Task {
+  readonly id: string;
+  readonly submission: Operation;
+  /** The line of each effect: a call of the mock, or the list that has the id. */
+  readonly effects: Op[];
+  /** The faults of the mock that hit this task's calls. */
+  readonly mockFaults: Fault[];
+}
+
+interface Fault {
+  readonly op: Op;
+  readonly description: string;
+}
+
+const MOST_FAULTS_NAMED = 3;
+
+/** Checks that every accepted task had its effect at `source`, and with `exactly-once` that none had it twice. */
+export function tasksChecker(source: string, delivery: Delivery): Checker {
+  return {
+    name: "tasks",
+    anomalies: {
+      "lost-task": "The application accepted a task, but the task never had its effect.",
+      "duplicate-effect": "A task had its effect more than once.",
+    },
+    async check(history) {
+      const settle = history.operations.findLast(({ invoke }) => invoke.f === SETTLE);
+      const end = settle?.completion?.type === "ok" ? settle.completion : null;
+      const settlement = end?.value as Settlement | undefined;
+      const all = tasksIn(history, source, end);
+      const deadLetters = new Set(settlement?.deadLetters);
+      // A schedule can start the wait while a submission is still in flight, and the wait then ignores that task.
+      const accepted = all.filter(
+        ({ submission: { completion } }) =>
+          completion?.type === "ok" && completion.index < (settle?.invoke.index ?? Infinity),
+      );
+      const missing = accepted.filter(
+        ({ effects, id }) => effects.length === 0 && !deadLetters.has(id),
+      );
+      const repeated = all.filter(({ effects }) => effects.length > 1);
+      const mismatch = whyNoIdMatches(history, source, all, settlement);
+      const waitedMs = mismatch === null ? (settlement?.gaveUpAfterMs ?? null) : null;
+      const drafts = [
+        ...(delivery === "exactly-once" ? repeated.map((it) => duplicate(it, history)) : []),
+        ...(waitedMs === null ? [] : missing.map((it) => lost(it, history, waitedMs))),
+      ];
+      const details = {
+        accepted: accepted.length,
+        withoutEffect: missing.length,
+        repeated: repeated.length,
+        deadLetters: deadLetters.size,
+      };
+      const findings = drafts.map((draft) => renderFinding(draft, history));
+      return verdictOn(findings, mismatch ?? whyUnknown(settle, accepted, source), { details });
+    },
+  };
+}
+
+/** The submissions that succeeded. */
+export function acceptedTasks({ operations }: History): readonly Operation[] {
+  return operations.filter(
+    ({ completion, invoke }) => invoke.f === "submit" && completion?.type === "ok",
+  );
+}
+
+function tasksIn(history: History, source: string, end: Op | null): readonly Task[] {
+  const byId = new Map<string, Task>();
+  for (const submission of history.operations) {
+    const id = String(submission.invoke.value);
+    if (submission.invoke.f === "submit")
+      byId.set(id, { id, submission, effects: [], mockFaults: [] });
+  }
+  for (const { call, op } of mockCalls(history)) {
+    const task = call.role === source ? byId.get(call.task ?? "") : undefined;
+    if (call.outcome === "performed") task?.effects.push(op);
+    if (call.fault) task?.mockFaults.push({ op, description: `${call.fault} by ${source}` });
+  }
+  if (end !== null)
+    for (const id of (end.value as Settlement).effects ?? []) byId.get(id)?.effects.push(end);
+  return [...byId.values()];
+}
+
+/** A wrong `idOf` or a list of other ids would make every task look lost. */
+function whyNoIdMatches(
+  history: History,
+  source: string,
+  all: readonly Task[],
+  settlement: Settlement | undefined,
+): string | null {
+  const calls = mockCalls(history).filter(({ call }) => call.role === source);
+  const ids = settlement?.effects ?? calls.map(({ call }) => call.task);
+  const submitted = new Set(all.map(({ id }) => id));
+  if (ids.length === 0 || all.length === 0 || ids.some((id) => submitted.has(id ?? "")))
+    return null;
+  const call = calls[0]?.call;
+  return call === undefined
+    ? `'${source}' lists ids such as ${ids[0]}, but none that was submitted. Return the ids that submit received.`
+    : `No call of ${source} has the id of a submitted task. idOf returned ${call.task} for ${call.method} ${call.path} ${call.body}. Return the id that submit received.`;
+}
+
+function whyUnknown(
+  settle: Operation | undefined,
+  accepted: readonly Task[],
+  source: string,
+): string | null {
+  if (accepted.length === 0) return "No task was accepted, so nothing was tested.";
+  if (settle === undefined) return "The run ended before it waited for the effects of its tasks.";
+  if (settle.completion?.type === "ok") return null;
+  const error = [settle.completion?.error ?? "no response"].flat().join(": ");
+  return `The wait for the effects at '${source}' ended without an answer (${error}). If the system needs longer, raise the option within of tasks.`;
+}
+
+function duplicate(task: Task, history: History): DraftFinding {
+  const { effects, id, submission } = task;
+  const lines = [...new Set(effects.map(({ index }) => index))];
+  // A list of ids does not say when each effect happened.
+  const from = lines.length > 1 ? (lines[0] ?? 0) : submission.invoke.index;
+  const faults = faultsBetween(task, history, from, lines.at(-1) ?? 0);
+  const where = lines.length > 1 ? text`at ${opRefs(lines)}` : text`as listed at ${opRefs(lines)}`;
+  const message = text`Task ${id} had its effect ${effects.length} times, ${where}. It was submitted at ${opRef(submission.invoke.index)}. ${faultsText(faults, "In between")}`;
+  return { anomaly: "duplicate-effect", message, ops: linesOf(submission, faults, lines) };
+}
+
+function lost(task: Task, history: History, waitedMs: number): DraftFinding {
+  const { id, submission } = task;
+  const faults = faultsBetween(task, history, submission.invoke.index, Infinity);
+  const message = text`Task ${id} was accepted at ${opRef(submission.completion?.index ?? 0)}, but never had its effect. ${faultsText(faults, "After the submission")} No task finished in the last ${waitedMs / 1_000} s of the run; if yours can take longer, raise the option within of tasks.`;
+  return { anomaly: "lost-task", message, ops: linesOf(submission, faults, []) };
+}
+
+/** The first faults that were active between two lines. */
+function faultsBetween(task: Task, history: History, from: number, to: number): readonly Fault[] {
+  const records = faultRecords(history);
+  const injected = records.flatMap(({ op, record }, at): Fault[] => {
+    if (record.outcome !== "installed" || op.index > to) return [];
+    const heal = records.slice(at + 1).find((it) => it.record.fault === record.fault);
+    const description = `${record.fault} (${record.description})`;
+    return (heal?.op.index ?? Infinity) < from ? [] : [{ op, description }];
+  });
+  return [...task.mockFaults.filter(({ op }) => op.index >= from && op.index < to), ...injected]
+    .toSorted((a, b) => a.op.index - b.op.index)
+    .slice(0, MOST_FAULTS_NAMED);
+}
+
+function faultsText(faults: readonly Fault[], when: string): Text {
+  if (faults.length === 0) return `${when}, there was no fault.`;
+  const named = faults.map(({ description, op }) => text`${description} at ${opRef(op.index)}`);
+  return text`${when}: ${joinText(named, ", ")}.`;
+}
+
+function linesOf(
+  { completion, invoke }: Operation,
+  faults: readonly Fault[],
+  effects: readonly number[],
+): number[] {
+  const own = completion === null ? [invoke] : [invoke, completion];
+  const ops = [...own, ...faults.map(({ op }) => op)].map(({ index }) => index);
+  return [...new Set([...ops, ...effects])].sort((a, b) => a - b);
+}
