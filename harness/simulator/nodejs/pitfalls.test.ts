@@ -154,7 +154,7 @@ test("OpenSSL's randomness is refused", async () => {
   );
   await expect(keys).rejects.toThrow("n1 used crypto.generateKeyPairSync at");
   const tls = runPrograms('import https from "node:https"; https.get("https://n1:8080");');
-  await expect(tls).rejects.toThrow("n1 used a real socket, to ");
+  await expect(tls).rejects.toThrow("n1 used TLS, to n1:8080");
 });
 
 test("other clocks and facts about the machine are simulated", async () => {
