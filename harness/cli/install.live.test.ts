@@ -14,10 +14,11 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { files, install, vitest } from "../api/testing/page.ts";
 import { freePorts } from "../cluster/server/free-ports.ts";
 import { packageRoot } from "../node/compiled-entry.ts";
-import { installPacked } from "./testing/install-packed.ts";
+import { installPacked, npmInstall } from "./testing/install-packed.ts";
 
 const ROOT = packageRoot();
 const TSC = join(ROOT, "node_modules/typescript-native/bin/tsc");
+const OWN_CLIENTS = { ioredis: "5.4.1", mongodb: "6.3.0", pg: "8.11.3" };
 const CONFIG = `import { defineConfig } from "faultline";
 
 export default defineConfig({
@@ -30,10 +31,10 @@ export default defineConfig({
 });
 `;
 const SERVERS = `import { defineConfig, defineSystem } from "faultline";
-import { postgresql } from "faultline/servers";
+import { mariadb, postgresql } from "faultline/servers";
 
 defineSystem({ name: "shop", roles: { db: postgresql.role({ isolation: "serializable" }) } });
-export default defineConfig({ systems: { slow: postgresql.with({ name: "slow", callTimeout: 5 }) } });
+export default defineConfig({ systems: { slow: mariadb.with({ name: "slow", callTimeout: 5 }) } });
 `;
 const WRONG = `import { defineConfig } from "faultline";
 // @ts-expect-error: a budget is a number of seconds.
@@ -46,7 +47,7 @@ describe("installed from npm pack into a user's project", () => {
     execa(command, args, { cwd: project, reject: false, stdin: "ignore", all: true });
   const faultline = (...args: readonly string[]) => run("node_modules/.bin/faultline", ...args);
 
-  beforeAll(() => installPacked(project, []));
+  beforeAll(() => installPacked(project, [], OWN_CLIENTS));
   afterAll(() => rm(project, { recursive: true }), 300_000);
 
   test("the package contains Faultline and its dependencies, but no test files", async () => {
@@ -57,6 +58,13 @@ describe("installed from npm pack into a user's project", () => {
       [],
     );
     expect(files).toContain("node_modules/porcupine-ts/dist/index.js");
+  });
+
+  test("the project keeps its own versions of the client libraries", () => {
+    for (const [name, version] of Object.entries(OWN_CLIENTS)) {
+      const manifest = readFileSync(join(project, "node_modules", name, "package.json"), "utf8");
+      expect(JSON.parse(manifest).version).toBe(version);
+    }
   });
 
   test("relative links in the installed Markdown files resolve", () => {
@@ -95,6 +103,13 @@ describe("installed from npm pack into a user's project", () => {
     expect(all).toContain("npm install bullmq ioredis");
   });
 
+  test("a client that is too old is reported when it is needed", async () => {
+    await npmInstall(project, "--ignore-scripts", "pg@7.18.2");
+    const { all, exitCode } = await faultline("run", "postgresql");
+    expect(exitCode, all).toBe(254);
+    expect(all).toMatch(/pg 8\.0\.3 or newer, but pg 7\.18\.2[\s\S]*npm install pg@latest/);
+  });
+
   test("a typed configuration works with any module setting", async () => {
     writeFileSync(join(project, "faultline.config.ts"), CONFIG);
     writeFileSync(join(project, "older.cts"), CONFIG);
@@ -122,7 +137,14 @@ describe("installed from npm pack into a user's project", () => {
     expect(typed.exitCode, typed.all).toBe(0);
     const { all, exitCode } = await faultline("run", "slow", "--config", "servers.config.ts");
     expect(exitCode, all).toBe(254);
-    expect(all).toContain("npm install pg");
+    expect(all).toContain("npm install mysql2");
+  });
+
+  test("a server that is only a role needs no client library", async () => {
+    const script = `import { mariadb } from "faultline/servers";
+      console.log(JSON.stringify([mariadb.definition, mariadb.role()].map((it) => it.clientPackages)))`;
+    const { all } = await run(process.execPath, "--input-type=module", "--eval", script);
+    expect(JSON.parse(all)).toEqual([["mysql2"], null]);
   });
 
   test("the tests in docs/in-your-tests.md type-check and find their bugs", async () => {

@@ -1,7 +1,7 @@
 import { UsageError } from "../core/errors.ts";
+import { assertPackages } from "../core/optional-packages.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { Telemetry } from "../telemetry/telemetry.ts";
-import { assertPackages } from "./drivers/assert-packages.ts";
 
 /** Optional packages that users install to enable telemetry. */
 const PACKAGES = [

@@ -6,6 +6,7 @@ import { requestsOf } from "../cluster/server/server-requests.ts";
 import { assert } from "../core/assert.ts";
 import { UsageError } from "../core/errors.ts";
 import { FAULT_NAMES } from "../core/faults/faults.ts";
+import { installedVersion, versionProblem } from "../core/optional-packages.ts";
 import { unknownName } from "../core/unknown-name.ts";
 import { callingFile } from "./calling-file.ts";
 import type { RoleDefinition, SettingValue, SystemDefinition } from "./definition.ts";
@@ -215,6 +216,7 @@ function withOptions(own: SystemDefinition, options: Partial<SystemDefinition>):
     ...merged(own, options),
     ...(settings && { settings }),
     ...(roles && { roles }),
+    ...(own.asRole && { asRole: options.asRole ?? { ...own.asRole, ...probesIn(options) } }),
     // The system's own check does not know the added settings.
     ...(checkSettings &&
       !options.checkSettings && {
@@ -225,6 +227,10 @@ function withOptions(own: SystemDefinition, options: Partial<SystemDefinition>):
           ),
       }),
   };
+}
+
+function probesIn({ isLeader, ready, setup }: Partial<SystemDefinition>) {
+  return { ...(isLeader && { isLeader }), ...(ready && { ready }), ...(setup && { setup }) };
 }
 
 function merged<Own extends RoleDefinition>(own: Own, options: Partial<Own>): Own {
@@ -279,11 +285,22 @@ function asRole(system: System, definition: SystemDefinition, options: object): 
   );
   system.checkSettings(given);
   const defaults = Object.fromEntries(system.settings.map((it) => [it.name, it.initial]));
-  const { client: _, count: __, ...fields } = nodeFieldsOf(definition);
+  const { client, count: _, ...all } = nodeFieldsOf(definition);
+  const needsClient = !definition.asRole || (client && Reflect.get(options, "client") === client);
+  const fields = needsClient ? all : withoutClientPackages(all, definition.asRole);
   const own: RoleDefinition = {
     ...fields,
     ...(!(fields.port ?? fields.ports) && { port: 8_080 }),
     origin: { system: name, settings: { ...defaults, ...given }, count: nodeCount ?? 1 },
   };
   return merged(own, Object.fromEntries(entries.filter(([key]) => !settingNames.includes(key))));
+}
+
+/** Packages that are there stay listed: in the simulator, a hook can import only the packages that were loaded before. */
+function withoutClientPackages(
+  { clientPackages = [], setup: _, ...fields }: RoleDefinition,
+  probes: SystemDefinition["asRole"],
+): RoleDefinition {
+  const usable = clientPackages.filter((name) => installedVersion(name) && !versionProblem(name));
+  return { ...fields, ...probes, ...(usable.length > 0 && { clientPackages: usable }) };
 }

@@ -63,6 +63,11 @@ const fieldsSchema = strictOptions({
   ...SYSTEM_FIELDS,
   ...NODE_FIELDS,
   roles: z.record(z.string(), roleSchema).optional(),
+  asRole: strictOptions({
+    ready: NODE_FIELDS.ready,
+    isLeader: NODE_FIELDS.isLeader,
+    setup: NODE_FIELDS.setup,
+  }).optional(),
   existing: existingSchema.optional(),
   sharesNetwork: z.boolean().optional(),
   settings: settingsSchema.optional(),

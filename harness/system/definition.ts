@@ -164,6 +164,11 @@ export interface SystemDefinition<Methods extends object = object, Name extends 
     | { readonly kubernetes: KubernetesWorkloads }
     | { readonly project: string; readonly services?: readonly string[] }
     | { readonly addresses: readonly string[] };
+  /**
+   * The probes for `system.role()`, if they can work without `clientPackages`. Such a role needs none of these packages,
+   * and skips the `setup` hook unless it is listed here.
+   */
+  readonly asRole?: Pick<NodeDefinition<object, NoInfer<Name>>, "ready" | "isLeader" | "setup">;
   /** Keep local processes on this machine's network, which rules out network faults. */
   readonly sharesNetwork?: boolean;
   /** The keys of `--set`, each with its default. If you declare settings, other keys are errors. */

@@ -31,3 +31,12 @@ test("the isolation level of a SQL role applies to the application's transaction
     "--transaction-isolation=read-committed",
   );
 });
+
+test("a role skips the setup for Faultline's client, unless it has that client or its own hook", () => {
+  const { postgresql } = servers;
+  const { client, setup } = postgresql.definition;
+  expect(postgresql.role().setup).toBeUndefined();
+  expect(postgresql.role({ client }).setup).toBe(setup);
+  const own = () => {};
+  expect(postgresql.with({ setup: own }).role().setup).toBe(own);
+});

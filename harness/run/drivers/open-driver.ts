@@ -1,10 +1,10 @@
 import { rolesOf } from "../../cluster/server/roles.ts";
 import { assertNever } from "../../core/assert.ts";
 import { UsageError } from "../../core/errors.ts";
+import { assertPackages } from "../../core/optional-packages.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { outside } from "../../simulator/nodejs/sim-process.ts";
 import type { System } from "../../system/system.ts";
-import { assertPackages } from "./assert-packages.ts";
 import { assertStartable } from "./assert-startable.ts";
 import { openDockerDriver } from "./docker.ts";
 import type { Driver } from "./driver.ts";

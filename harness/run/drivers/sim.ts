@@ -4,6 +4,7 @@ import { SERVICE_CAPABILITIES } from "../../cluster/sim/service-faults.ts";
 import { createSimCluster } from "../../cluster/sim/sim-cluster.ts";
 import { SIM_CAPABILITIES } from "../../cluster/sim/sim-node-faults.ts";
 import { UsageError } from "../../core/errors.ts";
+import { assertPackages } from "../../core/optional-packages.ts";
 import { deriveSeed } from "../../core/random.ts";
 import { guardRealWorld } from "../../simulator/engine/real-world.ts";
 import { runInVirtualTime } from "../../simulator/engine/virtual-time.ts";
@@ -15,7 +16,6 @@ import type { Invariants, Program, System } from "../../system/system.ts";
 import type { Case } from "../case.ts";
 import { EmittingFeed } from "../logs/emitting-feed.ts";
 import type { Breach, Watch } from "../runner/watch.ts";
-import { assertPackages } from "./assert-packages.ts";
 import type { ClusterSetup, Driver } from "./driver.ts";
 import { managedDriver } from "./managed-driver.ts";
 

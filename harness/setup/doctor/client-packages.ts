@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { HarnessError } from "../../core/errors.ts";
-import { isMissingPackage } from "../../run/drivers/assert-packages.ts";
+import { isMissingPackage, versionProblem } from "../../core/optional-packages.ts";
 import { traitsOf } from "../../run/drivers/node-traits.ts";
 import type { System } from "../../system/system.ts";
 import type { Finding } from "./finding.ts";
@@ -14,7 +14,8 @@ export async function missingClientPackages(
 ): Promise<readonly string[]> {
   const wanted = systems.flatMap((system) => traitsOf(system).server?.clientPackages ?? []);
   const missing: string[] = [];
-  for (const name of new Set(wanted)) if (await isMissingPackage(name)) missing.push(name);
+  for (const name of new Set(wanted))
+    if (versionProblem(name) === null && (await isMissingPackage(name))) missing.push(name);
   return missing;
 }
 

@@ -1,25 +1,13 @@
-import { UsageError } from "../../core/errors.ts";
+import { assertPackages } from "../../core/optional-packages.ts";
 
 /**
  * Loads the Redis client libraries. Few users need them, so they are not installed with Faultline.
- * @throws UsageError with the install command if they are missing.
+ * @throws UsageError with the install command if they are missing or too old.
  */
 export async function redisLibraries() {
-  try {
-    const [{ Queue, QueueEvents, Worker }, { Redis }] = await Promise.all([
-      import("bullmq"),
-      import("ioredis"),
-    ]);
-    return { Queue, QueueEvents, Worker, Redis };
-  } catch (cause) {
-    if (!isMissing(cause)) throw cause;
-    throw new UsageError("Running jobs through Redis requires the packages bullmq and ioredis", {
-      hint: "Install them in your project: npm install bullmq ioredis",
-      cause,
-    });
-  }
-}
-
-function isMissing(cause: unknown): boolean {
-  return cause instanceof Error && "code" in cause && cause.code === "ERR_MODULE_NOT_FOUND";
+  await assertPackages("Running jobs through Redis", ["bullmq", "ioredis"]);
+  const { Queue, QueueEvents, Worker } = await import("bullmq");
+  // Early releases of ioredis 5 export the class only as the default.
+  const { default: Redis } = (await import("ioredis")).default;
+  return { Queue, QueueEvents, Worker, Redis };
 }

@@ -3,7 +3,7 @@ import { FAULT_NAMES } from "../../../harness/core/faults/faults.ts";
 import { type DefinedSystem, defineSystem } from "../../../harness/system/define-system.ts";
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";
-import { createTable } from "../postgresql/connection.ts";
+import { acceptsConnections, createTable } from "../postgresql/connection.ts";
 import { sqlClient, withSqlConnection } from "../sql/client.ts";
 import { SQL_WORKLOADS } from "../sql/workloads.ts";
 import { COCKROACH_DIALECT, connectToCockroach } from "./client.ts";
@@ -28,6 +28,7 @@ export const cockroachdb: DefinedSystem = defineSystem({
   ready: (node) => withSqlConnection(connectToCockroach(node), ({ query }) => query("SELECT 1")),
   readyTimeout: 60,
   setup: (cluster) => createTable(cluster, connectToCockroach),
+  asRole: { ready: (node) => acceptsConnections(node, "root") },
   client: sqlClient(COCKROACH_DIALECT),
   // Other nodes need a few seconds to take over a failed node's ranges.
   runDefaults: { faultInterval: 10, timeLimit: 55 },

@@ -1,6 +1,7 @@
 import { type DefinedSystem, defineSystem } from "../../../harness/system/define-system.ts";
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";
+import { firstResponse } from "../first-response.ts";
 import { sqlClient, withSqlConnection } from "../sql/client.ts";
 import { SQL_WORKLOADS } from "../sql/workloads.ts";
 import { DIALECT } from "./client.ts";
@@ -33,6 +34,8 @@ export const mariadb: DefinedSystem = defineSystem({
   ready: (node) => withSqlConnection(connectTo(node), ({ query }) => query("SELECT 1")),
   readyTimeout: 40,
   setup: createTable,
+  // The fifth byte of the server's greeting is the protocol version, or 255 for an error.
+  asRole: { ready: async (node) => (await firstResponse(node, "")).charCodeAt(4) === 10 },
   client: sqlClient(DIALECT),
   runDefaults: { concurrency: "8n" },
   versionCommand: ["mariadbd", "--version"],

@@ -3,6 +3,7 @@ import { FAULT_NAMES } from "../../../harness/core/faults/faults.ts";
 import { type DefinedSystem, defineSystem } from "../../../harness/system/define-system.ts";
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";
+import { firstResponse } from "../first-response.ts";
 import { NatsClient } from "./client.ts";
 import { connectTo, openBucket } from "./connection.ts";
 import { SETTINGS } from "./settings.ts";
@@ -33,6 +34,7 @@ export const nats: DefinedSystem = defineSystem({
   ready,
   readyTimeout: 30,
   isLeader,
+  asRole: { ready: hasJetStream },
   client: NatsClient,
   // JetStream's election timeout is 4 to 9 seconds.
   failoverTime: 10,
@@ -105,6 +107,13 @@ async function isLeader(endpoint: ServerEndpoint): Promise<boolean> {
 }
 
 /** The bucket opens once a majority of the nodes has it. */
+/** JetStream responds without an error once the cluster has elected a leader. */
+async function hasJetStream(endpoint: ServerEndpoint): Promise<boolean> {
+  const request = "CONNECT {}\r\nSUB info 1\r\nPUB $JS.API.INFO info 0\r\n\r\n";
+  const isComplete = (text: string) => /^MSG .*\r\n.*\r\n/m.test(text);
+  return !(await firstResponse(endpoint, request, isComplete)).includes('"error"');
+}
+
 async function ready(endpoint: ServerEndpoint): Promise<boolean> {
   const connection = await connectTo(endpoint);
   try {

@@ -3,7 +3,12 @@ import { type DefinedSystem, defineSystem } from "../../../harness/system/define
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Configuration, Settings } from "../../../harness/system/system.ts";
 import { DIALECT } from "../postgresql/client.ts";
-import { connectTo, createTable } from "../postgresql/connection.ts";
+import {
+  acceptsConnections,
+  acceptsWrites,
+  connectTo,
+  createTable,
+} from "../postgresql/connection.ts";
 import { type SqlConnection, sqlClient, withSqlConnection } from "../sql/client.ts";
 import { SQL_WORKLOADS } from "../sql/workloads.ts";
 import { filesOf } from "./files.ts";
@@ -37,6 +42,7 @@ export const patroni: DefinedSystem = defineSystem({
   readyTimeout: 60,
   setup: (cluster) => createTable(cluster, connectToPrimary),
   isLeader: isPrimary,
+  asRole: { ready: (node) => acceptsConnections(node), isLeader: acceptsWrites },
   client: sqlClient({
     ...DIALECT,
     connect: connectToPrimary,

@@ -3,6 +3,7 @@ import type {
   ServerCluster,
   ServerEndpoint,
 } from "../../../harness/cluster/server/server.ts";
+import { firstResponse } from "../first-response.ts";
 import { pollUntil } from "../poll-until.ts";
 import { type SqlConnection, withSqlConnection } from "../sql/client.ts";
 
@@ -37,6 +38,23 @@ export async function connectTo(
     },
     end: () => void connection.end().catch(() => {}),
   };
+}
+
+/** Like `pg_isready`: a server that is still starting responds to the startup message with an error. */
+export async function acceptsConnections(node: ReachedNode, user = "postgres"): Promise<boolean> {
+  return (await firstResponse(node, startupMessage(user))).startsWith("R");
+}
+
+/** PostgreSQL 14 and newer report this to each new connection, before the ReadyForQuery message. */
+export async function acceptsWrites(node: ReachedNode): Promise<boolean> {
+  const isComplete = (received: string) => received.endsWith("Z\0\0\0\x05I");
+  const response = await firstResponse(node, startupMessage("postgres"), isComplete);
+  return response.includes("in_hot_standby\0off");
+}
+
+function startupMessage(user: string): string {
+  const body = `\0\x03\0\0user\0${user}\0\0`;
+  return `\0\0\0${String.fromCharCode(4 + body.length)}${body}`;
 }
 
 /** Creates the clients' table through the first node. */

@@ -4,7 +4,7 @@ import type { Settings } from "../../../harness/system/system.ts";
 import { sqlClient, withSqlConnection } from "../sql/client.ts";
 import { SQL_WORKLOADS } from "../sql/workloads.ts";
 import { DIALECT } from "./client.ts";
-import { connectTo, createTable } from "./connection.ts";
+import { acceptsConnections, connectTo, createTable } from "./connection.ts";
 import { ISOLATION_MODELS, SETTINGS } from "./settings.ts";
 import { START_SCRIPT, VERSION_COMMAND } from "./start.ts";
 
@@ -27,6 +27,7 @@ export const postgresql: DefinedSystem = defineSystem({
   ready: (node) => withSqlConnection(connectTo(node), ({ query }) => query("SELECT 1")),
   readyTimeout: 30,
   setup: (cluster) => createTable(cluster, connectTo),
+  asRole: { ready: (node) => acceptsConnections(node) },
   client: sqlClient(DIALECT),
   runDefaults: { concurrency: "8n" },
   versionCommand: VERSION_COMMAND,

@@ -3,6 +3,7 @@ import { isAtLeast } from "../../../harness/core/values/version-order.ts";
 import { type DefinedSystem, defineSystem } from "../../../harness/system/define-system.ts";
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";
+import { firstResponse } from "../first-response.ts";
 import { RabbitmqClient } from "./client.ts";
 import { filesOf } from "./files.ts";
 import { SETTINGS } from "./settings.ts";
@@ -30,6 +31,10 @@ export const rabbitmq: DefinedSystem = defineSystem({
     }
   },
   readyTimeout: 120,
+  // A node that has started responds to the protocol header with a method frame.
+  asRole: {
+    ready: async (node) => (await firstResponse(node, "AMQP\0\0\x09\x01")).startsWith("\x01"),
+  },
   client: RabbitmqClient,
   // Nodes detect a failed peer after one second, and need several more to restart.
   runDefaults: { faultInterval: 10, timeLimit: 45 },

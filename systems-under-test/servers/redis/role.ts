@@ -1,6 +1,6 @@
 import type { Redis } from "ioredis";
 import type { ReachedNode, ServerEndpoint } from "../../../harness/cluster/server/server.ts";
-import { connect } from "./connection.ts";
+import { command, connect } from "./connection.ts";
 
 /** The reply to `ROLE`. */
 export type Role =
@@ -21,13 +21,10 @@ export async function connectToPrimary(node: ServerEndpoint): Promise<Redis> {
 export async function roleOf(
   node: ReachedNode,
 ): Promise<{ readonly isPrimary: boolean; readonly isLinked: boolean }> {
-  const connection = await connect(node);
-  try {
-    const [role, , , link] = await askRole(connection);
-    return { isPrimary: role === "master", isLinked: link === "connected" };
-  } finally {
-    connection.disconnect();
-  }
+  // Unlike ROLE, PING fails while the server loads its data.
+  await command(node, "PING");
+  const [role, , , link] = (await command(node, "ROLE")).split(",");
+  return { isPrimary: role === "master", isLinked: link === "connected" };
 }
 
 async function askRole(connection: Redis): Promise<Role> {

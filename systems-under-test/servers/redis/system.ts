@@ -27,6 +27,7 @@ export const redis: DefinedSystem = defineSystem({
   },
   readyTimeout: 20,
   isLeader: async (endpoint) => (await roleOf(endpoint)).isPrimary,
+  asRole: {},
   client: RedisClient,
   versionCommand: ["redis-server", "--version"],
   settings: SETTINGS.list,

@@ -45,6 +45,7 @@ export const valkeyCluster: DefinedSystem = defineSystem({
   readyTimeout: 20,
   setup: formCluster,
   isLeader: async (node) => (await command(node, "ROLE")).startsWith("master"),
+  asRole: { setup: formCluster },
   client: ValkeyClusterClient,
   // Detection takes up to 1.5 node timeouts, and the election another second.
   failoverTime: 25,

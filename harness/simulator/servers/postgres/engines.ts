@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { createRequire } from "node:module";
 import { delimiter, dirname, join } from "node:path";
+import { assertPackages } from "../../../core/optional-packages.ts";
 import { whyNoLockstep } from "../lockstep/native-libraries.ts";
 import type { Engine, Installation } from "../server.ts";
 
@@ -35,7 +36,10 @@ const PGLITE: Engine = {
   ],
   installHint: `Install it in the same project as Faultline: npm install -D ${PGLITE_PACKAGE}@0.6`,
   installations: pgliteInstallations,
-  load: async () => (await import("./pglite/runner.ts")).PGLITE_RUNNER,
+  async load() {
+    await assertPackages("PostgreSQL in the simulator", [PGLITE_PACKAGE]);
+    return (await import("./pglite/runner.ts")).PGLITE_RUNNER;
+  },
 };
 
 export const POSTGRES_ENGINES: readonly Engine[] = [POSTGRES, PGLITE];
