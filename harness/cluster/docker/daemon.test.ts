@@ -1,9 +1,9 @@
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type RequestListener, type Server } from "node:http";
-import { createServer as createTcpServer, type Server as TcpServer } from "node:net";
+import { createServer as createTcpServer, Socket, type Server as TcpServer } from "node:net";
 import os, { tmpdir } from "node:os";
 import path from "node:path";
-import { afterAll, afterEach, beforeEach, expect, it } from "vitest";
+import { afterAll, afterEach, beforeEach, expect, it, vi } from "vitest";
 import { HarnessError } from "../../core/errors.ts";
 import { connectDaemon } from "./daemon.ts";
 
@@ -102,12 +102,18 @@ it("says how to start Docker if the socket path is a regular file", async () => 
 it("says how to get permission to use the socket", async ({ onTestFinished }) => {
   await listen(daemon(VERSION, INFO));
   chmodSync(socket, 0);
-  // Root can use any socket, so switch users. Load the client first, because only root may be able to read it.
-  await import("dockerode");
-  if (process.geteuid() === 0) {
-    process.seteuid("nobody");
-    onTestFinished(() => process.seteuid(0));
-  }
+  // Root can use any socket, so switch users, but only to connect: other users may be unable to read this repository.
+  const { connect } = Socket.prototype;
+  const spy = vi.spyOn(Socket.prototype, "connect").mockImplementation(function (...args) {
+    const user = process.geteuid();
+    if (user === 0) process.seteuid(65_534);
+    try {
+      return connect.apply(this, args);
+    } finally {
+      process.seteuid(user);
+    }
+  });
+  onTestFinished(() => spy.mockRestore());
   const error = await failure(`unix://${socket}`);
   expect(error.message).toContain("permission denied");
   expect(error.hint).toContain("usermod -aG docker");
