@@ -1,7 +1,7 @@
 import type { Checker } from "../../harness/checkers/checker.ts";
 import type { NamedChecker } from "../../harness/checkers/named-checker.ts";
 import { whyNothingIsProven } from "../../harness/checkers/nothing-succeeded.ts";
-import { canonicalJson, jsonEqual } from "../../harness/core/values/json.ts";
+import { canonicalJson, type Json, jsonEqual } from "../../harness/core/values/json.ts";
 import type { CheckerResult, Finding } from "../../harness/core/verdicts/verdict.ts";
 
 export const ECHO: NamedChecker = {
@@ -19,9 +19,10 @@ export function echoChecker(): Checker {
       const findings: Finding[] = [];
       for (const { invoke, completion } of history.operations) {
         if (invoke.f !== "echo" || completion?.type !== "ok") continue;
-        if (jsonEqual(invoke.value, completion.value)) continue;
+        const echoes = [completion.value, echoIn(completion.value)];
+        if (echoes.some((it) => jsonEqual(invoke.value, it))) continue;
         const sent = canonicalJson(invoke.value);
-        const got = canonicalJson(completion.value);
+        const got = canonicalJson(echoIn(completion.value));
         const message = `process ${invoke.process} sent ${sent} and got ${got} back`;
         findings.push({ anomaly: "wrong-echo", message, ops: [invoke.index, completion.index] });
       }
@@ -32,4 +33,10 @@ export function echoChecker(): Checker {
       return unknownReason === null ? { valid: true } : { valid: "unknown", reason: unknownReason };
     },
   };
+}
+
+/** Maelstrom records the whole body of the reply. */
+function echoIn(reply: Json): Json {
+  const { echo, ":echo": keyword } = Object(reply);
+  return echo !== undefined ? echo : keyword !== undefined ? keyword : reply;
 }

@@ -29,6 +29,8 @@ export interface Names {
   readonly fields?: Readonly<Record<string, string>> | undefined;
   /** `--op increment=add` is `{ increment: "add" }`: the name of an operation in the file, then Faultline's name. */
   readonly ops?: Readonly<Record<string, string>> | undefined;
+  /** Fields that are reported as unused, whatever their names suggest. See `UnclearFields`. */
+  readonly extra?: readonly string[] | undefined;
 }
 
 /** Receives a text in chunks that can be split anywhere, so files can be larger than memory. See {@link byLines}. */

@@ -62,8 +62,8 @@ export class HistoryBuilder implements EntrySink {
     }
     this.#leaveColumns();
     const named = nameProcesses(this.#entries, this.file, this.#tally);
-    const paired = withMissingInvocations(named, this.#tally);
-    const hasRealTime = this.#hasRealTime && paired.length === named.length;
+    const { paired, hasRealTime: hasStarts } = withMissingInvocations(named, this.#tally);
+    const hasRealTime = this.#hasRealTime && hasStarts;
     const keyed = findKeys(paired, this.file, this.#options.keyIn);
     const { hasTimes, times } = relativeTimes(keyed);
     const invoked = new Map<Process, Op>();

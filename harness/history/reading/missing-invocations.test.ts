@@ -41,12 +41,14 @@ test("sessions have no order between them", async () => {
   expect((await judge(rwRegister(), late)).valid).toBe(true);
 });
 
-test("only an info completion may lack its invocation", () => {
+test("after the first line of a process, only an info completion may lack its invocation", () => {
   const begun = "{:process 0 :type :invoke :f :read :value nil}\n";
   const end = (type) => `{:process 3 :type ${type} :f :write :value 7}\n`;
   expect(historyIn(`${begun}${end(":info")}`, "some.file").operations).toMatchObject([
     { invoke: { process: 3, value: 7 }, completion: { type: "info" } },
     { invoke: { process: 0 } },
   ]);
-  expect(() => historyIn(`${begun}${end(":ok")}`, "some.file").operations).toThrow("some.file:2: ");
+  expect(() => historyIn(`${begun}${end(":ok")}${end(":ok")}`, "some.file").operations).toThrow(
+    "some.file:3: ",
+  );
 });

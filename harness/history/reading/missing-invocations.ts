@@ -9,19 +9,27 @@ const MISSING_INVOCATION = {
   mayHide: false,
 };
 
+export const STARTS_MIDWAY = {
+  what: "start of an operation",
+  why: "its process begins with a completion, so the file is taken for an excerpt, and the operation is assumed to start before the first line",
+  mayHide: false,
+};
+
 /**
  * Adds an invocation for each completion that lacks one, right after the previous line of the same process. That is the
- * earliest possible start, so it cannot cause a false violation. This applies to histories with only completions, and to
- * `info` completions. `History` rejects any other unmatched completion, because lines may be missing.
- * @returns the same array if nothing was added.
+ * earliest possible start, so it cannot cause a false violation. This applies to histories with only completions, to
+ * `info` completions, and to the first line of a process in an excerpt. `History` rejects any other unmatched completion,
+ * because lines may be missing.
  */
 export function withMissingInvocations(
   entries: readonly NamedEntry[],
   tally: SkippedOperations,
-): readonly NamedEntry[] {
-  const hasInvocations = entries.some(
+): { readonly paired: readonly NamedEntry[]; readonly hasRealTime: boolean } {
+  let hasRealTime = true;
+  const firstInvocation = entries.findIndex(
     ({ process, type }) => process !== NEMESIS && type === "invoke",
   );
+  const hasInvocations = firstInvocation !== -1;
   const latest = new Map<Process, { readonly at: number; readonly isOpen: boolean }>();
   const added = new Map<number, NamedEntry[]>();
   entries.forEach((entry, at) => {
@@ -29,7 +37,9 @@ export function withMissingInvocations(
     if (process === NEMESIS) return;
     const last = latest.get(process);
     const isMissing = type !== "invoke" && last?.isOpen !== true;
-    if (isMissing && (!hasInvocations || type === "info")) {
+    const startsMidway =
+      hasInvocations && last === undefined && (type !== "info" || at < firstInvocation);
+    if (isMissing && (!hasInvocations || type === "info" || startsMidway)) {
       const after = last?.at ?? -1;
       const time = entries[Math.max(after, 0)]?.time;
       const invocation: NamedEntry = {
@@ -43,15 +53,17 @@ export function withMissingInvocations(
         ...(time !== undefined && { time }),
       };
       added.set(after, [...(added.get(after) ?? []), invocation]);
-      tally.add(MISSING_INVOCATION, line);
+      tally.add(startsMidway ? STARTS_MIDWAY : MISSING_INVOCATION, line);
+      hasRealTime &&= startsMidway;
     }
     latest.set(process, { at, isOpen: type === "invoke" });
   });
-  if (added.size === 0) return entries;
-  return [
+  if (added.size === 0) return { paired: entries, hasRealTime };
+  const paired = [
     ...(added.get(-1) ?? []),
     ...entries.flatMap((entry, at) => [entry, ...(added.get(at) ?? [])]),
   ];
+  return { paired, hasRealTime };
 }
 
 /** Derives a transaction's request from its result by setting its reads to null. Other values are unchanged. */

@@ -19,7 +19,7 @@ export function processIn(value: Json | undefined): number | string | null {
 }
 
 /**
- * Numbers the named processes. A named process is a client if its first line is an invocation, or if the history has no
+ * Numbers the named processes. A named process is a client if it has an invocation, or if the history has no
  * invocations. Otherwise its lines are skipped as harness output. Lines without a process belong to one sequential client.
  * @throws UsageError if operations without a process overlap, because they cannot be paired.
  */
@@ -30,14 +30,16 @@ export function nameProcesses(
 ): readonly NamedEntry[] {
   if (entries.every(({ process }) => isName(process))) return entries as readonly NamedEntry[];
   rejectOverlap(entries, file);
-  const hasInvocations = entries.some(({ type }) => type === "invoke");
+  const invokers = new Set(
+    entries.flatMap(({ process, type }) => (type === "invoke" ? process : [])),
+  );
   const names = new Map<number | string, number | null>();
   let next =
     1 + entries.reduce((most, { process }) => Math.max(most, isNumber(process) ? process : -1), -1);
   return entries.flatMap((entry) => {
-    const { line, process, type } = entry;
+    const { line, process } = entry;
     if (isName(process)) return entry as NamedEntry;
-    const isClient = type === "invoke" || process === NO_PROCESS || !hasInvocations;
+    const isClient = invokers.has(process) || process === NO_PROCESS || invokers.size === 0;
     if (!names.has(process)) names.set(process, isClient ? next++ : null);
     if (process === NO_PROCESS) tally.add(MISSING_PROCESS, line);
     const number = names.get(process) ?? null;
@@ -78,7 +80,7 @@ function isNumber(process: number | string): process is number {
 function nonClientLine(process: number | string) {
   return {
     what: `line of process ${process}`,
-    why: "the process does not start with an invocation, so its lines are treated as harness output",
+    why: "the process has no invocation, so its lines are treated as harness output",
     mayHide: false,
   };
 }

@@ -5,8 +5,10 @@ import { UsageError } from "../../core/errors.ts";
 import type { History } from "../../core/history/history.ts";
 import { historyFileIn } from "../../history/formats/jepsen/store-folder.ts";
 import { jsonl } from "../../history/formats/jsonl.ts";
+import type { Names } from "../../history/reading/format.ts";
 import { type ReadOptions, readHistory } from "../../history/reading/read-history.ts";
 import { isRunFolder, openRunFolder } from "../folder/run-folder.ts";
+import { checkAllReadings, commandNames } from "./all-readings.ts";
 import { givenIn, type HistoryOptions, timeoutMsOf } from "./check-options.ts";
 import { checkStream } from "./check-stream.ts";
 import { REGISTERS } from "./data-type.ts";
@@ -56,10 +58,14 @@ export async function checkInput(
   return "results" in checked ? checked : reportOnRegisters(checked, options);
 }
 
-async function checkFile(
+function checkFile(path: string, name: string, options: HistoryOptions): Promise<HistoryReport> {
+  return checkAllReadings(options, (names) => checkReading(path, name, { ...options, ...names }));
+}
+
+async function checkReading(
   path: string,
   name: string,
-  options: HistoryOptions,
+  options: HistoryOptions & Names,
 ): Promise<HistoryReport> {
   if (mayStream(options)) {
     const check = async (history: History) => {
@@ -71,8 +77,12 @@ async function checkFile(
     const surveyed = await surveyFile({ path, name, flags: options, initial, timeoutMs, check });
     if (surveyed !== null) return reportOnRegisters(surveyed, options);
   }
-  const history = await readHistory(path, { ...readingOf(options), name });
-  return (await selectCheckers(history, options, path)).check(history);
+  const history = await readHistory(path, { ...options, name });
+  const ops = commandNames(history, options);
+  if (!ops) return (await selectCheckers(history, options, path)).check(history);
+  const report = await checkFile(path, name, { ...options, ops });
+  const flags = Object.entries(ops).map((pair) => `--op ${pair.join("=")}`);
+  return { ...report, warnings: [...report.warnings, `Assuming ${flags.join(" ")}.`] };
 }
 
 async function reportOnRegisters(

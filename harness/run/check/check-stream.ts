@@ -7,6 +7,7 @@ import type { Json } from "../../core/values/json.ts";
 import { withSkipped } from "../../core/verdicts/verdict.ts";
 import { jsonl } from "../../history/formats/jsonl.ts";
 import { passThrough, type ReadOptions } from "../../history/reading/read-history.ts";
+import { UnclearFields } from "../../history/reading/unclear-fields.ts";
 import { StreamingChecker } from "./streaming-checker.ts";
 import { type CheckedHistory, type ShapedSurvey, surveyed } from "./survey-file.ts";
 
@@ -72,7 +73,11 @@ async function follow(
   const timer = setInterval(() => printStatus(checker.progress), PROGRESS_INTERVAL_MS);
   try {
     const bytes = prepended(beginning, chunks);
-    const skipped = await passThrough(bytes, NAME, { ...reading, format: jsonl.name }, checker);
+    const names = { ...reading, format: jsonl.name };
+    const skipped = await passThrough(bytes, NAME, names, checker).catch((thrown) => {
+      if (thrown instanceof UnclearFields) return null;
+      throw thrown;
+    });
     const { operationCount, violation } = checker;
     const isSure = skipped !== null && survey.shape.disguised === null;
     // Before the first write, a read of 0 may be the start of a counter's history.

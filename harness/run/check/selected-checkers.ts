@@ -10,6 +10,7 @@ import { findNamed } from "../../core/find-named.ts";
 import { HeapShortage } from "../../core/heap.ts";
 import { History } from "../../core/history/history.ts";
 import { CHECKER_MEMORY_MB } from "../../core/plans/limits.ts";
+import type { Json } from "../../core/values/json.ts";
 import { withLines } from "../../core/verdicts/render.ts";
 import { type CheckerResult, type Validity, withSkipped } from "../../core/verdicts/verdict.ts";
 import { type Claims, claimsOn } from "../claims.ts";
@@ -17,6 +18,7 @@ import { givenIn, type HistoryOptions, timeoutMsOf } from "./check-options.ts";
 import { type Chosen, chooseChecker, isOfRegisters, selectionFor } from "./choose-checker.ts";
 import type { DataType } from "./data-type.ts";
 import { choiceOf, unusedOptions } from "./given-options.ts";
+import { withInitialState } from "./initial-state.ts";
 
 type Results = Readonly<Record<string, CheckerResult>>;
 
@@ -88,11 +90,16 @@ export async function selectCheckers(
     if (typeof it !== "string")
       return withSkipped((await composeCheckers([it], read, budget))[it.name] as never, setAside);
     const selection = selections.find(({ checker }) => checker.name === it);
-    const dropsNilReads = options.nilReads !== "value" && selection && isOfRegisters(selection);
-    const history = dropsNilReads ? withoutNilReads(read, choice.initial) : read;
-    const checker = findNamed("checker", it, named).create(choice);
-    const result = explained(checker, await checkWithinLimits(checker, history, budget));
-    return withLines(withSkipped(result, history.facts.setAside), history);
+    const hasRegisters = selection !== undefined && isOfRegisters(selection);
+    const checkFrom = async (initial: Json) => {
+      const dropsNilReads = hasRegisters && options.nilReads !== "value";
+      const history = dropsNilReads ? withoutNilReads(read, initial) : read;
+      const checker = findNamed("checker", it, named).create({ ...choice, initial });
+      const result = explained(checker, await checkWithinLimits(checker, history, budget));
+      return withLines(withSkipped(result, history.facts.setAside), history);
+    };
+    const mayInfer = hasRegisters && given.initial === undefined;
+    return withInitialState(await checkFrom(choice.initial), read, it, mayInfer ? checkFrom : null);
   };
   const report = (found: Results, operationCount: number): HistoryReport => {
     const isEmpty = operationCount === 0;

@@ -3,7 +3,7 @@ import { splitValue } from "../../formats/jepsen/operation-line.ts";
 import { jsonIn } from "../json-entry.ts";
 
 /** How programs, databases and spreadsheets write "no value". */
-const NOTHING = /^(?:|null|NULL|nil|<nil>|None|NA|N\/A|NaN|\\N)$/;
+const NOTHING = /^(?:|null|NULL|nil|<nil>|\(nil\)|None|NA|N\/A|NaN|\\N)$/;
 const LIKE_JSON = /^(?:["[{]|-?(?:0|[1-9]\d*)(?:\.\d+)?$)/;
 const LIKE_EDN = /^(?:[:[{(]|#[{a-z])/;
 

@@ -35,6 +35,7 @@ export class Clock {
       throw record.error(
         `${name}: it must be a number or an ISO 8601 timestamp, not ${JSON.stringify(value)}`,
         `Write times like 1250000 or 2025-01-02T10:00:01.5Z, or add --field ignore=${name}. In a spreadsheet, format the column as text.`,
+        field,
       );
     const ofNumber = unit === undefined ? "a number" : "a number with a unit";
     const ofDate = date?.hasZone ? "a date with a time zone" : "a date without a time zone";
@@ -44,6 +45,7 @@ export class Clock {
       throw record.error(
         `${name}: this time is ${kind}, but an earlier time is ${this.#kind}`,
         "Write all times in the same form, so that they can be compared.",
+        field,
       );
     return time;
   }
@@ -59,6 +61,7 @@ export class Clock {
       throw record.error(
         `${name}: it must be a number of 0 or more, in a unit that can be added to the start time`,
         "State the unit in both names, as in start_ms and duration_ms, or record an end time.",
+        "duration",
       );
     const isWhole = [start, duration].every((it) => typeof it === "bigint" || Number.isInteger(it));
     return isWhole ? BigInt(start) + BigInt(duration) : Number(start) + Number(duration);

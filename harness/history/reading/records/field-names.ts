@@ -19,7 +19,7 @@ const SPELLINGS = {
   start:
     "starttime started startedat startts begin begintime call calltime invoke invoketime invoked invokedat",
   end: "endtime ended endedat endts finish finishtime finished finishedat return returntime returnedat complete completetime completed completedat",
-  duration: "",
+  duration: "latency elapsed took",
   error: "err",
   node: "",
   observed: "",
@@ -61,7 +61,12 @@ export function fieldNamed(name: string): Field | undefined {
 /** The power of ten that converts a time field to nanoseconds, if its name states a unit. */
 export function unitOf(name: string): number | undefined {
   const plain = plainName(name);
-  return BY_SPELLING.has(plain) ? undefined : timeWithUnit(plain)?.power;
+  if (BY_SPELLING.has(plain)) return undefined;
+  // In another name, the unit must be a word of its own: `rtt_ms` or `rttMs`, but not `items`.
+  const word = /(?:[\s_([-]|(?<=[a-z])(?=[A-Z]))([A-Za-zµ][a-z]*)[)\]]?$/
+    .exec(name)?.[1]
+    ?.toLowerCase();
+  return timeWithUnit(plain)?.power ?? UNITS.find(([unit]) => word?.replace(unit, "") === "")?.[1];
 }
 
 function timeWithUnit(plain: string): { field: Field; power: number } | undefined {

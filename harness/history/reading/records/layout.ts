@@ -1,4 +1,5 @@
 import { UsageError } from "../../../core/errors.ts";
+import { isOpType } from "../../../core/history/op.ts";
 import { wordOf } from "../../../core/values/exact.ts";
 import type { Json, JsonObject } from "../../../core/values/json.ts";
 import { type Field, fieldNamed, type Mapping, plainName } from "./field-names.ts";
@@ -10,6 +11,12 @@ export interface Layout {
   readonly names: { readonly [field in Field]?: string };
   /** The same as `names`, and faster when the field is a variable. */
   readonly byField: ReadonlyMap<string, string>;
+  /** Whether it has Jepsen's or Faultline's own names. No other field is then a reason to refuse the file. */
+  readonly hasOwnNames: boolean;
+  /** The fields that the record can do without, if their values turn out not to fit. */
+  readonly optional: readonly Field[];
+  /** Whether a status of 1 means success. In a field named `status` it may be an exit code. */
+  readonly hasFlagAsStatus: boolean;
   /** Whether it has only fields that every kind of record uses. */
   readonly isPlain: boolean;
   /** Whether `"result": "ok"` is a status: the record has a value field, and no other field for its outcome. */
@@ -21,8 +28,11 @@ export interface Layout {
   readonly unrecognized: readonly string[];
 }
 
-/** Jepsen gives its own keywords a fixed meaning, so a synonym next to one of them is extra data of the test. */
-const JEPSEN_NAMES = [":process", ":type", ":f", ":value", ":time", ":error"];
+/** With Jepsen's names, a record needs none of these, and a field with such a name may be extra data of the test. */
+const OPTIONAL: readonly Field[] = [
+  ...(["status", "input", "output", "expected", "new", "found", "unknown"] as const),
+  ...(["time", "start", "end", "duration", "error"] as const),
+];
 
 const CONDITIONAL: readonly Field[] = ["expected", "new", "start", "end", "duration", "status"];
 
@@ -30,12 +40,14 @@ const CONDITIONAL: readonly Field[] = ["expected", "new", "start", "end", "durat
 export class Layouts {
   readonly #file: string;
   readonly #mappings: readonly Mapping[];
+  readonly #extra: readonly string[];
   readonly #used = new Set<Mapping>();
   readonly #known = new Map<string, Layout>();
   readonly #seen = new Set<string>();
   #last: { readonly names: readonly string[]; readonly layout: Layout } | null = null;
 
-  constructor(file: string, mappings: readonly Mapping[]) {
+  constructor(file: string, mappings: readonly Mapping[], extra: readonly string[]) {
+    this.#extra = extra;
     this.#file = file;
     this.#mappings = mappings;
   }
@@ -103,6 +115,22 @@ export class Layouts {
       else claims.set(field, [...(claims.get(field) ?? []), name]);
     }
     this.#settleByValue(claims, record);
+    const ownName = (field: Field) => claims.get(field)?.find((it) => wordOf(it) === field);
+    const hasOwnType = isOpType(wordOf(record[ownName("type") ?? ""] ?? null));
+    const hasOwnNames = hasOwnType
+      ? (ownName("f") ?? ownName("value")) !== undefined
+      : (["process", "f", "value", "start", "end"] as const).every(ownName);
+    // A latency is often logged with the time of the completion, so it gives the end only next to a start.
+    const isLatency = (name: string) =>
+      !/^duration/.test(plainName(name)) && !this.#mappingOf(name);
+    const durations = claims.get("duration") ?? [];
+    if (!claims.has("start")) {
+      unrecognized.push(...durations.filter(isLatency));
+      claims.set(
+        "duration",
+        durations.filter((it) => !isLatency(it)),
+      );
+    }
     const values = claims.get("value") ?? [];
     const mapped = values.find((it) => this.#mappingOf(it) !== undefined);
     const secondValue = mapped && values.find((it) => it !== mapped);
@@ -119,23 +147,33 @@ export class Layouts {
     for (const [field, [first, ...others]] of claims) {
       if (first === undefined) continue;
       const rivals = [first, ...others];
-      const name = rivals.find((it) => JEPSEN_NAMES.includes(it)) ?? first;
-      for (const other of rivals.filter((it) => it !== name)) {
-        const isExtra = JEPSEN_NAMES.includes(name) && plainName(other) !== field;
-        if (!isExtra) throw this.#twice(field, name, other, line);
-        unrecognized.push(other);
-      }
-      names[field] = name;
+      const own = ownName(field) ?? rivals.find((it) => plainName(it) === field);
+      const mayDrop = field === "duration" || (hasOwnNames && OPTIONAL.includes(field));
+      const isClear = mayDrop || (own !== undefined && field !== "status");
+      if (others[0] !== undefined && !isClear) throw this.#twice(field, first, others[0], line);
+      names[field] = own ?? first;
+      unrecognized.push(...rivals.filter((it) => it !== names[field]));
     }
     const byField = new Map(Object.entries(names));
     const hasOutcome = byField.has("type") || byField.has("status");
     const mayHoldStatus = byField.has("value") && !hasOutcome && !this.#isMapped("output");
     const isPlain = !CONDITIONAL.some((field) => byField.has(field));
-    return { names, byField, isPlain, mayHoldStatus, keyParts: moreKey, secondValue, unrecognized };
+    const optional = OPTIONAL.filter((field) => {
+      const name = names[field];
+      if (name === undefined || this.#isMapped(field) || (field === "time" && ownName(field)))
+        return false;
+      return (hasOwnNames && hasOwnType) || (field === "duration" && isLatency(name));
+    });
+    const hasFlagAsStatus =
+      this.#isMapped("status") ||
+      /^(?:ok|succe)/.test(plainName(names.status?.split(".").at(-1) ?? ""));
+    const kind = { hasOwnNames, hasFlagAsStatus, isPlain, mayHoldStatus };
+    return { names, byField, ...kind, optional, keyParts: moreKey, secondValue, unrecognized };
   }
 
   /** A field that the user mapped is not also taken from its usual names, except for the value. */
   #usualField(name: string): Field | undefined {
+    if (this.#extra.includes(wordOf(name))) return undefined;
     const field = nestedField(name) ?? fieldNamed(name);
     return field !== "value" && this.#isMapped(field) ? undefined : field;
   }

@@ -26,9 +26,22 @@ export function typeNamed(value: Json | undefined): OpType | typeof RETURNED | u
   return isOpType(word) ? word : TYPES.get(plainName(word));
 }
 
+/** A boolean, also as databases and spreadsheets export it: `t` and `f`, `yes` and `no`, or 1 and 0. */
+export function flagIn(value: Json | undefined, allowsDigits = true): boolean | undefined {
+  if (typeof value === "boolean") return value;
+  if (typeof value !== "string" && typeof value !== "number") return undefined;
+  const flag = FLAGS.get(String(value).toLowerCase());
+  return allowsDigits || Number.isNaN(Number(value)) ? flag : undefined;
+}
+
+const FLAGS = new Map([
+  ..."true t yes y 1".split(" ").map((word) => [word, true] as const),
+  ..."false f no n 0".split(" ").map((word) => [word, false] as const),
+]);
+
 /** What an error says about an operation whose record has no outcome of its own. */
 export function errorMeaning(error: Json | undefined): "none" | "no-key" | "refused" | "unclear" {
-  if (error === undefined || error === null || error === false) return "none";
+  if (error === undefined || error === null || flagIn(error) === false) return "none";
   if (typeof error !== "string") return "unclear";
   const word = plainName(error).replace(/^err(?!or)/, "");
   if (word === "" || word === "ok" || word === "<nil>") return "none";

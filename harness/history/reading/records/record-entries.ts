@@ -4,7 +4,7 @@ import { wordOf } from "../../../core/values/exact.ts";
 import { canonicalJson, type Json } from "../../../core/values/json.ts";
 import { plainWords, withPlainNames } from "../../formats/edn/plain-words.ts";
 import type { Entry, EntrySink } from "../format.ts";
-import { errorMeaning, isRead, RETURNED, typeNamed } from "./outcomes.ts";
+import { errorMeaning, flagIn, isRead, RETURNED, typeNamed } from "./outcomes.ts";
 import { NUMBERED_OPERATIONS } from "./porcupine-records.ts";
 import type { FileRecord } from "./record.ts";
 import { isEmpty } from "./unrecognized-fields.ts";
@@ -56,7 +56,7 @@ export class RecordEntries {
     if (stated === RETURNED && type === "info" && errorMeaning(record.get("error")) === "unclear")
       this.#sink.skip(ERROR_WITHOUT_STATUS, base.line);
     // In a Go struct, false is also the value of a field that the program never set.
-    const isNotOk = type === "fail" && isNested && record.get("status") === false;
+    const isNotOk = type === "fail" && isNested && record.flag("status") === false;
     if (isNotOk && f !== "cas") {
       type = "info";
       this.#sink.skip(NOT_OK, base.line);
@@ -66,7 +66,11 @@ export class RecordEntries {
       return this.#entry(record, base, type, result ?? this.#orAsked(record, type), time);
     }
     const argument = record.argument(f);
-    const output = record.get("output");
+    const written = record.get("output");
+    // A write that returns 0 or 1 counts rows, and a cas next to a type of its own may return the old value.
+    const isFlag = CONDITIONAL.includes(f) && written !== argument;
+    const allowsDigits = f === "cas" && !record.layout.hasOwnNames;
+    const output = (isFlag ? flagIn(written, allowsDigits) : undefined) ?? written;
     if (
       (isNotOk && f === "cas") ||
       (type === "ok" && output === false && CONDITIONAL.includes(f))
@@ -86,8 +90,10 @@ export class RecordEntries {
         throw record.error(
           `"${record.nameOf("output")}" does not say whether the cas succeeded`,
           `Use true or false, or give the outcome in a status field and add --field ignore=${record.nameOf("output")}.`,
+          "output",
         );
-      else if (!PLAIN_WRITES.includes(f)) return this.#entry(record, base, type, output, time);
+      else if (!PLAIN_WRITES.includes(f) && !(record.hasOwnValue && typeof output === "object"))
+        return this.#entry(record, base, type, output, time);
       else this.#sink.skip(RESULT_OF_WRITE, base.line);
     }
     const absent = this.#syntax === "edn" ? null : undefined;
@@ -102,12 +108,13 @@ export class RecordEntries {
     return value === undefined && this.#syntax === "edn" ? null : value;
   }
 
-  /** Go omits empty fields of a struct, and Clojure reads a missing field as nil. Elsewhere a missing result is a mistake. */
+  /** Go and JavaScript omit empty fields, and Clojure reads a missing field as nil. With other names it is likely a mistake. */
   #resultOf(record: FileRecord, { f }: Base, isNested: boolean): Json {
-    if (errorMeaning(record.get("error")) === "no-key") return null;
+    if (errorMeaning(record.get("error")) === "no-key" && !record.hasOwnValue) return null;
     const result = record.result();
     if (result !== undefined) return result;
-    const mayOmit = isNested || this.#syntax === "edn";
+    const mayOmit =
+      isNested || this.#syntax === "edn" || (record.layout.hasOwnNames && this.#syntax === "json");
     if (mayOmit) return null;
     throw record.error(
       `this successful ${f} has no value field`,
@@ -140,7 +147,7 @@ export class RecordEntries {
       error: error === undefined || (isCsv && error === null) ? undefined : this.plain(error),
       observed: isCsv ? (observed ?? undefined) : observed,
     };
-    return record.get("final") === true ? { ...entry, final: true } : entry;
+    return record.flag("final") ? { ...entry, final: true } : entry;
   }
 
   nameOf(record: FileRecord, line: number): string {
@@ -148,6 +155,7 @@ export class RecordEntries {
     if (typeof written === "number") return this.#numbered(record, written, line);
     if (
       written === undefined &&
+      !record.layout.hasOwnNames &&
       (this.#syntax === "csv" || record.layout.unrecognized.length > 0)
     ) {
       const value = record.get("value") ?? record.get("input");

@@ -15,6 +15,9 @@ const pair = (onWrite, onRead, result = { value: 1 }) =>
     { process: 1, type: "ok", f: "read", ...result, ...onRead },
   );
 
+/** The same history in a file that does not have Faultline's own names. */
+const other = (text) => text.replaceAll('"type"', '"event"');
+
 describe("field names", () => {
   test.each([
     '{"Client_ID":3,"Type":"Invoke","OP":"READ","Key":"a","Timestamp":5}\n{"Client_ID":3,"Type":"return","OP":"READ","Key":"a","result":2,"Timestamp":7}',
@@ -30,16 +33,17 @@ describe("field names", () => {
   test.each([
     [pair({ register: "a" }, { register: "b" }), "key=register"],
     [pair({ slot: 1 }, { slot: 2 }), "key=slot"],
-    [pair({ key: 1, table: "a" }, { key: 1, table: "b" }), "key=table,KEY"],
-    [pair({}, {}, { got: 1 }), "output=got"],
+    [pair({}, {}, { got: 1 }), "value=got"],
     [pair({}, {}, { value: null, got: 1 }), "value=got"],
     [pair({ value: null, data: 1 }, {}), "value=data"],
-    [pair({ logged: "2025-01-02T10:00:01Z" }, {}), "time=logged"],
-    [pair({ key: 1, Key: 1 }, {}), "ignore=Key"],
-    [pair({}, {}, { value: 1, result: 2 }), "ignore=result"],
-    [pair({}, {}, { value: 1, status: "timeout" }), "ignore=status"],
+    [other(pair({ key: 1, table: "a" }, { key: 1, table: "b" })), "key=table,KEY"],
+    [other(pair({}, {}, { got: 1 })), "output=got"],
+    [other(pair({ logged: "2025-01-02T10:00:01Z" }, {})), "time=logged"],
+    [other(pair({ pid: 1, client: 1 }, {})).replaceAll("process", "thread"), "ignore=pid"],
+    [other(pair({}, {}, { value: 1, result: 2 })), "ignore=result"],
+    [other(pair({}, {}, { value: 1, status: "timeout" })), "ignore=status"],
     [lines({ process: 0, f: "read", value: 1, start: 1, until: 2 }), "end=until"],
-  ])("a field that could matter is refused: %# names %s", (text, option) => {
+  ])("a field that could matter is not dropped: %# names %s", (text, option) => {
     const hint = expect.stringContaining(`--field ${option}`);
     expect(() => read(text)).toThrow(expect.objectContaining({ hint }));
   });
@@ -67,8 +71,10 @@ describe("field names", () => {
     );
   });
 
-  test("a successful read without a value is nil only in EDN", () => {
-    expect(() => read(pair({}, {}, {}))).toThrow("some.file:4: this successful read has no value");
+  test("a successful read without a value is nil only with Jepsen's names", () => {
+    expect(() => read(other(pair({}, {}, {})))).toThrow(
+      "some.file:4: this successful read has no value",
+    );
     const edn = "{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read}";
     expect(read(edn).ops[1].value).toBeNull();
   });

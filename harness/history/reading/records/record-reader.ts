@@ -39,18 +39,19 @@ export class RecordReader {
   readonly #spans: Span[] = [];
   /** Decided by the first record of a client. */
   #shape: "events" | "spans" | null = null;
+  #hasTimes: boolean | null = null;
   #count = 0;
   #line = 0;
   #sharesLines = false;
 
-  constructor(sink: EntrySink, { fields, ops = {} }: Names, syntax: Syntax) {
+  constructor(sink: EntrySink, { extra = [], fields, ops = {} }: Names, syntax: Syntax) {
     const mappings = mappingsOf(fields);
     this.mayScan = mappings.length === 0;
     this.#sink = sink;
     this.#syntax = syntax;
     this.#entries = new RecordEntries(sink, ops, syntax);
-    this.#layouts = new Layouts(sink.file, mappings);
-    this.#unrecognized = new UnrecognizedFields(sink);
+    this.#layouts = new Layouts(sink.file, mappings, extra);
+    this.#unrecognized = new UnrecognizedFields(sink, extra, syntax);
     this.#order = new IndexOrder(sink.file);
     this.#events = new PorcupineEvents(sink.file);
   }
@@ -107,7 +108,8 @@ export class RecordReader {
   #read(fields: JsonObject, place: Place): void {
     const { line } = place;
     const layout = this.#layouts.of(fields, line);
-    const flat = flattened(fields, layout, this.#layouts);
+    const isWhole = layout.hasOwnNames && layout.names.value !== undefined;
+    const flat = isWhole ? null : flattened(fields, layout, this.#layouts);
     const { file } = this.#sink;
     const record =
       flat === null
@@ -117,7 +119,10 @@ export class RecordReader {
     if (process === null)
       throw record.error("process: it must be a number or a name", record.mapHint("process"));
     const stated = record.statedType();
-    if (process !== NEMESIS) this.#shape ??= shapeOf(record, stated);
+    if (process !== NEMESIS && this.#shape === null) {
+      this.#shape = shapeOf(record, stated);
+      this.#unrecognized.hasOwnNames = layout.hasOwnNames;
+    }
     const key = record.key;
     const node = record.get("node");
     const base: Base = {
@@ -143,6 +148,14 @@ export class RecordReader {
     if (typeof index === "number") this.#order.follow(index, base.line);
     const side = stated === "invoke" || isEmpty(record.get("end")) ? "start" : "end";
     const time = this.#clock.read(record, record.get("time") === undefined ? side : "time");
+    if (base.process !== NEMESIS) {
+      this.#hasTimes ??= time !== undefined;
+      // A commit timestamp, for example, is on completions only.
+      if (!this.#hasTimes && time !== undefined)
+        for (const field of [side, "time"] as const)
+          if (record.layout.optional.includes(field))
+            throw record.error("only some records have a time", "Give each a time.", field);
+    }
     const entry =
       stated === "invoke"
         ? this.#entries.invocation(record, base, time)
@@ -207,7 +220,7 @@ export class RecordReader {
     if (this.#shape === "events" && names.time !== undefined) unused.push(...OF_SPANS);
     else if (this.#shape === "events" || names.end !== undefined) unused.push("duration");
     if (this.#shape === "spans" && names.start !== undefined) unused.push("time");
-    const status = record.get("status");
+    const status = record.flag("status") ?? record.get("status");
     if (status !== true && typeNamed(status) !== type && typeNamed(record.get("type")) === type)
       unused.push("status");
     const more = unused.flatMap((field) =>

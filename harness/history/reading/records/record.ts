@@ -2,9 +2,10 @@ import { UsageError } from "../../../core/errors.ts";
 import type { OpType } from "../../../core/history/op.ts";
 import { wordOf } from "../../../core/values/exact.ts";
 import { canonicalJson, type Json, type JsonObject } from "../../../core/values/json.ts";
+import { UnclearFields } from "../unclear-fields.ts";
 import type { Field } from "./field-names.ts";
 import type { Layout } from "./layout.ts";
-import { errorMeaning, isRead, RETURNED, typeNamed } from "./outcomes.ts";
+import { errorMeaning, flagIn, isRead, RETURNED, typeNamed } from "./outcomes.ts";
 import { isEmpty } from "./unrecognized-fields.ts";
 
 /** One record of a file, read through its layout. */
@@ -36,6 +37,16 @@ export class FileRecord {
     return field === "status" ? "output" : "status";
   }
 
+  /** The value of a field that holds a boolean. */
+  flag(field: Field): boolean | undefined {
+    return flagIn(this.get(field), field !== "status" || this.layout.hasFlagAsStatus);
+  }
+
+  /** Whether the record has Faultline's own names and a value, which no other field can then replace. */
+  get hasOwnValue(): boolean {
+    return this.layout.hasOwnNames && !isEmpty(this.get("value"));
+  }
+
   /** The file's name for a field. */
   nameOf(field: Field): string {
     return wordOf(this.layout.names[field] ?? field);
@@ -50,7 +61,8 @@ export class FileRecord {
 
   /** What the `type` and `status` fields say. Undefined if the record has neither. */
   statedType(): OpType | typeof RETURNED | undefined {
-    const [type, status] = [this.get("type"), this.get("status")];
+    const type = this.get("type");
+    const status = this.flag("status") ?? this.get("status");
     const stated = typeNamed(type);
     if (stated === undefined && !isEmpty(type)) throw this.wrongType("type");
     const denied = status === false ? "fail" : typeNamed(status);
@@ -58,6 +70,7 @@ export class FileRecord {
       throw this.error(
         `the fields "${this.nameOf("type")}" and "${this.nameOf("status")}" contradict each other`,
         `Ignore the one that is not the outcome, as in --field ignore=${this.nameOf("status")}.`,
+        "status",
       );
     if (stated !== undefined && stated !== RETURNED) return stated;
     if (isEmpty(status)) return stated;
@@ -73,15 +86,18 @@ export class FileRecord {
     const value = this.#either("input", "value");
     const expected = this.get("expected");
     if (f !== "cas" || expected === undefined) return value;
+    if (this.hasOwnValue && Array.isArray(value) && value.length > 1) return value;
     return [expected, this.get("new") ?? value ?? null];
   }
 
   /** What a read returned. Undefined if the record does not say. */
   result(): Json | undefined {
-    if (this.get("found") === false) return null;
+    if (this.flag("found") === false && !this.hasOwnValue) return null;
     const output = this.get("output");
     // A transaction's value may repeat the request, whose reads are still null.
-    if (Array.isArray(output) && Array.isArray(this.get("value"))) return output;
+    const value = this.get("value");
+    if (Array.isArray(output) && Array.isArray(value))
+      if (!this.hasOwnValue || (Array.isArray(value[0]) && Array.isArray(output[0]))) return output;
     return this.#either("output", "value");
   }
 
@@ -93,12 +109,13 @@ export class FileRecord {
     throw this.error(
       `the fields "${a}" and "${b}" both hold the value, and they differ`,
       `Ignore one of them, as in --field ignore=${a}, or give it another meaning, as in --field status=${a}.`,
+      first,
     );
   }
 
   /** How an operation ended that returned and whose record states no outcome. */
   impliedType(f: string): Exclude<OpType, "invoke"> {
-    if (this.get("unknown") === true) return "info";
+    if (this.flag("unknown")) return "info";
     const meaning = errorMeaning(this.get("error"));
     if (meaning === "none") return "ok";
     if (meaning === "no-key") return isRead(f) ? "ok" : "fail";
@@ -106,6 +123,12 @@ export class FileRecord {
   }
 
   wrongType(field: "type" | "status"): UsageError {
+    const name = this.nameOf(field);
+    if (field === "status" && flagIn(this.get(field)) !== undefined)
+      return this.error(
+        `${name}: 0 can mean success, as in an exit code, or failure`,
+        `If 1 means success and 0 means failure, add --field status=${name}. Otherwise write ok, fail or info.`,
+      );
     return this.error(
       `${this.nameOf(field)}: it must be invoke, ok, fail or info`,
       this.get(field) === undefined
@@ -122,9 +145,12 @@ export class FileRecord {
     return `Unrecognized fields: ${names.join(", ")}. If one is the ${field}, add ${options}.`;
   }
 
-  error(problem: string, hint: string): UsageError {
+  /** @param cause the field whose value does not fit. If the record can do without it, the file is read again without it. */
+  error(problem: string, hint: string, cause?: Field): UsageError {
     const text = canonicalJson(this.fields);
     const shown = text.length > 200 ? `${text.slice(0, 200)}...` : text;
-    return new UsageError(`${this.#file}:${this.#line}: ${problem}\n  ${shown}`, { hint });
+    const error = new UsageError(`${this.#file}:${this.#line}: ${problem}\n  ${shown}`, { hint });
+    const isExtra = cause !== undefined && this.layout.optional.includes(cause);
+    return isExtra ? new UnclearFields(error, [{ extra: [this.nameOf(cause)] }]) : error;
   }
 }

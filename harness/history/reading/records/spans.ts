@@ -27,6 +27,13 @@ interface Event {
 /** Enters each operation as an invocation and a completion, in the order of their times. */
 export function enterSpans(spans: readonly Span[], sink: EntrySink): void {
   const lanes = new Map<Entry["process"], (Span | null)[]>();
+  const lastStart = spans.reduce<Time>(
+    (most, { start }) => (start > most ? start : most),
+    -Infinity,
+  );
+  for (const { completion, end, start } of spans)
+    if (completion?.type === "ok" && end === undefined && start < lastStart)
+      sink.skip(MISSING_END, completion.line);
   for (const { entry, span, time } of eventsOf(spans)) {
     if (entry.process === NEMESIS) {
       sink.entry({ ...entry, time });
@@ -43,6 +50,12 @@ export function enterSpans(spans: readonly Span[], sink: EntrySink): void {
     sink.entry({ ...entry, process, time });
   }
 }
+
+const MISSING_END = {
+  what: "end of a successful operation",
+  why: "the record has no end time, so the operation counts as concurrent with all later ones; record an end or a duration, or map one with --field end=NAME or --field duration=NAME",
+  mayHide: true,
+};
 
 const OVERLAP = {
   what: "operation that overlaps another of the same process",

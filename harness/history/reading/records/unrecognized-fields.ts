@@ -1,10 +1,11 @@
 import { UsageError } from "../../../core/errors.ts";
 import { longDigitsOf, wordOf } from "../../../core/values/exact.ts";
-import { canonicalJson, type Json, type JsonObject } from "../../../core/values/json.ts";
+import { canonicalJson, type Json, type JsonObject, jsonEqual } from "../../../core/values/json.ts";
 import type { Entry, EntrySink, SkipReason } from "../format.ts";
 import { NO_PROCESS } from "../processes.ts";
 import { dateOf } from "../times.ts";
-import { plainName } from "./field-names.ts";
+import { UnclearFields } from "../unclear-fields.ts";
+import { fieldNamed, plainName } from "./field-names.ts";
 import { isRead, isWrite } from "./outcomes.ts";
 
 /** Names that describe how an operation was run or logged, and never what it did. */
@@ -44,16 +45,19 @@ class Survey {
   isRising = true;
   /** Whether it grows between an invocation and its completion, as a clock does and a key does not. */
   growsWithinOperation = false;
+  /** Whether it differs between an invocation and its completion, which a key never does. */
+  changesWithinOperation = false;
+  readonly #atStart = new Map<Entry["process"], Json>();
   readonly #byKey = new Map<string, string>();
   readonly #latest = new Map<Entry["process"], number>();
 
-  constructor(name: string) {
+  constructor(name: string, extra: readonly string[]) {
     this.name = wordOf(name);
     this.plain = plainName(name.slice(name.indexOf(".") + 1));
-    this.isMetadata = METADATA.test(this.plain);
+    this.isMetadata = METADATA.test(this.plain) || extra.includes(this.name);
     this.note = {
       what: `field "${this.name}"`,
-      why: `Faultline does not use this field; --field ignore=${this.name} hides this note`,
+      why: `Faultline does not use this field; map it with --field NAME=${this.name}, or hide this note with --field ignore=${this.name}`,
       mayHide: false,
     };
   }
@@ -75,7 +79,13 @@ class Survey {
       if (number > before && !isStart) this.growsWithinOperation = true;
       this.#latest.set(process, number);
     }
-    if (!isStart) return;
+    if (!isStart) {
+      const before = this.#atStart.get(process) ?? value;
+      this.#atStart.delete(process);
+      this.changesWithinOperation ||= !jsonEqual(before, value);
+      return;
+    }
+    if (type === "invoke") this.#atStart.set(process, value);
     this.count++;
     if (this.values.size === MOST_VALUES) return;
     const text = canonicalJson(value);
@@ -88,11 +98,16 @@ class Survey {
 }
 
 /**
- * Reports the fields that Faultline does not know, and refuses a file in which one of them could be the key, the value, the time
- * or the process. That depends on the data: a field can be the key only if the file has no other, and if the field varies.
+ * Reports the fields that Faultline does not know, and finds those that could be the key, the value, the time or the process.
+ * That depends on the data: a field can be the key only if the file has no other, and if the field varies.
  */
 export class UnrecognizedFields {
+  /** See `Layout.hasOwnNames`. */
+  hasOwnNames = false;
   readonly #sink: EntrySink;
+  readonly #extra: readonly string[];
+  /** Jepsen keeps its keys in the values, so no field next to its keywords is a key. */
+  readonly #isEdn: boolean;
   readonly #surveys = new Map<string, Survey>();
   #recordCount = 0;
   #startCount = 0;
@@ -105,7 +120,9 @@ export class UnrecognizedFields {
   #hasReadValue = false;
   #hasWriteValue = false;
 
-  constructor(sink: EntrySink) {
+  constructor(sink: EntrySink, extra: readonly string[], syntax: string) {
+    this.#extra = extra;
+    this.#isEdn = syntax === "edn";
     this.#sink = sink;
   }
 
@@ -128,8 +145,11 @@ export class UnrecognizedFields {
   /** @param entry what the record says; null for a record of the nemesis. */
   take(names: readonly string[], record: JsonObject, line: number, entry: Entry | null): void {
     for (const name of names) {
-      const survey = this.#surveys.get(name) ?? new Survey(name);
-      this.#surveys.set(name, survey);
+      let survey = this.#surveys.get(name);
+      if (survey === undefined) {
+        survey = new Survey(name, this.#extra);
+        this.#surveys.set(name, survey);
+      }
       this.#sink.skip(survey.note, line);
       const value = record[name] ?? null;
       if (entry !== null && !survey.isMetadata && !isEmpty(value))
@@ -137,31 +157,49 @@ export class UnrecognizedFields {
     }
   }
 
-  /** @throws UsageError that names the field and the `--field` option. */
+  /** @throws UnclearFields if the file can be checked both with and without a field, and otherwise UsageError. */
   refuseSuspects(spans: "none" | "complete" | "no-end"): void {
     const ofEvents = this.#hasInvocations ? "complete" : "no-start";
     const timing = spans !== "none" ? spans : this.#hasTime ? ofEvents : "none";
+    const unclear: { readonly field: string; readonly name: string; readonly error: UsageError }[] =
+      [];
     for (const survey of this.#surveys.values()) {
       const { example, name } = survey;
-      if (example === null) continue;
-      const field = this.#couldBe(survey, example[1], timing);
-      if (field === null) continue;
-      const shown = `${this.#sink.file}:${example[0]}: the field "${name}" (${canonicalJson(example[1]).slice(0, 60)}) is not recognized`;
-      const ignore = `If the result does not depend on it, add --field ignore=${name}.`;
-      if (field === "argument")
-        throw new UsageError(`${shown}, and is part of the operation's input or output`, {
-          hint: `If it is one of Faultline's fields, map it, as in --field output=${name}. ${ignore}`,
-        });
-      const more = field === "key" && this.#hasKey ? ",KEY (where KEY is the other key field)" : "";
-      throw new UsageError(`${shown}, and could be the ${field}`, {
-        hint: `If it is, add --field ${field}=${name}${more}. ${ignore}`,
-      });
+      const field = example && this.#couldBe(survey, example[1], timing);
+      if (example === null || field === null) continue;
+      const error = this.#refusal(name, example, field);
+      const isOnlyKey = field === "key" && !this.#hasKey && !(this.hasOwnNames && this.#isEdn);
+      if (isOnlyKey || (this.hasOwnNames && field === "value"))
+        unclear.push({ field, name, error });
+      else if (!this.hasOwnNames) throw error;
     }
+    if (unclear[0] === undefined) return;
+    const extra = unclear.map(({ name }) => name);
+    const keys = unclear.filter(({ field }) => field === "key").map(({ name }) => name);
+    throw new UnclearFields(unclear[0].error, [
+      { extra },
+      ...unclear.map(({ field, name }) => ({ extra, fields: { [field]: name } })),
+      ...(keys.length > 1 ? [{ extra, fields: { key: keys.join(",") } }] : []),
+    ]);
+  }
+
+  #refusal(name: string, [line, value]: readonly [number, Json], field: string): UsageError {
+    const shown = `${this.#sink.file}:${line}: the field "${name}" (${canonicalJson(value).slice(0, 60)}) is not recognized`;
+    const ignore = `If the result does not depend on it, add --field ignore=${name}.`;
+    if (field === "argument")
+      return new UsageError(`${shown}, and is part of the operation's input or output`, {
+        hint: `If it is one of Faultline's fields, map it, as in --field output=${name}. ${ignore}`,
+      });
+    const more = field === "key" && this.#hasKey ? ",KEY (where KEY is the other key field)" : "";
+    return new UsageError(`${shown}, and could be the ${field}`, {
+      hint: `If it is, add --field ${field}=${name}${more}. ${ignore}`,
+    });
   }
 
   #couldBe(survey: Survey, example: Json, timing: Timing): string | null {
     const { count, name, numberCount, plain, values } = survey;
-    if (LIKE_A_KEY.test(plain) && count > 0)
+    const mayBeKey = !survey.changesWithinOperation && (fieldNamed(name) ?? "key") === "key";
+    if (mayBeKey && LIKE_A_KEY.test(plain) && count > 0)
       if (this.#hasKey ? survey.splitsKeys : this.#hasPlainValue || values.size > 1) return "key";
     const isAlwaysNumber = numberCount === this.#recordCount;
     const isTime =
@@ -177,7 +215,7 @@ export class UnrecognizedFields {
     const isIdentifier =
       count >= FEWEST_IDENTIFIERS && values.size === Math.min(count, MOST_VALUES);
     const groups = varies && 2 * count >= this.#startCount && !isIdentifier;
-    if (groups && !this.#hasKey && this.#hasPlainValue) return "key";
+    if (groups && mayBeKey && !this.#hasKey && this.#hasPlainValue) return "key";
     if (groups && !this.#hasProcess) return "process";
     if (
       isAlwaysNumber &&
