@@ -16,7 +16,7 @@ test.each([
   ["mariadb", mariadb, 1],
   ["nats", nats, 3],
 ])(
-  "when the probe of a %s role succeeds, the client library can use the server",
+  "when the probe of a %s role succeeds, the server passes its usual readiness check",
   async (_, server, count, isLeader = undefined) => {
     const roles = { db: server.role({ count }) };
     const system = defineSystem({ name: "app", roles, sharesNetwork: true });
