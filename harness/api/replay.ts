@@ -40,7 +40,12 @@ export async function replay(recorded: string, options: ReplayOptions = {}): Pro
   const startedAt = new Date().toISOString();
   if (on === "sim") {
     assertStartable(testCase.system, on);
-    const { plan, remarks } = replayable(recording, on, simCapabilities(testCase.system));
+    const { plan, remarks } = replayable(
+      recording,
+      on,
+      simCapabilities(testCase.system),
+      testCase.system,
+    );
     for (const remark of remarks) log(remark);
     const reproduce = isInTest ? recording.plan.reproduce : commandToReplay(plan, out);
     const { data, folder } = await simulateAndSave(

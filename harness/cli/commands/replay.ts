@@ -80,7 +80,7 @@ async function replayInSimulator(
   }
   const { system } = subject;
   assertStartable(system, "sim");
-  const { plan, remarks } = replayable(recording, "sim", simCapabilities(system));
+  const { plan, remarks } = replayable(recording, "sim", simCapabilities(system), system);
   for (const remark of remarks) printStatus(remark);
   printSkippedFaults(plan, printStatus);
   const run = await simulate(plan, { subject });

@@ -1,5 +1,7 @@
 import type { Capabilities } from "../../cluster/cluster.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { plannedEngines } from "../../run/drivers/sim-engines.ts";
+import type { System } from "../../system/system.ts";
 import type { Recording } from "./recording.ts";
 import { scheduleOf } from "./schedule-of.ts";
 
@@ -12,14 +14,23 @@ export interface Replayable {
 /**
  * Builds the plan that repeats a run on `driver`, with the recorded times of its operations and faults if they are
  * known. To repeat a simulated run in the simulator, the plan alone is enough.
+ * @param system needed in the simulator, if it has servers.
+ * @throws UsageError if a server's recorded engine is not installed.
  */
 export function replayable(
-  { plan, history }: Recording,
+  { plan: recorded, history }: Recording,
   driver: Plan["driver"],
   capabilities: Capabilities,
+  system?: System,
 ): Replayable {
-  const isExact = driver === "sim" && plan.driver === "sim";
-  if (isExact) return { plan, remarks: [] };
+  const { engines = {}, ...others } = recorded;
+  const isExact = driver === "sim" && recorded.driver === "sim";
+  const hasServers = driver === "sim" && system !== undefined;
+  const plan: Plan = {
+    ...others,
+    ...(hasServers && plannedEngines(system, recorded.settings, isExact ? engines : null)),
+  };
+  if (isExact) return { plan, remarks: versionChanges(recorded, plan) };
   const remarks: string[] = [];
   if (plan.schedule === null && history === null)
     remarks.push(
@@ -48,4 +59,12 @@ export function replayable(
     },
     remarks,
   };
+}
+
+function versionChanges({ engines = {} }: Plan, now: Plan): readonly string[] {
+  return Object.entries(engines).flatMap(([role, { name, version }]) => {
+    const installed = now.engines?.[role]?.version ?? version;
+    if (installed === version) return [];
+    return `The plan ran ${role} on ${name} ${version}, which is not installed. This replay uses ${installed}, so it may differ.`;
+  });
 }

@@ -13,11 +13,16 @@ const AUTOMATIC = "auto";
 
 /**
  * The part of a simulated run's plan that records the engine of each server.
+ * @param recorded the engines of the plan that the run replays.
  * @throws UsageError if a server has no installed engine.
  */
-export function plannedEngines({ name, nodes }: System, settings: Settings): Pick<Plan, "engines"> {
+export function plannedEngines(
+  { name, nodes }: System,
+  settings: Settings,
+  recorded: NonNullable<Plan["engines"]> | null = null,
+): Pick<Plan, "engines"> {
   if (nodes.kind !== "server") return {};
-  const chosen = [...enginesOf(nodes, { system: name, settings }, null)];
+  const chosen = [...enginesOf(nodes, { system: name, settings }, recorded)];
   const entries = chosen.map(([role, { engine, options }]) => [
     keyOf(nodes, role, name),
     { name: engine.name, version: options.installation.version },

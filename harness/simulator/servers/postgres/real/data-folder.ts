@@ -1,13 +1,15 @@
 import {
   chownSync,
   copyFileSync,
-  existsSync,
   mkdirSync,
   readdirSync,
   rmSync,
   statSync,
   utimesSync,
 } from "node:fs";
+
+/** The first connection to a database creates a cache file in its folder, so an unchanged folder has unchanged files. */
+const DATABASE_FOLDER = /^\/base\/\d+$/;
 
 /** The files and folders of a tree, by name. A file is null. */
 type Tree = ReadonlyMap<string, Tree | null>;
@@ -35,7 +37,9 @@ export class DataFolder {
 
   #resetFolder(folder: string, tree: Tree): void {
     const path = this.path + folder;
-    if (!existsSync(path)) {
+    const changedMs = statSync(path, { throwIfNoEntry: false })?.mtimeMs;
+    if (changedMs === 0 && DATABASE_FOLDER.test(folder)) return;
+    if (changedMs === undefined) {
       mkdirSync(path, { mode: 0o700 });
       this.#handOver(path);
     }
@@ -44,6 +48,7 @@ export class DataFolder {
     for (const [name, children] of tree)
       if (children === null) this.#resetFile(`${folder}/${name}`);
       else this.#resetFolder(`${folder}/${name}`, children);
+    if (DATABASE_FOLDER.test(folder)) utimesSync(path, 0, 0);
   }
 
   /** A copy gets the modification time zero, so any write shows. */
