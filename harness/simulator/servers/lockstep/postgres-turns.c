@@ -221,6 +221,10 @@ void *shmat(int id, const void *address, int flags) {
 
 int shmget(key_t key, size_t size, int flags) { return syscall(SYS_shmget, server ? IPC_PRIVATE : key, size, flags); }
 
+// RAND_bytes is replaced, so OpenSSL need not initialize itself in each new process.
+int RAND_status(void) { return 1; }
+int RAND_poll(void) { return 1; }
+
 // libuuid, which uuid-ossp uses, would mix the real process and user ids into these bytes.
 void uuid_generate_random(unsigned char *uuid) {
   getrandom(uuid, 16, 0);
