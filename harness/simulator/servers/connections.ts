@@ -32,6 +32,7 @@ export function acceptConnections(
   };
   createServer((socket) => {
     const handler = accept(connectionOf(socket, later));
+    socket.setKeepAlive(true);
     socket.on("data", (bytes) => handler.onData(bytes));
     socket.on("error", () => {}).on("close", () => handler.onClose());
   }).listen(port);
