@@ -32,7 +32,10 @@ export function foundText({ fingerprint, plan, run }: Find): string {
 }
 
 /** Formats a hunt's result as text. */
-export function huntReport({ tally }: HuntResult, catches: readonly SavedViolation[]): string {
+export function huntReport(
+  { limits, tally }: HuntResult,
+  catches: readonly SavedViolation[],
+): string {
   const lines = catches.flatMap(violationLines);
   if (catches.length === 0)
     lines.push(
@@ -45,6 +48,7 @@ export function huntReport({ tally }: HuntResult, catches: readonly SavedViolati
     const unlisted = tally.unknown - tally.unknownRuns.length;
     if (unlisted > 0) lines.push(`  and ${countText(unlisted)} more`);
   }
+  for (const { hint = "", message } of limits) lines.push(`Not tested: ${message} ${hint}`);
   const neverHeld = unmetGoals(tally.marks);
   if (neverHeld.length > 0) {
     const count = countOf(neverHeld.length, "`sometimes` assertion");
@@ -56,7 +60,7 @@ export function huntReport({ tally }: HuntResult, catches: readonly SavedViolati
 
 /** Formats a hunt's result as JSON. */
 export function huntDocument(
-  { tally, elapsedMs }: HuntResult,
+  { tally, elapsedMs, limits }: HuntResult,
   catches: readonly SavedViolation[],
 ): string {
   const { seeds, events, operations, violations, unknown, unknownRuns, virtualMs } = tally;
@@ -73,6 +77,7 @@ export function huntDocument(
     idle: tally.idle,
     marks: Object.fromEntries(tally.marks),
     neverHeld: unmetGoals(tally.marks),
+    ...(limits.length > 0 && { notTested: limits }),
     finds: catches.map(({ run, shrunk }) => ({
       ...factsOf(run),
       shrunk: shrunk === null ? null : shrunkFacts(shrunk),

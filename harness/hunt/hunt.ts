@@ -4,6 +4,8 @@ import type { Plan } from "../core/plans/plan.ts";
 import type { Seed } from "../core/random.ts";
 import type { Clock } from "../core/time/clock.ts";
 import { withDeadline } from "../core/time/waiting.ts";
+import type { NotTested } from "../core/verdicts/not-tested.ts";
+import { engineLimits } from "../run/drivers/sim-engines.ts";
 import { lostRun, type RunSummary } from "./run-summary.ts";
 import { Tally } from "./tally.ts";
 
@@ -50,6 +52,8 @@ export interface HuntResult {
   /** Sorted by seed. */
   readonly finds: readonly Find[];
   readonly elapsedMs: number;
+  /** What the engines of the system's servers cannot show. */
+  readonly limits: readonly NotTested[];
 }
 
 const EXTRA_SEEDS = 32;
@@ -76,6 +80,7 @@ export async function hunt(options: HuntOptions): Promise<HuntResult> {
   return {
     tally: search.tally,
     finds: search.finds,
+    limits: search.limits,
     elapsedMs: (clock.now() - startedNs) / NS_PER_MS,
   };
 }
@@ -89,6 +94,7 @@ class Search {
   readonly tally = new Tally();
   /** Set if the system cannot be simulated, or if a seed was not deterministic, which makes all findings unreliable. */
   failure: FaultlineError | null = null;
+  limits: readonly NotTested[] = [];
   readonly #options: HuntOptions;
   readonly #startedNs: number;
   /** The simplest run of each fingerprint. */
@@ -124,6 +130,7 @@ class Search {
   async #takeSeeds(slot: WorkerSlot): Promise<void> {
     for (let seed = this.#nextSeed(); seed !== null; seed = this.#nextSeed()) {
       const plan = this.#options.planOf(seed);
+      this.limits = engineLimits(plan);
       const run = await this.#runIn(slot, plan);
       if (seed % DETERMINISM_CHECK_EVERY === 0)
         this.#compare(plan, run, await this.#runIn(slot, plan));

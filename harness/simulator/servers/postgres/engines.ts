@@ -5,6 +5,7 @@ import { delimiter, dirname, join } from "node:path";
 import { assertPackages } from "../../../core/optional-packages.ts";
 import { whyNoLockstep } from "../lockstep/native-libraries.ts";
 import type { Engine, Installation } from "../server.ts";
+import { PGLITE_LIMIT } from "./pglite/limits.ts";
 
 const PGLITE_PACKAGE = "@electric-sql/pglite";
 /** Debian keeps the programs of each major version in a folder outside PATH. */
@@ -27,13 +28,7 @@ const POSTGRES: Engine = {
 
 const PGLITE: Engine = {
   name: "pglite",
-  limits: [
-    {
-      kind: "simulator-limit",
-      message: "Concurrent transactions: PGlite runs one transaction at a time.",
-      hint: "Install PostgreSQL with `faultline doctor --fix`, and the simulator runs the real server.",
-    },
-  ],
+  limits: [PGLITE_LIMIT],
   installHint: `Install it in the same project as Faultline: npm install -D ${PGLITE_PACKAGE}@0.6`,
   installations: pgliteInstallations,
   async load() {

@@ -4,11 +4,10 @@ import { outside } from "../../../nodejs/sim-process.ts";
 import { acceptConnections } from "../../connections.ts";
 import type { EngineRunner, ServerHost } from "../../server.ts";
 import { Backend } from "./backend.ts";
+import { REAL_SERVER_HINT } from "./limits.ts";
 import { SharedBackend } from "./shared-backend.ts";
 
 const US_PER_MS = 1_000;
-const REAL_SERVER_HINT =
-  "PGlite has one backend for all connections. Install PostgreSQL with `faultline doctor --fix`, and the simulator runs the real server.";
 
 /** Runs PGlite in place of a PostgreSQL server. Committed data survives every crash, and nothing else does. */
 export const PGLITE_RUNNER: EngineRunner = {
@@ -41,7 +40,7 @@ function serve(backend: Backend, incarnation: Incarnation, host: ServerHost): vo
         host.reportDeparture(`${why}. A real server would not have. ${REAL_SERVER_HINT}`);
       },
       after: (delayMs, run) => incarnation.schedule(delayMs * US_PER_MS, "blocked", run),
-      refuse: (what) => incarnation.refuse(`${what} for a client`, REAL_SERVER_HINT),
+      refuse: (what) => incarnation.refuse(`${what} on PGlite`, REAL_SERVER_HINT),
     },
   );
   incarnation.onExit(() => shared.crash());

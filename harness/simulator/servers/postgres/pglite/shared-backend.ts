@@ -12,6 +12,7 @@ import {
   withStatementName,
 } from "../wire.ts";
 import type { Backend } from "./backend.ts";
+import { UNSUPPORTED } from "./limits.ts";
 import { Session } from "./session.ts";
 
 /**
@@ -20,17 +21,6 @@ import { Session } from "./session.ts";
  */
 const BLOCKING_LIMIT_MS = 1_000;
 
-/** What one backend cannot do for several connections, or cannot do without real time. */
-const UNSUPPORTED: readonly (readonly [RegExp, string])[] = [
-  [/\bpg_(?:try_)?advisory_lock(?:_shared)?\s*\(/i, "a session-level advisory lock"],
-  [/\bcreate\s+temp(?:orary)?\s+table\b(?![^;]*\bon\s+commit\s+drop)/i, "a temporary table"],
-  [/\bpg_sleep(?:_for|_until)?\s*\(/i, "pg_sleep"],
-  [/(?:^|;)\s*copy\b[^;]*\bfrom\s+stdin\b/i, "COPY FROM STDIN"],
-  [
-    /(?:^|;)\s*(?:prepare\s+(?!transaction\b)|deallocate\s|discard\s+all)/i,
-    "PREPARE, DEALLOCATE or DISCARD ALL",
-  ],
-];
 const LISTEN = /(?:^|;)\s*(un)?listen\s+(?:"([^"]+)"|(\w+|\*))/gi;
 const CHANGES_SETTINGS = /(?:^|;)\s*(?:set\s+(?!local\b|transaction\b)|reset\s)|\bset_config\s*\(/i;
 /** PostgreSQL lists no parameters with a dot in their name, such as `app.tenant`, so they are taken from the SQL. */

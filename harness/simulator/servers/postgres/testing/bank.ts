@@ -2,11 +2,13 @@ import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { postgresql } from "../../../../../systems-under-test/servers/postgresql/system.ts";
 import { defineWorkload } from "../../../../../workloads/define-workload.ts";
-import { requestOf } from "../../../../api/run-options.ts";
+import { definitionsIn } from "../../../../api/run-options.ts";
 import { huntPlans } from "../../../../hunt/hunt-plan.ts";
-import { huntFlagsOf, huntFlagsSchema } from "../../../../hunt/hunt-request.ts";
+import { huntFlagsOf } from "../../../../hunt/hunt-request.ts";
 import { type SimulatedRun, simulate } from "../../../../hunt/simulate.ts";
 import { packageRoot } from "../../../../node/compiled-entry.ts";
+import { HUNT_OPTIONS } from "../../../../options/hunt-options.ts";
+import { parseOptions } from "../../../../options/parse-options.ts";
 import { defineSystem } from "../../../../system/define-system.ts";
 
 const PROGRAM = join(packageRoot(), "harness/simulator/servers/postgres/fixtures/bank.mjs");
@@ -40,8 +42,8 @@ export async function bankHunt(
     },
     workloads: [defineWorkload({ name: "calls", requests: { call: (draw) => draw.pick(routes) } })],
   });
-  const { flags, ...subject } = await requestOf({ system, nemesis: "all", on: "sim" });
-  const planOf = huntPlans(huntFlagsOf(huntFlagsSchema.parse({}), flags, subject), new Date(0));
+  const { named, ...subject } = await definitionsIn({ system });
+  const planOf = huntPlans(huntFlagsOf(parseOptions(HUNT_OPTIONS, named), subject), new Date(0));
   return (seed) => simulate(planOf(seed), { subject });
 }
 
