@@ -61,7 +61,7 @@ class Client {
     await (await fetch(`http://broker1:3000/${id}`, { signal: AbortSignal.timeout(500) })).text();
   }
   async received() {
-    // Leaves the last message time to arrive.
+    // Gives the last message time to arrive.
     await new Promise((resolve) => setTimeout(resolve, 300));
     return (await fetch(this.node.url)).json();
   }
@@ -124,7 +124,11 @@ const lateExit = (exits) => ({
   rate: 5,
 });
 
-const PASSED = { valid: true, seeds: 100, violations: 0, unknown: 0 };
+const PASSED = {
+  valid: true,
+  seeds: 100,
+  summary: expect.not.stringMatching(/unknown|inconclusive/i),
+};
 
 test("a subscriber that relies on keep-alive survives power losses", {
   timeout: TIMEOUT_MS,

@@ -42,6 +42,11 @@ export interface Cluster {
   nodeNotes(): readonly NodeNote[];
   /** What the simulator could not show about the programs that ran. Default: nothing. */
   limits?(): readonly NotTested[];
+  /**
+   * For how long no connection between nodes has waited for a retransmission or a keep-alive probe: 0 while one does.
+   * Absent if the driver cannot tell.
+   */
+  settledForMs?(): number;
   /** Message counts by outcome. Null if the driver cannot observe messages. */
   messageCounts(): MessageCounts | null;
 }

@@ -207,6 +207,10 @@ export class ServiceCluster extends BaseCluster<Member> {
       : [];
   }
 
+  settledForMs(): number {
+    return this.#tcp.settledForUs / 1_000;
+  }
+
   override messageCounts(): MessageCounts {
     return { ...this.#tcp.counts };
   }

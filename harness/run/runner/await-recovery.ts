@@ -1,3 +1,4 @@
+import type { Cluster } from "../../cluster/cluster.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
 import { OPEN } from "../../core/history/operation-columns.ts";
@@ -8,10 +9,15 @@ import {
   wasExecutedAt,
 } from "../../core/history/operation-types.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
+import type { Clock } from "../../core/time/clock.ts";
+import { sleep } from "../../core/time/waiting.ts";
 import type { Generator, GeneratorEvent } from "../../generator/generator.ts";
 
 /** A type that clients have not sent since the last heal may be rare, so the run waits only this long for it. */
 const UNSENT_WAIT_MS = 2_000;
+
+/** Longer than the longest wait for a retransmission. */
+const MAX_SETTLING_MS = 130_000;
 
 /** The operation types that the system executed before the last heal, and not since. */
 export interface Outstanding {
@@ -88,4 +94,21 @@ function after(event: GeneratorEvent, left: Outstanding): Outstanding {
     failing: new Set(wasExecuted(event) ? without(left.failing) : [...left.failing, type]),
     unsent: new Set(without(left.unsent)),
   };
+}
+
+/**
+ * After a heal, TCP resumes only at its next retransmission or keep-alive probe, which can be seconds away. The system
+ * cannot recover earlier, so this lets its recovery time count from then. Returns whether it had to wait.
+ */
+export async function awaitConnections(
+  cluster: Cluster,
+  recoveryMs: number,
+  { clock, isOver }: { readonly clock: Clock; readonly isOver: () => boolean },
+): Promise<boolean> {
+  for (let waitedMs = 0; ; ) {
+    const leftMs = Math.ceil(recoveryMs - (cluster.settledForMs?.() ?? recoveryMs));
+    if (leftMs <= 0 || waitedMs >= MAX_SETTLING_MS || isOver()) return waitedMs > 0;
+    await sleep(clock, leftMs);
+    waitedMs += leftMs;
+  }
 }

@@ -21,7 +21,7 @@ import {
   timeLimit,
 } from "../../generator/index.ts";
 import type { Nemesis, NemesisPackage } from "../../nemesis/package.ts";
-import { outstandingTypes, untilRecovered } from "./await-recovery.ts";
+import { awaitConnections, outstandingTypes, untilRecovered } from "./await-recovery.ts";
 import { patiently } from "./final-reads.ts";
 import { Interpreter } from "./interpreter.ts";
 import { Journal } from "./journal.ts";
@@ -187,14 +187,19 @@ async function drive(options: RunOptions, journal: Journal): Promise<void> {
   if (interrupt.aborted) noteInterrupt();
   try {
     onPhase("faults");
-    const { memoryShort, recover, recoveryWaitMs } = options;
-    const clients = recover || recoveryWaitMs || memoryShort ? resumable(options.generator) : null;
+    const { cluster, memoryShort, recover, recoveryMs, recoveryWaitMs = 0 } = options;
+    const mayResume = recover || recoveryWaitMs || memoryShort || cluster.settledForMs;
+    const clients = mayResume ? resumable(options.generator) : null;
     const generator = clients?.generator ?? options.generator;
     const stop = memoryShort ? AbortSignal.any([interrupt, memoryShort]) : interrupt;
     await interpreter.run(mainGenerator({ ...options, generator }), stop);
     if (clients && memoryShort?.aborted) await endEarly(options, journal, interpreter, clients);
+    const isOver = (): boolean => interpreter.isHalted || stop.aborted || Boolean(options.liveness);
+    const hasWaited = await awaitConnections(cluster, recoveryMs, { clock, isOver });
+    const limits = { recoveryWaitMs: Math.max(recoveryWaitMs, hasWaited ? recoveryMs : 0) };
     if (clients) await recoverIfNeeded(options, journal, interpreter, clients);
-    if (clients) await awaitRecovery(options, journal, interpreter, clients.resume());
+    if (clients)
+      await awaitRecovery({ ...options, ...limits }, journal, interpreter, clients.resume());
     if (!interpreter.isHalted) await end(options, journal, interpreter);
   } finally {
     interrupt.removeEventListener("abort", noteInterrupt);

@@ -42,8 +42,7 @@ export class KeepAlive {
 
   /** Null turns the probes off. */
   set(idleSeconds: number | null): void {
-    this.#cancel?.();
-    this.#cancel = null;
+    this.#stop();
     if (idleSeconds === null) this.#schedule = null;
     else this.#schedule = idleSeconds < 1 ? LINUX : { ...LIBUV, idleMs: idleSeconds * 1_000 };
     this.watch();
@@ -62,8 +61,9 @@ export class KeepAlive {
   #probeAfter(delayUs: number, schedule: Schedule, unanswered: number): void {
     const { heardUs } = this;
     const { links, options } = this.#tcp;
+    this.#tcp.setRecovering(this, this.#link, schedule !== LINUX);
     this.#cancel = options.world.after(Math.max(delayUs, US_PER_MS), this.#link.label, () => {
-      this.#cancel = null;
+      this.#stop();
       if (heardUs !== this.heardUs || this.#prober.isSending()) this.watch();
       else if (unanswered === schedule.probes) this.#prober.onDead("ETIMEDOUT");
       else if (this.#isSilent()) {
@@ -72,6 +72,13 @@ export class KeepAlive {
         this.#probeAfter(intervalUs, schedule, unanswered + 1);
       } else if (this.#prober.isForgotten()) this.#prober.onDead("ECONNRESET");
     });
+  }
+
+  #stop(): void {
+    if (this.#cancel === null) return;
+    this.#cancel();
+    this.#cancel = null;
+    this.#tcp.setRecovering(this, this.#link, false);
   }
 
   /** A one-way partition drops only payload, and a probe has none. */

@@ -72,8 +72,13 @@ export class SendQueue {
   }
 
   discard(): void {
-    this.#losses = 0;
+    this.#resetLosses();
     this.#sender.onDiscarded(this.#packets.splice(0));
+  }
+
+  #resetLosses(): void {
+    if (this.#losses > 0) this.#tcp.setRecovering(this, this.#link, false);
+    this.#losses = 0;
   }
 
   #post(packet: Packet, dueUs: number): void {
@@ -92,7 +97,7 @@ export class SendQueue {
       const { nowUs } = this.#tcp.options.world;
       const next = packets.findIndex(({ dueUs }) => dueUs > nowUs);
       const arrived = packets.splice(0, next === -1 ? packets.length : next);
-      this.#losses = 0;
+      this.#resetLosses();
       if (packets[0]) this.#post(packets[0], packets[0].dueUs);
       this.#sender.onArrived(arrived);
     }
@@ -115,6 +120,7 @@ export class SendQueue {
 
   #retransmit(first: Packet, waitMs: number): void {
     const { nowUs } = this.#tcp.options.world;
+    this.#tcp.setRecovering(this, this.#link, true);
     if (this.#packets.at(-1)?.kind === "reset") this.discard();
     else this.#post(first, nowUs + kernelWaitUs(this.#link, nowUs, waitMs));
   }

@@ -54,6 +54,9 @@ export class Tcp {
   readonly #unpowered = new Set<string>();
   /** The number of the event in which each host last lost power. */
   readonly #powerLosses = new Map<string, number>();
+  /** The send queues and keep-alive timers that wait because of a fault. */
+  readonly #recovering = new Set<object>();
+  #settledUs = Number.NEGATIVE_INFINITY;
   readonly #explained = new WeakSet<Listener>();
 
   constructor(options: TcpOptions) {
@@ -61,6 +64,16 @@ export class Tcp {
     this.links = new Links(options);
     this.links.onPartition = () => this.#watchAll();
     this.chunking = random(options.seed, "splits").pick(CHUNKINGS);
+  }
+
+  /** For how long no connection between nodes has been recovering from a fault. */
+  get settledForUs(): number {
+    return this.#recovering.size > 0 ? 0 : this.options.world.nowUs - this.#settledUs;
+  }
+
+  setRecovering(waiter: object, link: Link, isRecovering: boolean): void {
+    if (isRecovering && link.isBetweenNodes) this.#recovering.add(waiter);
+    else if (this.#recovering.delete(waiter)) this.#settledUs = this.options.world.nowUs;
   }
 
   isInUse(host: string, { ip, port }: Address): boolean {
