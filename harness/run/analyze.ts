@@ -176,8 +176,16 @@ function coverageOf(testCase: Case): CoverageOptions {
     mayStay: livenessMs > 0,
     mayBeSilent: traitsOf(system).binary !== null,
     listsGaps: !isOneOfMany,
-    hasLeaders: system.hasLeaders === true,
+    hasLeaders: system.hasLeaders === true && !hasOnlySimulatedLeaders(testCase),
   };
+}
+
+/** The simulator runs a server as one node, which cannot fail over. */
+function hasOnlySimulatedLeaders({ plan: { engines }, system: { name, nodes } }: Case): boolean {
+  if (engines === undefined || nodes.kind !== "server") return false;
+  return Object.entries(nodes.roles ?? { [name]: nodes }).every(
+    ([role, { isLeader }]) => isLeader === undefined || role in engines,
+  );
 }
 
 function notesOf<K extends HarnessNote["note"]>(notes: readonly HarnessNote[], kind: K) {

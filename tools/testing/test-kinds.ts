@@ -86,8 +86,8 @@ export const TEST_KINDS: Readonly<Record<string, TestKind>> = {
     programs: { "chromium-headless-shell|chromium": "chromium-headless-shell" },
   },
   redis: {
-    needs: "a Redis server",
-    programs: { "redis-server": "redis-server" },
+    needs: "a Redis server and a C compiler",
+    programs: { "redis-server": "redis-server", gcc: "gcc libc6-dev" },
   },
   disks: { needs: "small in-memory disks that tests can fill", programs: {}, whyNot: whyNoDisks },
   programs: {

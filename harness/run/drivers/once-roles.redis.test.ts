@@ -49,7 +49,7 @@ function systemWith(migrate, expected = "hook,migrate,seed") {
 }
 
 const runOn = (on, system) =>
-  run({ system, on, out, seed: 1, timeLimit: 1, nemesis: "none", rate: 10 });
+  run({ system, on, out, seed: 1, timeLimit: 1, faults: "none", rate: 10 });
 
 test.each(["sim", "local"])("on %s, the roles run in order, and are no nodes", async (on) => {
   const { folder, reason, valid } = await runOn(on, systemWith({ command: node("migrate") }));
@@ -103,7 +103,7 @@ test("another program runs once for all workers of a hunt, and each seed starts 
       workloads: [defineWorkload({ name: "steps", requests: { ping: {} }, finalCheck })],
     })] };`,
   );
-  const options = { config, out, seed: 1, seeds: 4, jobs: 2, runTime: 1, nemesis: "kill" };
+  const options = { config, out, seed: 1, seeds: 4, jobs: 2, runTime: 1, faults: "kill" };
   expect(await hunt({ system: "store", ...options })).toMatchObject({ valid: true, seeds: 4 });
   expect(readFileSync(runs, "utf8")).toBe("ran\n");
 });

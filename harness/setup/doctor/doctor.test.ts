@@ -6,6 +6,7 @@ import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { displayFaultName } from "../../api/compat/old-names.ts";
 import { localCapabilities } from "../../cluster/local/capabilities.ts";
 import { FAULT_NAMES } from "../../core/faults/faults.ts";
+import { examineClockLibrary } from "./clock-library.ts";
 import { condaServers, examineCondaServers } from "./conda-servers.ts";
 import { examineDocker } from "./docker.ts";
 import { examine } from "./examine.ts";
@@ -87,4 +88,9 @@ it("reports a missing conda-forge server, with the command that installs it", ()
   expect(examineCondaServers([{ ...servers[0], folder: "/no/such/folder" }])).toMatchObject([
     { state: "limited", fix: expect.stringContaining("faultline doctor seaweedfs --fix") },
   ]);
+});
+
+it("checks the clock library only for servers that the simulator runs", () => {
+  expect(examineClockLibrary(named("raft-kv", "etcd"))).toEqual([]);
+  expect(examineClockLibrary(named("redis"))).toMatchObject([{ name: "clock library" }]);
 });

@@ -13,6 +13,7 @@ import {
   installClientPackages,
   missingClientPackages,
 } from "./client-packages.ts";
+import { examineClockLibrary, missingCompilerPackages } from "./clock-library.ts";
 import { condaServers, examineCondaServers, installCondaServers } from "./conda-servers.ts";
 import { examineDocker } from "./docker.ts";
 import { localFaults } from "./faults.ts";
@@ -53,12 +54,14 @@ export async function examine(
   if (fix) {
     await installCondaServers(fromConda);
     clients = await installClientPackages(clients);
+    await installPackages(missingCompilerPackages(wanted));
     await installMissing(servers, servers.length + fromConda.length > 0, onProgress);
   }
   return [
     ...(await examineMachine(out, registry)),
     examineServers(servers),
     ...examineCondaServers(fromConda),
+    ...examineClockLibrary(wanted),
     ...examineClientPackages(clients),
     localFaults(),
     ...(await examineDocker()),

@@ -29,7 +29,7 @@ export function examineServers(servers: readonly PackagedServer[]): Finding {
   return {
     name: "servers",
     state: "limited",
-    message: `not installed: ${namesOf(missing)}; only --on local needs them${others}`,
+    message: `not installed: ${namesOf(missing)}; --on local and the simulator need them${others}`,
     fix: `On Debian-based systems, \`faultline doctor --fix\` installs ${missingPackages(servers).join(", ")}.`,
   };
 }

@@ -26,7 +26,7 @@ const HINTS = {
   dns: `Look up nodes by name with dns.lookup or dns.resolve4, ${LOCAL}`,
   key: `OpenSSL's randomness cannot be seeded. Load a fixed key, ${LOCAL}`,
   timer: `The function was saved in a variable before the run. Call it through its module or as a global, ${LOCAL}`,
-  file: `Clients cannot wait for real files. Read files and import modules before the run, ${LOCAL}`,
+  file: `Clients cannot wait for real files. Read files and import modules before the run, make a migration a role with \`once: true\`, ${LOCAL}`,
 } as const;
 
 export const ADDON_HINT = `Use a package that is written in JavaScript or WebAssembly, ${LOCAL}`;

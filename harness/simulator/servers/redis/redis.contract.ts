@@ -1,7 +1,16 @@
 import { once } from "node:events";
 import { connect as connectSocket } from "node:net";
+import { execa } from "execa";
 import { expect, test } from "vitest";
+import { compiledEntry } from "../../../node/compiled-entry.ts";
 import { NODE, type RedisScenario, simulateRedis } from "./testing/simulate-redis.ts";
+
+async function jobRuns(engine: string, appendfsync: string, seeds: readonly number[]) {
+  const program = compiledEntry("harness/simulator/servers/redis/testing/jobs-main.js");
+  const args = [program, engine, appendfsync, ...seeds.map(String)];
+  const { stdout } = await execa(process.execPath, args, { lines: true });
+  return stdout.map((line) => JSON.parse(line));
+}
 
 /** The behavior that Redis and Valkey must both show in the simulator. */
 export function redisContract(engine: "redis" | "valkey"): void {
@@ -119,6 +128,18 @@ export function redisContract(engine: "redis" | "valkey"): void {
       return (await socket.toArray()).join("");
     });
     expect(received).toMatch(/^\+PONG\r\n-ERR Protocol error/);
+  });
+
+  test("two processes get the same runs of a BullMQ service with all faults", {
+    timeout: 900_000,
+  }, async () => {
+    const seeds = Array.from({ length: Number(process.env.SYSTEM_SEEDS ?? 4) }, (_, at) => at + 1);
+    const [forward, backward] = await Promise.all(
+      [seeds, seeds.toReversed()].map((order) => jobRuns(engine, "always", order)),
+    );
+    expect(backward.toReversed()).toEqual(forward);
+    expect(new Set(forward.map(({ hash }) => hash)).size).toBe(seeds.length);
+    expect(forward.filter(({ valid }) => valid === false)).toEqual([]);
   });
 
   test("replication is refused", async () => {

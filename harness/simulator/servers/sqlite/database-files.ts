@@ -55,7 +55,7 @@ export function abandonFiles(machine: Machine): void {
   const old = folders.get(machine);
   if (old === undefined) return;
   const folder = outside(() => scratchFolder("sqlite"));
-  cpSync(old, folder, { recursive: true });
+  outside(() => cpSync(old, folder, { recursive: true }));
   removeDatabases(machine);
   folders.set(machine, folder);
 }
