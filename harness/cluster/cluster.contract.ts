@@ -1,11 +1,11 @@
 import { afterEach, describe } from "vitest";
 import { describeDisks } from "./contract/disks.contract.ts";
+import { describeHandlers } from "./contract/handlers.contract.ts";
 import { describeNetwork } from "./contract/network.contract.ts";
 import { describeNodeFaults } from "./contract/node-faults.contract.ts";
 import { describeProcesses } from "./contract/processes.contract.ts";
 import { describeService } from "./contract/service.contract.ts";
 import { type ClusterUnderTest, createContractFixture } from "./contract/testing/fixture.ts";
-import { describeUnsupportedFaults } from "./contract/unsupported.contract.ts";
 
 /** The contract test suite that every driver must pass. */
 export function describeCluster(driver: ClusterUnderTest): void {
@@ -17,6 +17,6 @@ export function describeCluster(driver: ClusterUnderTest): void {
     describeProcesses(stage);
     describeDisks(stage);
     describeNodeFaults(stage);
-    describeUnsupportedFaults(stage);
+    describeHandlers(stage);
   });
 }

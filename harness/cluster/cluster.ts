@@ -1,8 +1,7 @@
 import type { Session } from "../client/client.ts";
-import type { CrashPoint, FileCorruption, NodeFault } from "../core/faults/fault-types.ts";
+import type { Injection, ProcessInjection } from "../core/faults/fault-types.ts";
 import type { FaultName } from "../core/faults/faults.ts";
 import type { NodeId } from "../core/ids.ts";
-import type { Seed } from "../core/random.ts";
 import type { Json } from "../core/values/json.ts";
 import type { NodeNote } from "../core/verdicts/blocking.ts";
 import type { NotTested } from "../core/verdicts/not-tested.ts";
@@ -11,7 +10,8 @@ import type { NodeView } from "../node/program.ts";
 /**
  * A running system under test, independent of the driver. Every driver passes `cluster.contract.ts`.
  *
- * A driver only applies a given fault to a given node. The nemesis chooses the targets and the timing.
+ * A driver only applies a given fault to a given node. The nemesis chooses the targets and the timing. A fault that the
+ * driver does not support rejects with a HarnessError.
  */
 export interface Cluster {
   readonly driver: "sim" | "local" | "docker" | "kubernetes";
@@ -112,9 +112,9 @@ export interface Network {
    * Replaces the set of clogged links with `clogs`; an empty list unclogs all links. A clogged link buffers new and
    * in-flight messages and later delivers them in order, all at once. Messages are lost only if the buffer overflows.
    * Verified on the links whose clog starts immediately. The evidence of the next call reports how many messages were
-   * buffered on each link. Absent if the driver does not support clogs.
+   * buffered on each link.
    */
-  readonly clog?: (clogs: readonly Clog[]) => Promise<Verification>;
+  clog(clogs: readonly Clog[]): Promise<Verification>;
 }
 
 /** A directed link that temporarily buffers messages instead of delivering them. */
@@ -150,7 +150,7 @@ export const PERFECT_LINKS: LinkConditions = {
   reorderPpm: 0,
 };
 
-/** Process-level faults. An operation that the driver does not support rejects with a HarnessError. */
+/** The control of node processes. Supervisors and hooks use it too, so it has methods for the basic faults. */
 export interface Processes {
   /** Sends SIGKILL to the node and its children. Verifies that the process is gone. No effect if it is down. */
   kill(node: NodeId): Promise<Verification>;
@@ -159,45 +159,18 @@ export interface Processes {
   /** Kills the node and discards its unsynced writes. Verified like {@link kill}; the evidence lists the losses. */
   losePower(node: NodeId): Promise<Verification>;
   /**
-   * Stops the first process of the node that reaches one of the points, and then acts like {@link losePower}. The evidence
-   * names the call. If no point is reached in time, the node keeps running. Absent unless the nodes are servers in containers.
-   */
-  readonly crashAt?: (
-    node: NodeId,
-    points: readonly CrashPoint[],
-    withinMs: number,
-  ) => Promise<Verification>;
-  /**
-   * Watches the node's files for a second, kills the node, and gives one chunk that changed its old contents back.
-   * Verified by reading the chunk. If nothing changed, the node keeps running. Absent if {@link crashAt} is.
-   */
-  readonly restoreStaleChunk?: (node: NodeId, seed: Seed) => Promise<Verification>;
-  /**
    * Lets `afterSyncs` more syncs complete, then blocks all syncs until the node exits. Verified by the response of the
    * node's host. Absent for third-party programs.
    */
   readonly stallDisk?: (node: NodeId, afterSyncs: number) => Promise<Verification>;
-  /**
-   * Kills the node and permanently corrupts its disk. Verified by reading the files back. Returns null, and leaves the
-   * node running, if the disk has no data that this kind of corruption applies to.
-   */
-  corrupt(node: NodeId, corruption: FileCorruption): Promise<Verification | null>;
-  /** Whether {@link corrupt} left corruption that the node's host detects, so that the node refuses to start. */
+  /** Whether the disk has corruption that the node's host detects, so that the node refuses to start. */
   isCorrupted(node: NodeId): boolean;
   /** Restarts a stopped node on its existing data and waits until it is ready. Verified by its response. */
   restart(node: NodeId): Promise<Verification>;
-  /**
-   * Stops the node as {@link terminate} does and starts the version in the `upgrade` setting, which later restarts also
-   * use. Verified like {@link restart}. Absent if the driver cannot run other versions.
-   */
-  readonly upgrade?: (node: NodeId) => Promise<Verification>;
   /** Sends SIGSTOP. Verified by the process state. */
   pause(node: NodeId): Promise<Verification>;
   /** Sends SIGCONT. Verified by the process state. */
   resume(node: NodeId): Promise<Verification>;
-  /** Pauses the node's container, including all child processes. Verified by the state that Docker reports. */
-  freeze(node: NodeId): Promise<Verification>;
-  thaw(node: NodeId): Promise<Verification>;
   state(node: NodeId): ProcessState;
   /**
    * Resolves after the given number of disk writes, while the last one is still unsynced, or after a timeout. A crash
@@ -222,16 +195,24 @@ export interface CorruptionVerification extends Verification {
   readonly isDetected: boolean;
 }
 
-/** Faults that stay active on a single node. A node has at most one of each kind. */
+/** All other faults of single nodes. A node has at most one of each kind. */
 export interface NodeFaults {
   /** Injects the fault, replacing any of the same kind. Verified by reading settings back and by probing. */
-  inject(node: NodeId, nodeFault: NodeFault): Promise<Verification>;
+  inject<Fault extends Exclude<Injection, ProcessInjection>>(
+    node: NodeId,
+    fault: Fault,
+  ): Promise<Injected<Fault>>;
   /**
    * Heals the fault and restarts the node if the fault crashed it. Idempotent. Verified by reading settings back and,
    * after a restart, by the node's response.
    */
-  heal(node: NodeId, kind: NodeFault["kind"]): Promise<Verification>;
+  heal(node: NodeId, kind: Injection["kind"]): Promise<Verification>;
 }
+
+/** The result of an injection. It is null, and the node keeps running, if its disk has no data to corrupt. */
+export type Injected<Fault> = Fault extends { kind: "corruption" }
+  ? Verification | null
+  : Verification;
 
 /** For each fault: null if the driver can inject it on this machine, otherwise the reason why it cannot. */
 export type Capabilities = Readonly<Record<FaultName, string | null>>;

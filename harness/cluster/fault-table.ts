@@ -2,7 +2,15 @@ import { HarnessError } from "../core/errors.ts";
 import type { Injection, InjectionOf } from "../core/faults/fault-types.ts";
 import { ADMINISTRATIVE_FAULTS, FAULT_NAMES, type FaultName } from "../core/faults/faults.ts";
 import type { NodeId } from "../core/ids.ts";
-import type { Capabilities, Clog, Cluster, Grudge, Processes, Verification } from "./cluster.ts";
+import type {
+  Capabilities,
+  Clog,
+  Cluster,
+  Grudge,
+  Injected,
+  Processes,
+  Verification,
+} from "./cluster.ts";
 
 type Awaitable<T> = T | Promise<T>;
 
@@ -10,8 +18,7 @@ type Awaitable<T> = T | Promise<T>;
 export interface FaultHandler<Target, Fault, Need extends string = never> {
   /** What the machine or the system must provide. The first need that is not met explains the refusal. */
   readonly needs?: readonly Need[];
-  /** Returns null, and changes nothing, if there is no data to corrupt. */
-  readonly inject: (target: Target, fault: Fault) => Awaitable<Verification | null>;
+  readonly inject: (target: Target, fault: Fault) => Awaitable<Injected<Fault>>;
   /** Idempotent. Omitted for a fault that stops the node, which a restart heals, and for faults of links. */
   readonly heal?: (target: Target) => Awaitable<Verification>;
 }
@@ -52,7 +59,7 @@ export const PARTITION: FaultHandler<PartitionedLinks, Grudge> = {
 
 /** It depends on the system whether these are possible, so the plan gives the reason. */
 const UP_TO_THE_SYSTEM: readonly FaultName[] = [...ADMINISTRATIVE_FAULTS, "byzantine"];
-const NOTHING_TO_HEAL: Verification = { holds: true, evidence: null };
+export const NOTHING_TO_HEAL: Verification = { holds: true, evidence: null };
 
 /** The faults that have a handler whose needs are met, and the reason for each of the others. */
 export function capabilitiesOf<Need extends string>(
@@ -69,33 +76,39 @@ export function capabilitiesOf<Need extends string>(
   return Object.fromEntries(FAULT_NAMES.map((fault) => [fault, whyNot(fault)])) as Capabilities;
 }
 
-/** Routes each fault to its handler. Injecting a fault that has none rejects with a HarnessError. */
+/**
+ * Routes each fault to its handler. A fault without one is refused, and has nothing to heal.
+ * @param capabilities the result of probing the handlers' needs. Default: all needs are met.
+ */
 export function faultControls<Node, Links>(
   table: FaultTable<Node, Links, string>,
   { isCorrupted = () => false, links, node, ...processes }: FaultTargets<Node, Links>,
+  capabilities?: Capabilities,
 ): FaultControls {
+  const handlerOf = (name: FaultName) => capabilities?.[name] ?? entryOf(table, name);
   const inject = (name: FaultName, target: () => unknown, fault: unknown) =>
     promised(() => {
-      const entry = entryOf(table, name);
-      if (typeof entry !== "string")
-        return entry.inject(target(), fault) as Awaitable<Verification>;
-      throw new HarnessError(`The fault '${name}' is not supported here: ${entry}`);
+      const handler = handlerOf(name);
+      if (typeof handler !== "string") return handler.inject(target(), fault);
+      throw new HarnessError(`The fault '${name}' is not supported here: ${handler}`);
     });
-  const heal = (name: FaultName, use: (handler: AnyHandler) => ReturnType<typeof inject>) => {
-    const entry = entryOf(table, name);
-    return typeof entry === "string" ? Promise.resolve(NOTHING_TO_HEAL) : use(entry);
-  };
-  const injectOn = (id: NodeId, fault: Injection) => inject(fault.kind, () => node(id), fault);
+  const heal = (name: FaultName, step: (handler: AnyHandler) => Awaitable<Verification>) =>
+    promised(() => {
+      const handler = handlerOf(name);
+      return typeof handler === "string" ? NOTHING_TO_HEAL : step(handler);
+    });
+  const injectOn = <Fault extends Injection>(id: NodeId, fault: Fault) =>
+    inject(fault.kind, () => node(id), fault) as Promise<Injected<Fault>>;
   const healOn = (id: NodeId, kind: Injection["kind"]) =>
-    heal(kind, (handler) => promised(() => handler.heal?.(node(id)) ?? NOTHING_TO_HEAL));
+    heal(kind, (handler) => handler.heal?.(node(id)) ?? NOTHING_TO_HEAL);
   return {
     network: {
       partition: (grudge) => inject("partition", links, grudge),
-      heal: () => heal("partition", () => inject("partition", links, new Map())),
+      heal: () => heal("partition", (handler) => handler.inject(links(), new Map())),
       clog: (clogs) =>
         clogs.length > 0
           ? inject("clog", links, clogs)
-          : heal("clog", () => inject("clog", links, clogs)),
+          : heal("clog", (handler) => handler.inject(links(), clogs)),
     },
     nodeFaults: { inject: injectOn, heal: healOn },
     processes: {
@@ -106,9 +119,6 @@ export function faultControls<Node, Links>(
       losePower: (id) => injectOn(id, { kind: "power-loss" }),
       pause: (id) => injectOn(id, { kind: "pause" }),
       resume: (id) => healOn(id, "pause"),
-      corrupt: (id, corruption) => injectOn(id, { kind: "corruption", corruption }),
-      freeze: (id) => injectOn(id, { kind: "freeze" }),
-      thaw: (id) => healOn(id, "freeze"),
     },
   };
 }

@@ -3,6 +3,7 @@ import type { Verification } from "../cluster/cluster.ts";
 import { HarnessError, messageOf } from "../core/errors.ts";
 import type { NodeId } from "../core/ids.ts";
 import type { Json } from "../core/values/json.ts";
+import { EXPLICIT } from "./explicit-values.ts";
 import { type FaultOptions, faultOptionsSchema } from "./fault-options.ts";
 
 /** Runs a driver action and returns its verification. An exception counts as unverified, with the error as evidence. */
@@ -25,7 +26,7 @@ export type TargetSpec<T extends string, E> =
       readonly among?: readonly NodeId[] | undefined;
       readonly options?: FaultOptions | undefined;
     }
-  | { readonly kind: "explicit"; readonly explicit: E };
+  | { readonly kind: "explicit"; readonly target: typeof EXPLICIT; readonly explicit: E };
 
 /** The values that a start operation accepts. */
 export interface TargetSpecFormat<T extends string, E> {
@@ -55,7 +56,7 @@ export function parseTargetSpec<T extends string, E>(
   if (target !== undefined)
     return { kind: "target", target, among: given?.among, options: given?.options };
   const parsed = explicit.safeParse(value);
-  if (parsed.success) return { kind: "explicit", explicit: parsed.data };
+  if (parsed.success) return { kind: "explicit", target: EXPLICIT, explicit: parsed.data };
   throw new HarnessError(
     `Nemesis operation '${f}' has an invalid value: ${JSON.stringify(value)}`,
     {

@@ -1,22 +1,22 @@
 import { type OldFaultSteps, optionNamed } from "../api/compat/old-names.ts";
-import type { Cluster, Verification } from "../cluster/cluster.ts";
+import type { Verification } from "../cluster/cluster.ts";
 import type { ServerEndpoint } from "../cluster/server/server.ts";
 import { UsageError } from "../core/errors.ts";
 import type { FaultRecord } from "../core/faults/faults.ts";
 import type { NodeId } from "../core/ids.ts";
 import { random } from "../core/random.ts";
-import type { Json } from "../core/values/json.ts";
-import { attempt, parseTargetSpec } from "./attempt.ts";
+import { attempt, type TargetSpec } from "./attempt.ts";
 import {
   type Effect,
   type EffectLabels,
+  HEAL_LABELS,
   nodesWith,
   recordOfStart,
   recordOfStop,
 } from "./effects.ts";
-import { EXPLICIT, explicitNodesSchema } from "./explicit-values.ts";
+import { type ExplicitNodes, NODES_FORMAT } from "./explicit-values.ts";
 import type { Fault, NemesisContext } from "./fault.ts";
-import type { Nemesis } from "./package.ts";
+import { FaultNemesis, startAndStop } from "./fault-nemesis.ts";
 import { NODE_SHRINKING } from "./shrinking.ts";
 import {
   chooseNodes,
@@ -69,53 +69,40 @@ export function faultOf(
 ): Fault<string> {
   const { name, targets = ["one"] } = definition;
   return {
-    name,
+    ...startAndStop(name),
     summary: "User-defined fault",
     targets,
     otherTargets: ALL_TARGETS,
     firstTargets: firstNodeTargets(targets),
-    start: `start-${name}`,
-    stop: `stop-${name}`,
     shrinking: NODE_SHRINKING,
     create: (context) => new DefinedNemesis(definition, endpointOf, context),
   };
 }
 
-class DefinedNemesis implements Nemesis {
+class DefinedNemesis extends FaultNemesis<NodeTarget, ExplicitNodes> {
   readonly #fault: CustomFault;
   readonly #endpointOf: (node: NodeId) => ServerEndpoint;
-  readonly #cluster: Cluster;
-  readonly #context: NemesisContext;
   readonly #affected = new Set<NodeId>();
   #target: string = "none";
-  #starts = 0;
 
   constructor(
     fault: CustomFault,
     endpointOf: (node: NodeId) => ServerEndpoint,
-    context: NemesisContext,
+    { cluster, seed }: NemesisContext,
   ) {
+    super({ ...startAndStop(fault.name), ...NODES_FORMAT, targets: ALL_TARGETS }, cluster, seed);
     this.#fault = fault;
     this.#endpointOf = endpointOf;
-    this.#cluster = context.cluster;
-    this.#context = context;
   }
 
-  async invoke(f: string, value: Json): Promise<FaultRecord> {
-    return f.startsWith("start-") ? this.#start(f, value) : this.#stop();
-  }
-
-  async #start(f: string, value: Json): Promise<FaultRecord> {
+  protected async start(
+    spec: TargetSpec<NodeTarget, ExplicitNodes>,
+    start: number,
+  ): Promise<FaultRecord> {
     const { name } = this.#fault;
-    const example = '{"nodes":["n1"]}';
-    const spec = parseTargetSpec(f, value, {
-      targets: ALL_TARGETS,
-      explicit: explicitNodesSchema,
-      example,
-    });
-    const nodes = (spec.kind === "target" && spec.among) || this.#cluster.nodes;
-    const isUp = (node: NodeId): boolean => this.#cluster.processes.state(node) === "running";
-    const order = random(this.#context.seed, name, this.#starts++).shuffle(nodes);
+    const nodes = (spec.kind === "target" && spec.among) || this.cluster.nodes;
+    const isUp = (node: NodeId): boolean => this.cluster.processes.state(node) === "running";
+    const order = random(this.seed, name, start).shuffle(nodes);
     const chosen =
       spec.kind === "explicit"
         ? {
@@ -125,12 +112,12 @@ class DefinedNemesis implements Nemesis {
         : chooseNodes({
             target: spec.target,
             nodes,
-            leaders: await leadersFor(spec.target, this.#cluster, nodes),
+            leaders: await leadersFor(spec.target, this.cluster, nodes),
             order,
             canHit: isUp,
             atMost: nodes.length,
           });
-    this.#target = spec.kind === "explicit" ? EXPLICIT : spec.target;
+    this.#target = spec.target;
     for (const node of chosen.nodes) this.#affected.add(node);
     const effects = await Promise.all(chosen.nodes.map((node) => this.#do("inject", node)));
     const hit = nodesWith(effects, "verified");
@@ -138,25 +125,25 @@ class DefinedNemesis implements Nemesis {
       ...recordOfStart(effects, {
         fault: name,
         target: this.#target,
-        labels: LABELS.start,
+        labels: START_LABELS,
         remark: chosen.remark,
       }),
       ...(hit.length > 0 && { effect: { nodes: hit } }),
     };
   }
 
-  async #stop(): Promise<FaultRecord> {
+  protected override async stop(): Promise<FaultRecord> {
     const effects = await Promise.all([...this.#affected].map((node) => this.#do("heal", node)));
     for (const node of nodesWith(effects, "verified")) this.#affected.delete(node);
     const target = effects.length === 0 ? "none" : this.#target;
-    return recordOfStop(effects, { fault: this.#fault.name, target, labels: LABELS.stop });
+    return recordOfStop(effects, { fault: this.#fault.name, target, labels: HEAL_LABELS });
   }
 
   /** If another fault takes the node down during injection, the result is `superseded` rather than a failure. */
   async #do(step: "inject" | "heal", node: NodeId): Promise<Effect> {
     const { holds, evidence } = await attempt(() => this.#verified(step, this.#endpointOf(node)));
     if (holds) return { node, result: "verified", evidence };
-    const isGone = step === "inject" && this.#cluster.processes.state(node) !== "running";
+    const isGone = step === "inject" && this.cluster.processes.state(node) !== "running";
     return { node, result: isGone ? "superseded" : "unverified", evidence };
   }
 
@@ -171,17 +158,9 @@ class DefinedNemesis implements Nemesis {
   }
 }
 
-const LABELS: Readonly<Record<FaultRecord["phase"], EffectLabels>> = {
-  start: {
-    verified: (nodes) => `on ${nodes.join(" ")}`,
-    unverified: "not verified as active",
-    superseded: "went down in the meantime",
-    none: "no eligible node",
-  },
-  stop: {
-    verified: (nodes) => `healed on ${nodes.join(" ")}`,
-    unverified: "not verified as healed",
-    superseded: "went down in the meantime",
-    none: "nothing to heal",
-  },
+const START_LABELS: EffectLabels = {
+  verified: (nodes) => `on ${nodes.join(" ")}`,
+  unverified: "not verified as active",
+  superseded: "went down in the meantime",
+  none: "no eligible node",
 };

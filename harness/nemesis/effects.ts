@@ -23,6 +23,13 @@ export interface EffectLabels {
   readonly none: string;
 }
 
+export const HEAL_LABELS: EffectLabels = {
+  verified: (nodes) => `healed on ${nodes.join(" ")}`,
+  unverified: "not verified as healed",
+  superseded: "went down in the meantime",
+  none: "nothing to heal",
+};
+
 /** The parts of a start or stop record that do not depend on the results. */
 export interface RecordDetails {
   readonly fault: string;

@@ -43,6 +43,9 @@ const clogSchema = z
 /** The links to clog: `{"clogs":[{"from":"n1","to":"n2","forMs":200}]}`. */
 export const explicitClogsSchema = z.object({ clogs: z.array(clogSchema).readonly() }).readonly();
 
+/** The start operation of a fault whose explicit value is a list of nodes. */
+export const NODES_FORMAT = { explicit: explicitNodesSchema, example: '{"nodes":["n1"]}' };
+
 export type ExplicitClogs = z.infer<typeof explicitClogsSchema>;
 export type ExplicitPartition = z.infer<typeof explicitPartitionSchema>;
 export type ExplicitNodes = z.infer<typeof explicitNodesSchema>;

@@ -9,6 +9,8 @@ import { viewsOf } from "./views.ts";
 export const NODE_TARGETS = ["one", "minority", "majority", "all", "leader", "followers"] as const;
 export type NodeTarget = (typeof NODE_TARGETS)[number] | "leaders";
 
+export const NO_LEADER = "no running node reports being the leader";
+
 /** `leader` is one leader. `leaders` is all of them, such as the primary of each shard. */
 export function withBothLeaderTargets(targets: readonly NodeTarget[]): readonly NodeTarget[] {
   const hasOne = targets.includes("leader") || targets.includes("leaders");
@@ -100,7 +102,7 @@ export interface ChooseNodesOptions {
 export function chooseNodes(options: ChooseNodesOptions): Choice {
   const { target, nodes, leaders, order, canHit, atMost, dispensable = [] } = options;
   if (target === "leader" || target === "leaders") {
-    const remark = leaders.length === 0 ? "no running node reports being the leader" : null;
+    const remark = leaders.length === 0 ? NO_LEADER : null;
     const hit = order.filter((node) => leaders.includes(node) && canHit(node));
     const chosen = hit.slice(0, target === "leader" ? Math.min(1, atMost) : atMost);
     return { nodes: nodes.filter((node) => chosen.includes(node)), remark };

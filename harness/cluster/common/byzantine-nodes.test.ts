@@ -24,34 +24,26 @@ function start(lies) {
     },
     clock,
   );
-  const others = { inject: record("inject"), heal: record("heal") };
-  return { nodeFaults: byzantine.addTo(others), done };
+  return { byzantine, done };
 }
 
 test("tutorial: a Byzantine program replaces the node until the fault is healed", async () => {
-  const { nodeFaults, done } = start([0, 3, 9]);
-  expect(await nodeFaults.inject("n1", { kind: "byzantine" })).toMatchObject({
+  const { byzantine, done } = start([0, 3, 9]);
+  expect(await byzantine.inject("n1")).toMatchObject({
     holds: true,
     evidence: { lies: 3 },
   });
-  expect(await nodeFaults.heal("n1", "byzantine")).toMatchObject({ evidence: { lies: 9 } });
+  expect(await byzantine.heal("n1")).toMatchObject({ evidence: { lies: 9 } });
   expect(done).toEqual([
     "kill n1 as Byzantine",
     "restart n1 as Byzantine",
     "kill n1",
     "restart n1",
   ]);
-  expect(await nodeFaults.heal("n1", "byzantine")).toEqual({ holds: true, evidence: null });
+  expect(await byzantine.heal("n1")).toEqual({ holds: true, evidence: null });
 });
 
 test("verification fails if the Byzantine node sends no false message", async () => {
-  const { nodeFaults } = start([]);
-  expect((await nodeFaults.inject("n1", { kind: "byzantine" })).holds).toBe(false);
-});
-
-test("passes all other faults on to the driver", async () => {
-  const { nodeFaults, done } = start([]);
-  await nodeFaults.inject("n1", { kind: "disk-full" });
-  await nodeFaults.heal("n1", "disk-full");
-  expect(done).toEqual(["inject n1", "heal n1"]);
+  const { byzantine } = start([]);
+  expect((await byzantine.inject("n1")).holds).toBe(false);
 });

@@ -1,7 +1,7 @@
 import type { NodeId } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { sleep } from "../../core/time/waiting.ts";
-import type { Cluster, NodeFaults, Verification } from "../cluster.ts";
+import type { Cluster, Verification } from "../cluster.ts";
 import type { FaultHandler } from "../fault-table.ts";
 
 export interface ByzantineTarget {
@@ -31,15 +31,6 @@ export class ByzantineNodes {
 
   has(node: NodeId): boolean {
     return this.#nodes.has(node);
-  }
-
-  /** Adds the Byzantine fault to a driver's other faults. */
-  addTo(others: NodeFaults): NodeFaults {
-    return {
-      inject: (node, nodeFault) =>
-        nodeFault.kind === "byzantine" ? this.inject(node) : others.inject(node, nodeFault),
-      heal: (node, kind) => (kind === "byzantine" ? this.heal(node) : others.heal(node, kind)),
-    };
   }
 
   /** Verified by the number of false messages that the Byzantine program reports having sent. */

@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
+import path from "node:path";
 import { z } from "zod";
 import { type NodeId, NS_PER_MS } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
@@ -10,13 +11,23 @@ const lineSchema = z.object({
   detail: z.record(z.string(), z.json()),
 });
 
+/** Where real nodes leave their files. */
+export interface NodeFolders {
+  readonly nodes: readonly NodeId[];
+  /** Each node's output is streamed to `<dataRoot>/<node>/stderr.log`. */
+  readonly dataRoot: string;
+}
+
+/** The log file that all incarnations of a node share. */
+export function stderrFileOf({ dataRoot }: NodeFolders, node: NodeId): string {
+  return path.resolve(dataRoot, node, "stderr.log");
+}
+
 /** Extracts the {@link BLOCKING_EVENTS} from node logs and ignores all other lines. */
-export function readNodeNotes(
-  logs: ReadonlyMap<NodeId, string>,
-  clock: Clock,
-): readonly NodeNote[] {
+export function readNodeNotes(folders: NodeFolders, clock: Clock): readonly NodeNote[] {
   const zeroMs = Date.now() - clock.now() / NS_PER_MS;
-  return [...logs].flatMap(([node, file]) => {
+  return folders.nodes.flatMap((node) => {
+    const file = stderrFileOf(folders, node);
     if (!existsSync(file)) return [];
     return readFileSync(file, "utf8")
       .split("\n")

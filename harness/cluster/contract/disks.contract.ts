@@ -8,50 +8,46 @@ import { PATIENT_MS } from "./testing/timeouts.ts";
 
 /** Disk faults: power loss, corruption and a full disk. */
 export function describeDisks(stage: ContractFixture): void {
-  const { skip, start, play, played, eventually, recovered } = stage;
+  const { skip, start, play, eventually, recovered, test, testWith } = stage;
 
-  it.skipIf(skip.includes("power-loss"))(
-    "power loss discards unsynced writes",
-    played(async () => {
-      const session = await start(["n1"]);
-      const { processes } = stage.cluster;
-      const write = (body: Body) => session.call("n1", body, PATIENT_MS);
-      await write({ type: "save", file: "log", record: "synced" });
-      await write({ type: "overwrite", file: "term", records: [1] });
-      await write({ type: "append", file: "log", record: "unsynced" });
-      await write({ type: "rewrite", file: "term", records: [2, 3] });
-      expectToHold(await processes.losePower("n1"));
-      expect(processes.state("n1")).toBe("down");
-      expectToHold(await processes.restart("n1"));
-      const files = await recovered(session, "n1");
-      if (stage.mayKeepUnsynced) {
-        const { log, term } = files as Record<string, Json>;
-        expect([["synced"], ["synced", "unsynced"]]).toContainEqual(log);
-        expect([[1], [2, 3]]).toContainEqual(term);
-      } else expect(files).toEqual({ log: ["synced"], term: [1] });
-      expect(stage.cluster.incidents()).toEqual([]);
-    }),
-  );
+  testWith("power-loss")("power loss discards unsynced writes", async () => {
+    const session = await start(["n1"]);
+    const { processes } = stage.cluster;
+    const write = (body: Body) => session.call("n1", body, PATIENT_MS);
+    await write({ type: "save", file: "log", record: "synced" });
+    await write({ type: "overwrite", file: "term", records: [1] });
+    await write({ type: "append", file: "log", record: "unsynced" });
+    await write({ type: "rewrite", file: "term", records: [2, 3] });
+    expectToHold(await processes.losePower("n1"));
+    expect(processes.state("n1")).toBe("down");
+    expectToHold(await processes.restart("n1"));
+    const files = await recovered(session, "n1");
+    if (stage.mayKeepUnsynced) {
+      const { log, term } = files as Record<string, Json>;
+      expect([["synced"], ["synced", "unsynced"]]).toContainEqual(log);
+      expect([[1], [2, 3]]).toContainEqual(term);
+    } else expect(files).toEqual({ log: ["synced"], term: [1] });
+    expect(stage.cluster.incidents()).toEqual([]);
+  });
 
-  it(
-    "a stalled disk completes no more syncs until the node restarts, while the node keeps running",
-    played(async () => {
-      const session = await start(["n1"]);
-      const { processes } = stage.cluster;
-      const save = (record, withinMs) =>
-        session.call("n1", { type: "save", file: "log", record }, withinMs);
-      expectToHold(await processes.stallDisk("n1", 1));
-      await save("last", PATIENT_MS);
-      await expect(save("pending", 300)).rejects.toThrow(CallTimeout);
-      expect(await recovered(session, "n1")).toEqual({});
-      expectToHold(await processes.kill("n1"));
-      expectToHold(await processes.restart("n1"));
-      expect(await recovered(session, "n1")).toEqual({ log: ["last", "pending"] });
-      await save("synced", PATIENT_MS);
-    }),
-  );
+  test("a stalled disk completes no more syncs until the node restarts, while the node keeps running", async () => {
+    const session = await start(["n1"]);
+    const { processes } = stage.cluster;
+    const save = (record, withinMs) =>
+      session.call("n1", { type: "save", file: "log", record }, withinMs);
+    expectToHold(await processes.stallDisk("n1", 1));
+    await save("last", PATIENT_MS);
+    await expect(save("pending", 300)).rejects.toThrow(CallTimeout);
+    expect(await recovered(session, "n1")).toEqual({});
+    expectToHold(await processes.kill("n1"));
+    expectToHold(await processes.restart("n1"));
+    expect(await recovered(session, "n1")).toEqual({ log: ["last", "pending"] });
+    await save("synced", PATIENT_MS);
+  });
 
   describe.skipIf(skip.includes("corruption"))("corruption", () => {
+    const corrupt = (corruption) =>
+      stage.cluster.nodeFaults.inject("n1", { kind: "corruption", corruption });
     const saved = async () => {
       const session = await start(["n1"]);
       const write = (body: Body) => session.call("n1", body, PATIENT_MS);
@@ -67,7 +63,7 @@ export function describeDisks(stage: ContractFixture): void {
           await saved();
           const { processes } = stage.cluster;
           expect(processes.isCorrupted("n1")).toBe(false);
-          expectToHold(await processes.corrupt("n1", { kind, bound: "found-out", seed: 7 }));
+          expectToHold(await corrupt({ kind, bound: "found-out", seed: 7 }));
           expect([processes.state("n1"), processes.isCorrupted("n1")]).toEqual(["down", true]);
           for (let attempt = 0; attempt < 2; attempt++)
             expect(await processes.restart("n1")).toMatchObject({ holds: false });
@@ -76,88 +72,79 @@ export function describeDisks(stage: ContractFixture): void {
         }),
     );
 
-    it("with the bound none can truncate a file undetected", () =>
-      play(async () => {
-        const session = await saved();
-        const { processes } = stage.cluster;
-        expectToHold(await processes.corrupt("n1", { kind: "truncate", bound: "none", seed: 7 }));
-        expect([processes.state("n1"), processes.isCorrupted("n1")]).toEqual(["down", false]);
-        expectToHold(await processes.restart("n1"));
-        const { log, term } = (await recovered(session, "n1")) as Record<string, Json>;
-        expect([[], [1], [1, 2], [1, 2, 3]]).toContainEqual(log);
-        expect([[], [7]]).toContainEqual(term);
-      }));
+    test("with the bound none can truncate a file undetected", async () => {
+      const session = await saved();
+      const { processes } = stage.cluster;
+      expectToHold(await corrupt({ kind: "truncate", bound: "none", seed: 7 }));
+      expect([processes.state("n1"), processes.isCorrupted("n1")]).toEqual(["down", false]);
+      expectToHold(await processes.restart("n1"));
+      const { log, term } = (await recovered(session, "n1")) as Record<string, Json>;
+      expect([[], [1], [1, 2], [1, 2, 3]]).toContainEqual(log);
+      expect([[], [7]]).toContainEqual(term);
+    });
 
-    it("with the bound none can wipe the disk, and the node starts empty", () =>
-      play(async () => {
-        const session = await saved();
-        const { processes } = stage.cluster;
-        expectToHold(await processes.corrupt("n1", { kind: "wipe", bound: "none", seed: 7 }));
-        expect([processes.state("n1"), processes.isCorrupted("n1")]).toEqual(["down", false]);
-        expectToHold(await processes.restart("n1"));
-        const files = Object.values((await recovered(session, "n1")) as Record<string, Json>);
-        expect(files.flat()).toEqual([]);
-        await session.call("n1", { type: "save", file: "log", record: 4 }, PATIENT_MS);
-        expectToHold(await processes.kill("n1"));
-        expectToHold(await processes.restart("n1"));
-        expect(await recovered(session, "n1")).toMatchObject({ log: [4] });
-      }));
+    test("with the bound none can wipe the disk, and the node starts empty", async () => {
+      const session = await saved();
+      const { processes } = stage.cluster;
+      expectToHold(await corrupt({ kind: "wipe", bound: "none", seed: 7 }));
+      expect([processes.state("n1"), processes.isCorrupted("n1")]).toEqual(["down", false]);
+      expectToHold(await processes.restart("n1"));
+      const files = Object.values((await recovered(session, "n1")) as Record<string, Json>);
+      expect(files.flat()).toEqual([]);
+      await session.call("n1", { type: "save", file: "log", record: 4 }, PATIENT_MS);
+      expectToHold(await processes.kill("n1"));
+      expectToHold(await processes.restart("n1"));
+      expect(await recovered(session, "n1")).toMatchObject({ log: [4] });
+    });
 
-    it("leaves the node running if there is nothing to corrupt", () =>
-      play(async () => {
-        await start(["n1"]);
-        const { processes } = stage.cluster;
-        const corruption = { kind: "bit-flip", bound: "found-out", seed: 7 } as const;
-        expect(await processes.corrupt("n1", corruption)).toBeNull();
-        expect([processes.state("n1"), processes.isCorrupted("n1")]).toEqual(["running", false]);
-      }));
+    test("leaves the node running if there is nothing to corrupt", async () => {
+      await start(["n1"]);
+      const { processes } = stage.cluster;
+      const corruption = { kind: "bit-flip", bound: "found-out", seed: 7 } as const;
+      expect(await corrupt(corruption)).toBeNull();
+      expect([processes.state("n1"), processes.isCorrupted("n1")]).toEqual(["running", false]);
+    });
   });
 
   describe.skipIf(skip.includes("disk-full"))("a full disk", () => {
-    it(
-      "crashes a node that writes, and healing restarts it",
-      played(async () => {
-        const session = await start(["n1"]);
-        const { processes, nodeFaults } = stage.cluster;
-        await session.call("n1", { type: "save", file: "log", record: 1 }, PATIENT_MS);
-        expectToHold(await nodeFaults.inject("n1", { kind: "disk-full" }));
-        expect((await session.call("n1", { type: "echo" }, PATIENT_MS)).type).toBe("echo_ok");
-        // Larger than the free space in the file's last block.
-        const record = "x".repeat(1_000_000);
-        const save = session.call("n1", { type: "save", file: "log", record }, PATIENT_MS);
-        await expect(save).rejects.toBeInstanceOf(CallTimeout);
-        await eventually(() => stage.cluster.incidents().length > 0);
-        expect(stage.cluster.incidents()).toMatchObject([{ node: "n1", cause: "disk-full" }]);
-        expect(processes.state("n1")).toBe("down");
+    test("crashes a node that writes, and healing restarts it", async () => {
+      const session = await start(["n1"]);
+      const { processes, nodeFaults } = stage.cluster;
+      await session.call("n1", { type: "save", file: "log", record: 1 }, PATIENT_MS);
+      expectToHold(await nodeFaults.inject("n1", { kind: "disk-full" }));
+      expect((await session.call("n1", { type: "echo" }, PATIENT_MS)).type).toBe("echo_ok");
+      // Larger than the free space in the file's last block.
+      const record = "x".repeat(1_000_000);
+      const save = session.call("n1", { type: "save", file: "log", record }, PATIENT_MS);
+      await expect(save).rejects.toBeInstanceOf(CallTimeout);
+      await eventually(() => stage.cluster.incidents().length > 0);
+      expect(stage.cluster.incidents()).toMatchObject([{ node: "n1", cause: "disk-full" }]);
+      expect(processes.state("n1")).toBe("down");
 
-        expectToHold(await nodeFaults.heal("n1", "disk-full"));
-        expect(processes.state("n1")).toBe("running");
-        expect(await recovered(session, "n1")).toEqual({ log: [1] });
-        await session.call("n1", { type: "save", file: "log", record: 2 }, PATIENT_MS);
-        expect(stage.cluster.incidents()).toHaveLength(1);
-      }),
-    );
+      expectToHold(await nodeFaults.heal("n1", "disk-full"));
+      expect(processes.state("n1")).toBe("running");
+      expect(await recovered(session, "n1")).toEqual({ log: [1] });
+      await session.call("n1", { type: "save", file: "log", record: 2 }, PATIENT_MS);
+      expect(stage.cluster.incidents()).toHaveLength(1);
+    });
 
-    it(
-      "stays full across a restart, and does not affect a node that does not write",
-      played(async () => {
-        const session = await start(["n1"]);
-        const { processes, nodeFaults } = stage.cluster;
-        expectToHold(await nodeFaults.inject("n1", { kind: "disk-full" }));
-        await processes.kill("n1");
-        expectToHold(await processes.restart("n1"));
-        const record = "x".repeat(1_000_000);
-        const save = session.call("n1", { type: "save", file: "log", record }, PATIENT_MS);
-        await expect(save).rejects.toBeInstanceOf(CallTimeout);
-        await eventually(() => stage.cluster.incidents().length > 0);
-        // After an explicit kill, healing must not restart the node.
-        await processes.kill("n1");
-        expectToHold(await nodeFaults.heal("n1", "disk-full"));
-        expect(processes.state("n1")).toBe("down");
-        expectToHold(await processes.restart("n1"));
-        expectToHold(await nodeFaults.heal("n1", "disk-full"));
-        await session.call("n1", { type: "save", file: "log", record: 2 }, PATIENT_MS);
-      }),
-    );
+    test("stays full across a restart, and does not affect a node that does not write", async () => {
+      const session = await start(["n1"]);
+      const { processes, nodeFaults } = stage.cluster;
+      expectToHold(await nodeFaults.inject("n1", { kind: "disk-full" }));
+      await processes.kill("n1");
+      expectToHold(await processes.restart("n1"));
+      const record = "x".repeat(1_000_000);
+      const save = session.call("n1", { type: "save", file: "log", record }, PATIENT_MS);
+      await expect(save).rejects.toBeInstanceOf(CallTimeout);
+      await eventually(() => stage.cluster.incidents().length > 0);
+      // After an explicit kill, healing must not restart the node.
+      await processes.kill("n1");
+      expectToHold(await nodeFaults.heal("n1", "disk-full"));
+      expect(processes.state("n1")).toBe("down");
+      expectToHold(await processes.restart("n1"));
+      expectToHold(await nodeFaults.heal("n1", "disk-full"));
+      await session.call("n1", { type: "save", file: "log", record: 2 }, PATIENT_MS);
+    });
   });
 }

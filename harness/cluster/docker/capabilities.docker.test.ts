@@ -1,12 +1,14 @@
 import { expect, it } from "vitest";
-import { probeDockerCapabilities } from "./capabilities.ts";
+import { capabilitiesOf } from "../fault-table.ts";
+import { probeDocker } from "./capabilities.ts";
+import { DOCKER_FAULTS } from "./docker-faults.ts";
 import { RUN_LABEL } from "./labels.ts";
 import { dockerForTests } from "./testing/docker-for-tests.ts";
 
 it("finds out which faults Docker supports, and leaves no container behind", async () => {
   const { daemon, image } = await dockerForTests();
   const startedMs = performance.now();
-  const capabilities = await probeDockerCapabilities(daemon, image);
+  const capabilities = capabilitiesOf(DOCKER_FAULTS, await probeDocker(daemon, image));
   if (process.env.FAULTLINE_FIGURES)
     console.info("probing took ms", Math.round(performance.now() - startedMs), capabilities);
   // These faults work on every machine that can run a pod.

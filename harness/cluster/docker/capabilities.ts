@@ -1,75 +1,40 @@
 import type Dockerode from "dockerode";
 import { z } from "zod";
-import type { Capabilities } from "../cluster.ts";
+import type { UnmetNeeds } from "../fault-table.ts";
 import type { AgentCapabilities } from "../network/agent/protocol.ts";
-import { trafficCapabilities } from "../network/traffic-capabilities.ts";
+import { unmetTrafficNeeds } from "../network/traffic-faults.ts";
 import { startAgent } from "./agent-container.ts";
 import { reportsRootless } from "./daemon-facts.ts";
+import type { DockerNeed } from "./docker-faults.ts";
 import { dockerRequest } from "./docker-request.ts";
 import { labelsOf } from "./labels.ts";
-import type { StorageCapabilities } from "./storage/node-disk.ts";
 import { probeStorage } from "./storage/probe-storage.ts";
 import { inTrialRun } from "./trial-run.ts";
 
 /**
- * Finds out which faults this Docker daemon and its kernel support. Each mechanism is tried in temporary containers,
+ * Finds out what this Docker daemon and its kernel lack for faults. Each mechanism is tried in temporary containers,
  * and nothing is inferred from version numbers.
  * @param image the image that nodes run.
  * @throws HarnessError if the daemon cannot run the probe containers.
  */
-export function probeDockerCapabilities(
+export function probeDocker(
   daemon: { readonly docker: Dockerode },
   image: string,
-): Promise<Capabilities> {
+): Promise<UnmetNeeds<DockerNeed>> {
   return inTrialRun(async (runId) => {
     const network = probeNetwork(daemon.docker, image, runId);
     const storage = probeStorage(daemon, image, runId);
     // Wait for both, so that a failed probe cannot exit the process before the other has cleaned up.
     await Promise.allSettled([network, storage]);
-    return dockerCapabilitiesOf(await network, await storage, await findLimits(daemon.docker));
+    const agent = await network;
+    const clock = agent.libfaketime === null ? "libfaketime is not in the image" : null;
+    return {
+      ...unmetTrafficNeeds(agent),
+      clock,
+      ...(await storage),
+      ...(await probeLimits(daemon.docker)),
+    };
   });
-}
-
-/** Derives the support for each fault from the probe results. */
-export function dockerCapabilitiesOf(
-  network: AgentCapabilities,
-  storage: StorageCapabilities,
-  limits: Limits,
-): Capabilities {
-  return {
-    ...trafficCapabilities(network),
-    clog: "use a partition instead, which has the same effect on TCP: data is buffered and retransmitted",
-    // These three need only a Docker daemon.
-    kill: null,
-    terminate: null,
-    pause: null,
-    freeze: limits.freezer ? null : "rootless Docker needs cgroups v2 to pause containers",
-    "power-loss": storage.powerLoss,
-    "disk-full": storage.diskFull,
-    corruption: storage.corruption,
-    "crash-point": storage.powerLoss,
-    "disk-error": null,
-    "disk-slow": null,
-    "stale-chunk": storage.corruption,
-    cpu: limits.cpu ? null : "the Docker host's kernel does not support CPU quotas (CpuCfsQuota)",
-    memory: limits.memory
-      ? null
-      : "the Docker host's kernel does not support memory limits (MemoryLimit)",
-    membership: null,
-    "hand-over": null,
-    compaction: null,
-    defragmentation: null,
-    upgrade: null,
-    byzantine: null,
-    clock: network.libfaketime === null ? "libfaketime is not in the image" : null,
-  };
-}
-
-interface Limits {
-  /** Whether the daemon can pause containers. */
-  readonly freezer: boolean;
-  readonly cpu: boolean;
-  readonly memory: boolean;
 }
 
 const infoSchema = z.looseObject({
@@ -80,12 +45,17 @@ const infoSchema = z.looseObject({
   MemoryLimit: z.boolean().default(false),
 });
 
-async function findLimits(docker: Dockerode): Promise<Limits> {
+async function probeLimits(docker: Dockerode): Promise<UnmetNeeds<DockerNeed>> {
   const info = infoSchema.parse(await dockerRequest("report its configuration", docker.info()));
   const isRootless = reportsRootless(info.SecurityOptions);
   // Only root can use cgroups, unless cgroups v2 delegates some of them.
   const freezer = !isRootless || (info.CgroupVersion === "2" && info.CgroupDriver !== "none");
-  return { cpu: info.CpuCfsQuota, memory: info.MemoryLimit, freezer };
+  const lacks = "the Docker host's kernel does not support";
+  return {
+    freezer: freezer ? null : "rootless Docker needs cgroups v2 to pause containers",
+    cpu: info.CpuCfsQuota ? null : `${lacks} CPU quotas (CpuCfsQuota)`,
+    memory: info.MemoryLimit ? null : `${lacks} memory limits (MemoryLimit)`,
+  };
 }
 
 /** Runs a network agent once, in its own network namespace and with the same privileges as in a run. */

@@ -2,11 +2,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll } from "vitest";
-import { FAULT_NAMES } from "../../core/faults/faults.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { describeCluster } from "../cluster.contract.ts";
-import { probeDockerCapabilities } from "./capabilities.ts";
+import { capabilitiesOf } from "../fault-table.ts";
+import { probeDocker } from "./capabilities.ts";
 import { createDockerCluster } from "./docker-cluster.ts";
+import { DOCKER_FAULTS } from "./docker-faults.ts";
 import { dockerForTests } from "./testing/docker-for-tests.ts";
 
 const root = mkdtempSync(path.join(tmpdir(), "faultline-docker-"));
@@ -15,14 +16,16 @@ afterAll(() => rmSync(root, { recursive: true }));
 const docker = await dockerForTests();
 let clusters = 0;
 
-const capabilities = await probeDockerCapabilities(docker.daemon, docker.image);
+const unmet = await probeDocker(docker.daemon, docker.image);
+const capabilities = capabilitiesOf(DOCKER_FAULTS, { ...unmet, server: "only for servers" });
 
 describeCluster({
   name: "docker",
-  skip: FAULT_NAMES.filter((fault) => capabilities[fault] !== null),
+  capabilities,
   createCluster: ({ nodes, seed }) =>
     createDockerCluster({
       ...docker,
+      capabilities,
       nodes,
       seed,
       entry: "harness/node/fixtures/fixture-main.js",

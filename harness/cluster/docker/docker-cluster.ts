@@ -1,35 +1,25 @@
 import { randomUUID } from "node:crypto";
-import type { Session } from "../../client/client.ts";
 import { assert } from "../../core/assert.ts";
 import { HarnessError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
-import type { NodeNote } from "../../core/verdicts/blocking.ts";
-import type { Message } from "../../node/message.ts";
-import type { NodeView } from "../../node/program.ts";
-import type {
-  Cluster,
-  Grudge,
-  Incident,
-  Network,
-  NodeFaults,
-  Processes,
-  Verification,
-} from "../cluster.ts";
-import { ByzantineNodes } from "../common/byzantine-nodes.ts";
-import { IncidentLog } from "../common/incident-log.ts";
-import { readNodeNotes } from "../common/node-notes.ts";
-import { askToStallDisk, askView } from "../common/node-requests.ts";
-import { Sessions } from "../common/sessions.ts";
+import type { Cluster, Grudge } from "../cluster.ts";
 import { within } from "../common/within.ts";
+import { ContainerCluster } from "../containers/container-cluster.ts";
+import { type FaultControls, faultControls } from "../fault-table.ts";
+import { isListening } from "../network/link-probes.ts";
 import { partitionLinks } from "../network/partition.ts";
-import { incidentSchema, type Member, type MemberEvents, Members } from "./members.ts";
+import { startInOrder } from "../server/roles.ts";
+import { type PlacedEndpoint, reachedAt } from "../server/server.ts";
+import { createMember } from "./create-member.ts";
+import { DOCKER_FAULTS, type DockerMember } from "./docker-faults.ts";
 import type { DockerClusterOptions } from "./options.ts";
+import type { Pod } from "./pod.ts";
 import { type Reaper, startReaper } from "./reaper.ts";
 import { listRunObjects, removeRunObjects } from "./removal.ts";
-import { createResources, stderrFileOf } from "./run-resources.ts";
-import { withoutDisk } from "./server-container.ts";
+import { createResources, type RunResources } from "./run-resources.ts";
 
 const RUN_ID_CHARS = 12;
+const AGENT_LOST = "lost its network container, including its address and firewall rules";
 const HEAL_HINT = "Once Docker responds again, run `faultline heal` to remove what is left.";
 /** The timeout for each of the shutdown steps, any of which an unreachable daemon would block. */
 const STOP_TIMEOUT_MS = 4_000;
@@ -39,79 +29,37 @@ export function createDockerCluster(options: DockerClusterOptions): Cluster {
   return new DockerCluster(options);
 }
 
-class DockerCluster implements Cluster {
+class DockerCluster extends ContainerCluster<DockerMember, DockerClusterOptions> {
   readonly driver = "docker";
-  readonly nodes: readonly NodeId[];
-  readonly network: Network;
-  readonly processes: Processes;
-  readonly nodeFaults: NodeFaults;
+  protected readonly controls: FaultControls;
   readonly #runId = randomUUID().replaceAll("-", "").slice(0, RUN_ID_CHARS);
-  readonly #options: DockerClusterOptions;
-  readonly #sessions: Sessions;
-  /** The session for the cluster's own requests: `init`, `inspect` and fault verification. */
-  readonly #control: Session;
-  readonly #incidents = new IncidentLog();
-  readonly #members: Members;
   #reaper: Reaper | null = null;
   #starting: Promise<void> | null = null;
-  #stopping: Promise<void> | null = null;
 
   constructor(options: DockerClusterOptions) {
-    this.#options = options;
-    this.nodes = options.nodes;
-    this.#sessions = new Sessions(options.clock, (node, message) =>
-      this.#members.accept(node, JSON.stringify(message)),
-    );
-    this.#control = this.#sessions.open();
-    const byzantine = new ByzantineNodes(this, options.clock);
-    this.#members = new Members(options, this.#runId, this.#control, {
-      ...this.#memberEvents(),
-      isByzantine: (node) => byzantine.has(node),
-    });
-    const of = (node: NodeId): Member => this.#members.get(node);
-    const noDisk = (node: NodeId) => withoutDisk(options.server, node);
-    this.network = {
-      partition: (grudge) => this.#partition(grudge),
-      heal: () => this.#partition(new Map()),
+    super(options);
+    const { capabilities, partitionPorts = [], upgraded } = options;
+    const partition = (grudge: Grudge) =>
+      partitionLinks([...this.members.values()], grudge, partitionPorts);
+    const table = upgraded
+      ? DOCKER_FAULTS
+      : { ...DOCKER_FAULTS, upgrade: "there is no version to upgrade to" };
+    const targets = {
+      ...this.nodeTargets(),
+      links: () => ({ partition }),
+      isCorrupted: (id: NodeId) => this.member(id).node.isCorrupted,
     };
-    this.processes = {
-      kill: async (node) => of(node).node.kill(),
-      terminate: async (node) => of(node).node.terminate(),
-      losePower: async (node) => noDisk(node) ?? of(node).node.losePower(),
-      ...(options.server
-        ? {
-            crashAt: async (node, points, withinMs) =>
-              noDisk(node) ?? of(node).nodeFaults.serverDisk.crashAt(points, withinMs),
-            restoreStaleChunk: async (node, seed) =>
-              noDisk(node) ?? of(node).nodeFaults.serverDisk.restoreStaleChunk(seed),
-          }
-        : { stallDisk: (node, afterSyncs) => askToStallDisk(this.#control, node, afterSyncs) }),
-      corrupt: async (node, corruption) => noDisk(node) ?? of(node).node.corrupt(corruption),
-      isCorrupted: (node) => of(node).node.isCorrupted,
-      restart: async (node) => of(node).node.restart(),
-      upgrade: (node) => this.#members.upgrade(node),
-      pause: async (node) => of(node).node.pause(),
-      resume: async (node) => of(node).node.resume(),
-      freeze: async (node) => of(node).node.freeze(),
-      thaw: async (node) => of(node).node.thaw(),
-      state: (node) => this.#members.state(node),
-    };
-    this.nodeFaults = byzantine.addTo({
-      inject: async (node, nodeFault) =>
-        (nodeFault.kind.startsWith("disk-") ? noDisk(node) : null) ??
-        of(node).nodeFaults.inject(nodeFault),
-      heal: async (node, kind) => of(node).nodeFaults.heal(kind),
-    });
+    this.controls = faultControls(table, targets, capabilities);
   }
 
   async start(): Promise<void> {
-    assert(!this.#starting && !this.#stopping, "a cluster can be started only once");
+    assert(!this.#starting && !this.isStopping, "a cluster can be started only once");
     this.#reaper = startReaper(this.#runId);
     this.#starting = this.#startNow();
     try {
       await this.#starting;
     } catch (thrown) {
-      const wasStopped = this.#stopping !== null;
+      const wasStopped = this.isStopping;
       await this.stop();
       if (!wasStopped) throw thrown;
       throw new HarnessError("The cluster was stopped before it finished starting.", {
@@ -120,52 +68,74 @@ class DockerCluster implements Cluster {
     }
   }
 
-  stop(): Promise<void> {
-    this.#stopping ??= this.#stopNow();
-    return this.#stopping;
+  protected endpointOf(id: NodeId): PlacedEndpoint {
+    const { program, upgraded } = this.options;
+    const reached = ({ address, client, id }: DockerMember) =>
+      reachedAt(this.addressOf(id, address), client.host, client.port);
+    const member = this.member(id);
+    const own = reached(member);
+    return {
+      ...own,
+      nodes: [...this.members.values()].map(reached),
+      settings: (member.isUpgraded ? upgraded : program)?.settings ?? {},
+      isListening: () => isListening(member.agent, member.address, [own.address.port]),
+    };
   }
 
-  openSession(): Session {
-    return this.#sessions.open();
-  }
-
-  inspect(node: NodeId): Promise<NodeView | null> {
-    return askView(this.#control, node);
-  }
-
-  incidents(): readonly Incident[] {
-    return this.#incidents.list();
-  }
-
-  onIncident(listener: (incident: Incident) => void): void {
-    this.#incidents.listen(listener);
-  }
-
-  nodeNotes(): readonly NodeNote[] {
-    const { clock } = this.#options;
-    return readNodeNotes(
-      new Map(this.nodes.map((id) => [id, stderrFileOf(this.#options, id)])),
-      clock,
-    );
-  }
-
-  /** Messages between containers go through the kernel and are not counted. */
-  messageCounts(): null {
-    return null;
-  }
-
+  /** Applies the run's baseline link conditions and starts all nodes in dependency order. */
   async #startNow(): Promise<void> {
-    this.#members.join(await createResources(this.#options, this.#runId));
-    await this.#members.start();
+    const resources = await createResources(this.options, this.#runId);
+    for (const [id, pod] of resources.pods) this.#addMember(id, pod, resources);
+    if (this.isStopping) this.#stopMembers();
+    const starts: Promise<void>[] = [];
+    try {
+      await startInOrder(this.options.server ?? {}, this.nodes, (id) => {
+        const { node, traffic } = this.member(id);
+        const start = traffic.change({}).then(() => node.start());
+        starts.push(start);
+        return start;
+      });
+    } catch (thrown) {
+      // No container may be created after the cleanup has begun.
+      for (const { node } of this.members.values()) node.stop();
+      await Promise.allSettled(starts);
+      throw thrown;
+    }
   }
 
-  async #stopNow(): Promise<void> {
-    this.#sessions.closeAll();
-    this.#members.stop();
+  #addMember(id: NodeId, pod: Pod, resources: RunResources): void {
+    const onLost = (how: string) => this.incidentLog.infrastructure(id, how, HEAL_HINT);
+    const member = createMember(this.options, {
+      ...this.nodeOptions(id),
+      name: `faultline-${this.#runId}-${id}`,
+      pod,
+      peerPort: this.addressOf(id, "").peerPort,
+      resources,
+      control: this.control,
+      byzantine: this.byzantine,
+      settingsOf: (incarnation) => this.settingsOf(id, incarnation),
+      onLost,
+    });
+    this.members.set(id, member);
+    void pod.agent.ended.then(() => {
+      if (!this.isStopping) onLost(AGENT_LOST);
+    });
+  }
+
+  #stopMembers(): void {
+    for (const { agent, node } of this.members.values()) {
+      node.stop();
+      agent.close();
+    }
+  }
+
+  protected async stopNow(): Promise<void> {
+    this.sessions.closeAll();
+    this.#stopMembers();
     const started = this.#starting?.catch(() => {}) ?? Promise.resolve();
     const isLate = await within(STOP_TIMEOUT_MS, started, () => true);
-    this.#members.stop();
-    const saved = Promise.all(this.#members.list().map(({ node }) => node.saveLogs()));
+    this.#stopMembers();
+    const saved = Promise.all([...this.members.values()].map(({ node }) => node.saveLogs()));
     await within(STOP_TIMEOUT_MS, saved, () => []);
     const removal = this.#remove().catch(() => false);
     const isGone = await within(STOP_TIMEOUT_MS, removal, () => false);
@@ -176,30 +146,9 @@ class DockerCluster implements Cluster {
 
   /** @returns whether a second check confirms that nothing is left. */
   async #remove(): Promise<boolean> {
-    const { docker } = this.#options.daemon;
+    const { docker } = this.options.daemon;
     const traces = await listRunObjects(docker, this.#runId);
     await Promise.all(traces.map((each) => removeRunObjects(docker, each)));
     return (await listRunObjects(docker, this.#runId)).length === 0;
-  }
-
-  #partition(grudge: Grudge): Promise<Verification> {
-    return partitionLinks(this.#members.list(), grudge, this.#members.blockedPorts);
-  }
-
-  #memberEvents(): Omit<MemberEvents, "isByzantine"> {
-    return {
-      onMessage: (from, message) => this.#onMessage(from, message),
-      onBadOutput: (node, ...facts) => this.#incidents.badOutput(node, ...facts),
-      onExited: (node, ...facts) => this.#incidents.exited(node, ...facts),
-      onLost: (node, how) => this.#incidents.infrastructure(node, how, HEAL_HINT),
-      onGone: (node) => this.#sessions.nodeGone(node),
-    };
-  }
-
-  #onMessage(from: NodeId, message: Message): void {
-    const incident = incidentSchema.safeParse(message);
-    if (incident.success) this.#incidents.unknownDestination(from, incident.data.body.destination);
-    else if (!this.#sessions.deliver(message))
-      this.#incidents.unknownDestination(from, message.dest);
   }
 }

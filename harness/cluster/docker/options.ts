@@ -1,8 +1,4 @@
-import type { NodeId } from "../../core/ids.ts";
-import type { Seed } from "../../core/random.ts";
-import type { Clock } from "../../core/time/clock.ts";
-import type { NodeSettings } from "../../node/node-settings.ts";
-import type { LinkConditions } from "../cluster.ts";
+import type { ContainerClusterOptions } from "../containers/container-cluster.ts";
 import type { Role, Server, ServerNode } from "../server/server.ts";
 import type { Daemon } from "./daemon.ts";
 
@@ -43,26 +39,11 @@ export interface ServerVersion {
   readonly settings: ServerNode["settings"];
 }
 
-interface ClusterOfContainers {
+interface ClusterOfContainers extends Omit<ContainerClusterOptions, "server"> {
   readonly daemon: Daemon;
   /** The image for all containers, with the tools and the compiled programs in `/faultline`. */
   readonly image: string;
-  readonly nodes: readonly NodeId[];
-  readonly program?: Pick<NodeSettings, "bugs" | "settings">;
-  /** Each node's output is streamed to `<dataRoot>/<node>/stderr.log`. */
-  readonly dataRoot: string;
-  /** Baseline conditions of all links between nodes, for the whole run. */
-  readonly linkConditions?: LinkConditions;
-  /** The ports that a partition blocks. Default, also if empty: all ports and protocols. */
-  readonly partitionPorts?: readonly number[];
-  readonly seed: Seed;
-  /** Default: 60 seconds. */
-  readonly initTimeoutMs?: number;
-  readonly clock: Clock;
 }
 
-/** The ports on which a node listens for its peers and for the controller. */
-export const PEER_PORT = 7000;
-export const CLIENT_PORT = 7001;
 /** The compiled root in the image. */
 export const COMPILED_ROOT = "/faultline/dist";

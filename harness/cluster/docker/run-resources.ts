@@ -1,11 +1,13 @@
 import { mkdirSync } from "node:fs";
 import path from "node:path";
 import type { NodeId } from "../../core/ids.ts";
+import { stderrFileOf } from "../common/node-notes.ts";
+import { CLIENT_PORT } from "../containers/container-cluster.ts";
 import { portsOf, roleOf } from "../server/roles.ts";
 import type { Daemon } from "./daemon.ts";
 import { type Labels, labelsOf } from "./labels.ts";
 import { createNetwork, type PrivateNetwork } from "./network.ts";
-import { CLIENT_PORT, type DockerClusterOptions } from "./options.ts";
+import type { DockerClusterOptions } from "./options.ts";
 import { type Pod, startPod } from "./pod.ts";
 import { createDisks, type Disks } from "./storage/node-disk.ts";
 
@@ -43,10 +45,6 @@ export async function createResources(
   const [first] = pods.values();
   const libfaketime = first ? (await first.agent.capabilities()).libfaketime : null;
   return { labels, network, disks, pods, libfaketime };
-}
-
-export function stderrFileOf({ dataRoot }: DockerClusterOptions, node: NodeId): string {
-  return path.resolve(dataRoot, node, "stderr.log");
 }
 
 interface PodsSpec {

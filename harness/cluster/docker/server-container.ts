@@ -3,7 +3,6 @@ import path from "node:path";
 import type Dockerode from "dockerode";
 import type { NodeId } from "../../core/ids.ts";
 import { packageRoot } from "../../node/compiled-entry.ts";
-import type { Verification } from "../cluster.ts";
 import { launchOf, portsOf, roleNameOf } from "../server/roles.ts";
 import { addressOf } from "../server/server.ts";
 import { foldersAbove } from "./images/server-image.ts";
@@ -63,16 +62,6 @@ export function serverContainer(
 /** The user's own programs always get a data folder, as they do on the local driver. */
 export function dataFolderOf({ dataFolder, source }: RoleInImage): string | undefined {
   return dataFolder ?? (source === "project" ? DATA_FOLDER : undefined);
-}
-
-/** The result of any disk fault on a node that does not mount its disk. Null if the node has a data folder. */
-export function withoutDisk(server: ServerInImage | undefined, node: NodeId): Verification | null {
-  if (server === undefined || dataFolderOf(roleInImage(server, node)) !== undefined) return null;
-  return {
-    holds: false,
-    evidence: { dataFolder: null },
-    unsupported: `${node} has no data folder`,
-  };
 }
 
 export function roleInImage(server: ServerInImage, node: NodeId): RoleInImage {

@@ -94,9 +94,13 @@ it.each([
   ["before-rename", "synced"],
 ])("a crash %s leaves the file with '%s'", async (at, left) => {
   await ask("sync/synced");
-  const { crashAt, restart } = cluster.processes;
+  const { restart } = cluster.processes;
   // Until strace has attached, a request must not replace the file.
-  const crash = crashAt("n1", [{ at, nth: 1 }], 30_000);
+  const crash = cluster.nodeFaults.inject("n1", {
+    kind: "crash-point",
+    points: [{ at, nth: 1 }],
+    withinMs: 30_000,
+  });
   await vi.waitUntil(async () => (await ask("traced")) === "true", { timeout: 30_000 });
   expect(await during(crash, "replace/unsynced")).toMatchObject({
     holds: true,
@@ -108,7 +112,11 @@ it.each([
 });
 
 it("leaves a server running that does not reach its crash point", async () => {
-  const crash = await cluster.processes.crashAt("n1", [{ at: "after-fsync", nth: 2 }], 1);
+  const crash = await cluster.nodeFaults.inject("n1", {
+    kind: "crash-point",
+    points: [{ at: "after-fsync", nth: 2 }],
+    withinMs: 1,
+  });
   expect(crash).toMatchObject({ holds: false, unsupported: expect.stringContaining("fsync call") });
   expect(await ask("traced")).toBe("false");
 });
@@ -132,7 +140,9 @@ it.each([
 it("corrupts the server's files", async () => {
   await ask("sync/whole");
   const corruption = { kind: "bit-flip", bound: "found-out", seed: 1 };
-  expect((await cluster.processes.corrupt("n1", corruption)).holds).toBe(true);
+  expect((await cluster.nodeFaults.inject("n1", { kind: "corruption", corruption })).holds).toBe(
+    true,
+  );
   await cluster.processes.restart("n1");
   expect(await ask("read")).not.toBe("whole");
 });

@@ -3,29 +3,21 @@ import { nemesisCoverage } from "../../checkers/health/nemesis-coverage.ts";
 import { BUDGET } from "../../checkers/testing/histories.ts";
 import { FakeCluster } from "../../nemesis/testing/fake-cluster.ts";
 import { runFaults } from "../../nemesis/testing/run-faults.ts";
-import { VirtualClock } from "../../run/runner/testing/virtual-clock.ts";
-import { createDockerCluster } from "./docker-cluster.ts";
+import { DOCKER_FAULTS } from "./docker-faults.ts";
 import { openRoutesOf } from "./project/project-network.ts";
-import { withoutDisk } from "./server-container.ts";
 
 async function coverage(cluster, list) {
   const { history } = await runFaults(cluster, list);
   return nemesisCoverage({ requested: [list.split(":")[0]] }).check(history, BUDGET);
 }
 
-const role = { image: "image", source: "image" };
-const server = { ...role, roles: { db: { ...role, dataFolder: "/data" }, worker: role } };
-
 test.each(["power-loss", "disk-full", "corruption"])(
   "%s on a role without a data folder is not tested",
   async (fault) => {
-    expect(withoutDisk(server, "db1")).toBeNull();
-    const nodes = ["db1", "worker1"];
-    const docker = createDockerCluster({ server, nodes, clock: new VirtualClock() });
+    const inject = async () => DOCKER_FAULTS[fault].inject({ id: "worker1", usesDisk: false });
     const cluster = new FakeCluster(3);
-    cluster.processes.losePower = () => docker.processes.losePower("worker1");
-    cluster.processes.corrupt = (_, corruption) => docker.processes.corrupt("worker1", corruption);
-    cluster.nodeFaults.inject = (_, it) => docker.nodeFaults.inject("worker1", it);
+    cluster.processes.losePower = inject;
+    cluster.nodeFaults.inject = inject;
     expect(await coverage(cluster, `${fault}:target=n1`)).toMatchObject({
       valid: "unknown",
       notTested: [

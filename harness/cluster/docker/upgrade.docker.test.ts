@@ -47,7 +47,7 @@ it("nodes run the programs from one folder, and from another after an upgrade", 
   });
   await cluster.start();
   expect(await version()).toBe("1");
-  expect(await cluster.processes.upgrade("n1")).toMatchObject({ holds: true });
+  expect(await cluster.nodeFaults.inject("n1", { kind: "upgrade" })).toMatchObject({ holds: true });
   expect(await version()).toBe("2");
   await cluster.processes.kill("n1");
   await cluster.processes.restart("n1");

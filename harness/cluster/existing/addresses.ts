@@ -1,15 +1,15 @@
 import { UsageError } from "../../core/errors.ts";
-import { ADMINISTRATIVE_FAULTS } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
+import { NOT_DOWN } from "../common/process-faults.ts";
+import { type FaultTable, faultControls } from "../fault-table.ts";
 import { addressOf, type PlacedEndpoint, reachedAt } from "../server/server.ts";
 import type { ExistingNodes } from "./existing-cluster.ts";
-import { capabilitiesOf, unable, unsupportedFaults } from "./unsupported.ts";
-
-const WHY =
-  "Faultline knows only the addresses of these nodes, so it cannot inject faults into them";
 
 /** Admin operations still work, because they use the system's own API. */
-export const ADDRESS_CAPABILITIES = capabilitiesOf(ADMINISTRATIVE_FAULTS, WHY);
+export const ADDRESS_FAULTS: FaultTable<null, null> = {
+  otherwise:
+    "Faultline knows only the addresses of these nodes, so it cannot inject faults into them",
+};
 
 /** Nodes that are known only by their address, such as `http://10.0.0.1:8080` or `10.0.0.1:8080`. */
 export function nodesAt(
@@ -24,8 +24,12 @@ export function nodesAt(
   return {
     driver: "local",
     nodes,
-    network: { partition: () => unable(WHY), heal: async () => ({ holds: true, evidence: null }) },
-    ...unsupportedFaults(WHY, () => "running"),
+    controls: faultControls(ADDRESS_FAULTS, {
+      links: () => null,
+      node: () => null,
+      restart: async () => NOT_DOWN,
+      state: () => "running",
+    }),
     open: async () => {},
     dependenciesOf: () => [],
     endpointOf: async (node) => {

@@ -1,20 +1,10 @@
-import type { Session } from "../../client/client.ts";
 import { HarnessError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import type { Message } from "../../node/message.ts";
-import type { NodeView } from "../../node/program.ts";
-import type {
-  Cluster,
-  Incident,
-  Network,
-  NodeFaults,
-  Processes,
-  Verification,
-} from "../cluster.ts";
-import { IncidentLog } from "../common/incident-log.ts";
-import { askView } from "../common/node-requests.ts";
-import { Sessions } from "../common/sessions.ts";
+import type { Cluster, Processes, Verification } from "../cluster.ts";
+import { BaseCluster } from "../common/base-cluster.ts";
+import type { FaultControls } from "../fault-table.ts";
 import { startInOrder } from "../server/roles.ts";
 import type { PlacedEndpoint } from "../server/server.ts";
 import { type AdaptedServer, ServerAdapter } from "../server/server-adapter.ts";
@@ -23,9 +13,7 @@ import { type AdaptedServer, ServerAdapter } from "../server/server-adapter.ts";
 export interface ExistingNodes {
   readonly driver: Exclude<Cluster["driver"], "sim">;
   readonly nodes: readonly NodeId[];
-  readonly network: Network;
-  readonly processes: Processes;
-  readonly nodeFaults: NodeFaults;
+  readonly controls: FaultControls;
   /** Attaches to the nodes. @throws HarnessError if a node is missing. */
   open(events: ExistingEvents): Promise<void>;
   /** The nodes that must be ready before this node restarts. */
@@ -53,36 +41,26 @@ export interface ExistingOptions {
   readonly existing: ExistingNodes;
 }
 
-/** A cluster of nodes that are already running and keep running after the test. */
-export class ExistingCluster implements Cluster {
+/** A cluster of nodes that are already running and keep running after the test. Its members are the connected nodes. */
+export class ExistingCluster extends BaseCluster<ServerAdapter> {
   readonly driver: Cluster["driver"];
-  readonly nodes: readonly NodeId[];
-  readonly network: Network;
-  readonly processes: Processes;
-  readonly nodeFaults: NodeFaults;
+  protected readonly control = this.sessions.open();
+  protected readonly controls: FaultControls;
   readonly #options: ExistingOptions;
-  readonly #sessions: Sessions;
-  readonly #control: Session;
-  readonly #adapters = new Map<NodeId, ServerAdapter>();
-  readonly #incidents = new IncidentLog();
   readonly #restarts = new Map<NodeId, Promise<Verification>>();
   #isStopped = false;
 
   constructor(options: ExistingOptions) {
     const { clock, existing } = options;
+    super(existing.nodes, clock);
     this.#options = options;
     this.driver = existing.driver;
-    this.nodes = existing.nodes;
-    this.network = existing.network;
-    this.nodeFaults = existing.nodeFaults;
-    this.#sessions = new Sessions(clock, (node, message) => this.#send(node, message));
-    this.#control = this.#sessions.open();
-    const { processes } = existing;
+    const { processes } = existing.controls;
     const ended = async <P>(node: NodeId, action: Promise<P>): Promise<P> => {
       this.#disconnect(node);
       return action;
     };
-    this.processes = {
+    const connected: Processes = {
       ...processes,
       kill: (node) => ended(node, processes.kill(node)),
       terminate: (node) => ended(node, processes.terminate(node)),
@@ -92,6 +70,7 @@ export class ExistingCluster implements Cluster {
         return restart;
       },
     };
+    this.controls = { ...existing.controls, processes: connected };
   }
 
   async start(): Promise<void> {
@@ -100,8 +79,8 @@ export class ExistingCluster implements Cluster {
         onDown: (node) => this.#disconnect(node),
         // A node that is not ready yet keeps its adapter, so its clients get the errors.
         onUp: (node) => void this.#connect(node).catch(() => {}),
-        onExited: (node, how, lastOutput) => this.#incidents.exited(node, how, lastOutput, null),
-        onLost: (node, how, hint) => this.#incidents.infrastructure(node, how, hint),
+        onExited: (node, how, lastOutput) => this.incidentLog.exited(node, how, lastOutput, null),
+        onLost: (node, how, hint) => this.incidentLog.infrastructure(node, how, hint),
       });
       await startInOrder(this.#options.server, this.nodes, async (node) => {
         const problem = await this.#connect(node);
@@ -118,33 +97,9 @@ export class ExistingCluster implements Cluster {
 
   async stop(): Promise<void> {
     this.#isStopped = true;
-    this.#sessions.closeAll();
+    this.sessions.closeAll();
     for (const node of this.nodes) this.#disconnect(node);
     await this.#options.existing.release();
-  }
-
-  openSession(): Session {
-    return this.#sessions.open();
-  }
-
-  inspect(node: NodeId): Promise<NodeView | null> {
-    return askView(this.#control, node);
-  }
-
-  incidents(): readonly Incident[] {
-    return this.#incidents.list();
-  }
-
-  onIncident(listener: (incident: Incident) => void): void {
-    this.#incidents.listen(listener);
-  }
-
-  nodeNotes(): readonly [] {
-    return [];
-  }
-
-  messageCounts(): null {
-    return null;
   }
 
   /** Nodes restart in parallel, but each waits for the restarts of the nodes that it depends on. */
@@ -155,7 +110,7 @@ export class ExistingCluster implements Cluster {
     await Promise.allSettled(
       existing.dependenciesOf(node).map((other) => this.#restarts.get(other)),
     );
-    const started = await existing.processes.restart(node);
+    const started = await existing.controls.processes.restart(node);
     const notYet = await this.#connect(node);
     // As on the other drivers, a node that runs counts as restarted even if it is still catching up.
     return notYet === null
@@ -168,25 +123,25 @@ export class ExistingCluster implements Cluster {
     const { clock, existing, server } = this.#options;
     const adapter = new ServerAdapter(clock, server, await existing.endpointOf(node));
     if (this.#isStopped) return "the run has ended";
-    this.#adapters.get(node)?.close();
-    this.#adapters.set(node, adapter);
-    const init = { src: this.#control.id, dest: node, body: { type: "init" } };
+    this.members.get(node)?.close();
+    this.members.set(node, adapter);
+    const init = { src: this.control.id, dest: node, body: { type: "init" } };
     const { body } = await adapter.answer(init);
     return body.type === "init_ok" ? null : String(body.text);
   }
 
   #disconnect(node: NodeId): void {
-    this.#adapters.get(node)?.close();
-    this.#adapters.delete(node);
-    this.#sessions.nodeGone(node);
+    this.members.get(node)?.close();
+    this.members.delete(node);
+    this.sessions.nodeGone(node);
   }
 
-  #send(node: NodeId, message: Message): boolean {
-    const adapter = this.#adapters.get(node);
+  protected submit(node: NodeId, message: Message): boolean {
+    const adapter = this.members.get(node);
     if (!adapter) return false;
     void adapter.answer(message).then((reply) => {
       // Drop replies from an adapter that has been closed.
-      if (this.#adapters.get(node) === adapter) this.#sessions.deliver(reply);
+      if (this.members.get(node) === adapter) this.sessions.deliver(reply);
     });
     return true;
   }

@@ -1,3 +1,4 @@
+import type { InjectionOf } from "../../core/faults/fault-types.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Json } from "../../core/values/json.ts";
 import type { Grudge, LinkConditions, ProcessState, Verification } from "../cluster.ts";
@@ -7,10 +8,11 @@ import { within } from "../common/within.ts";
 import type { AgentClient } from "../network/agent/agent-client.ts";
 import { type Partitionable, partitionLinks } from "../network/partition.ts";
 import { Traffic } from "../network/traffic.ts";
-import { type TrafficNodeFault, TrafficNodeFaults } from "../network/traffic-faults.ts";
+import { TRAFFIC_FAULTS } from "../network/traffic-faults.ts";
 
 type Agent = AgentClient & { isAlive(): boolean };
-type Kind = TrafficNodeFault["kind"];
+export type TrafficFault = InjectionOf<"bandwidth" | "packet" | "reset">;
+type Kind = TrafficFault["kind"];
 
 export interface PodNetworkOptions {
   readonly nodes: readonly NodeId[];
@@ -40,7 +42,7 @@ const EXIT_DELAY_MS = 2_000;
 export class PodNetwork {
   readonly #options: PodNetworkOptions;
   readonly #traffic = new WeakMap<AgentClient, Traffic>();
-  readonly #nodeFaults = new Map<NodeId, Map<Kind, TrafficNodeFault>>();
+  readonly #nodeFaults = new Map<NodeId, Map<Kind, TrafficFault>>();
   readonly #changes = new SerialQueue();
   #grudge: Grudge = new Map();
   #droppedPackets = 0;
@@ -64,17 +66,19 @@ export class PodNetwork {
     });
   }
 
-  async inject(node: NodeId, nodeFault: TrafficNodeFault): Promise<Verification> {
+  async inject(node: NodeId, nodeFault: TrafficFault): Promise<Verification> {
     const active = this.#nodeFaults.get(node) ?? new Map();
     this.#nodeFaults.set(node, active.set(nodeFault.kind, nodeFault));
     const unsupported = `the pod of ${node} is being replaced`;
-    const verification = await this.#applyNodeFault(node, (it) => it.inject(nodeFault));
+    const verification = await this.#applyNodeFault(node, injecting(nodeFault));
     return verification ?? { holds: false, evidence: { state: "down" }, unsupported };
   }
 
   async heal(node: NodeId, kind: Kind): Promise<Verification> {
     this.#nodeFaults.get(node)?.delete(kind);
-    const verification = await this.#applyNodeFault(node, (it) => it.heal(kind));
+    const verification = await this.#applyNodeFault(node, (traffic) =>
+      TRAFFIC_FAULTS[kind].heal({ traffic }),
+    );
     return verification ?? { holds: true, evidence: { state: "down" } };
   }
 
@@ -88,7 +92,7 @@ export class PodNetwork {
       const verifications = [links];
       const evidence: Record<string, Json> = { node, links: links.evidence };
       for (const [kind, nodeFault] of this.#nodeFaults.get(node) ?? []) {
-        const verification = await this.#applyNodeFault(node, (it) => it.inject(nodeFault));
+        const verification = await this.#applyNodeFault(node, injecting(nodeFault));
         if (verification) verifications.push(verification);
         evidence[kind] = verification?.evidence ?? null;
       }
@@ -127,13 +131,11 @@ export class PodNetwork {
   /** Null if the node has no agent, or loses it meanwhile. */
   async #applyNodeFault(
     node: NodeId,
-    action: (nodeFaults: TrafficNodeFaults) => Promise<Verification>,
+    action: (traffic: Traffic) => Promise<Verification>,
   ): Promise<Verification | null> {
     const agent = this.#agentOf(node);
     if (agent === null) return null;
-    const traffic = this.#trafficOf(node, agent);
-    const options = { agent, traffic, peers: this.#peersOf(node), peerPort: traffic.peerPort };
-    return unlessLost([agent], action(new TrafficNodeFaults(options)));
+    return unlessLost([agent], action(this.#trafficOf(node, agent)));
   }
 
   /** A pod without an agent gets no rules and no probes, but the other pods already drop its packets. */
@@ -183,6 +185,11 @@ export class PodNetwork {
     this.#traffic.set(agent, traffic);
     return traffic;
   }
+}
+
+function injecting(fault: TrafficFault): (traffic: Traffic) => Promise<Verification> {
+  // The handler of the fault's own kind accepts it.
+  return (traffic) => TRAFFIC_FAULTS[fault.kind].inject({ traffic }, fault as never);
 }
 
 /** Resolves to null if `work` fails because one of the agents has ended, as when its pod is deleted. */

@@ -1,17 +1,15 @@
 import path from "node:path";
 import type { NodeId } from "../../core/ids.ts";
-import { deriveSeed, type Seed } from "../../core/random.ts";
-import type { Clock } from "../../core/time/clock.ts";
 import type { Body } from "../../node/message.ts";
 import { NODE_SETTINGS_VARIABLE, type NodeSettings } from "../../node/node-settings.ts";
-import type { LinkConditions } from "../cluster.ts";
+import { stderrFileOf } from "../common/node-notes.ts";
+import type { CommonSettings, RealClusterOptions } from "../common/real-cluster.ts";
 import type { Command, ProcessSpec } from "./launch.ts";
 import type { MessageObserver } from "./message-observer.ts";
 import type { ListeningPorts } from "./own-networks.ts";
 import { RUN_VARIABLE } from "./reaper.ts";
 
-export interface LocalClusterOptions {
-  readonly nodes: readonly NodeId[];
+export interface LocalClusterOptions extends RealClusterOptions {
   /** The program that every node runs. */
   readonly command: Command;
   /**
@@ -19,14 +17,8 @@ export interface LocalClusterOptions {
    * responded to `init`. Default: false, for Faultline's own host, which supports additional requests.
    */
   readonly isForeign?: boolean;
-  /** Planted bugs and settings for built-in systems. Other programs ignore them. */
-  readonly program?: Pick<NodeSettings, "bugs" | "settings">;
   /** Environment variables for the nodes, in addition to those of this process. */
   readonly nodeEnv?: Readonly<Record<string, string>>;
-  /** `<dataRoot>/<node>/` holds a node's `stderr.log` and its `data` folder. */
-  readonly dataRoot: string;
-  readonly linkConditions?: LinkConditions;
-  readonly seed: Seed;
   /** Gives each node its own network namespace. For nodes that connect to each other directly. */
   readonly ownNetworks?: ListeningPorts;
   /** Whether nodes run a third-party server, whose version `isUpgraded` in their settings selects. Default: false. */
@@ -37,7 +29,6 @@ export interface LocalClusterOptions {
   readonly initTimeoutMs?: number;
   /** A setup message that each node receives after every start, once it is ready. Default: none. */
   readonly introduction?: Body | undefined;
-  readonly clock: Clock;
   /** Observes all messages between nodes, services and clients. Default: none. */
   readonly observer?: MessageObserver | undefined;
 }
@@ -47,31 +38,17 @@ export function processSpec(
   options: LocalClusterOptions,
   runId: string,
   node: NodeId,
-  incarnation: number,
-  faulty: Pick<NodeSettings, "clock" | "diskFull" | "isUpgraded">,
+  common: CommonSettings,
 ): ProcessSpec {
-  const { command, program, nodeEnv, seed } = options;
+  const { command, nodeEnv } = options;
   const dataFolder = dataFolderOf(options, node);
-  const settings: NodeSettings = {
-    bugs: program?.bugs ?? [],
-    settings: program?.settings ?? {},
-    dataFolder,
-    seed: deriveSeed(seed, "node", node, incarnation),
-    durableMarks: true,
-    tcp: null,
-    ...faulty,
-  };
+  const settings: NodeSettings = { ...common, dataFolder, durableMarks: true, tcp: null };
   const env = {
     ...nodeEnv,
     [RUN_VARIABLE]: runId,
     [NODE_SETTINGS_VARIABLE]: JSON.stringify(settings),
   };
   return { node, command, env, dataFolder, stderrFile: stderrFileOf(options, node) };
-}
-
-/** The log file that all incarnations of a node share. */
-export function stderrFileOf({ dataRoot }: LocalClusterOptions, node: NodeId): string {
-  return path.resolve(dataRoot, node, "stderr.log");
 }
 
 /** Where a node of a built-in system keeps its disk. */

@@ -4,7 +4,6 @@ import type { Grudge, LinkConditions, ProcessState, Verification } from "../clus
 import { type Namespaces, openNamespaces } from "../network/namespaces.ts";
 import { type Partitionable, partitionLinks } from "../network/partition.ts";
 import { Traffic } from "../network/traffic.ts";
-import { TrafficNodeFaults } from "../network/traffic-faults.ts";
 import type { Command } from "./launch.ts";
 
 /** The ports of nodes that connect to each other directly instead of through the router. */
@@ -21,15 +20,11 @@ export interface OwnNetworksOptions extends ListeningPorts {
   readonly stateOf: (node: NodeId) => ProcessState;
 }
 
-interface Member extends Partitionable {
-  readonly nodeFaults: TrafficNodeFaults;
-}
-
 /** One network namespace per node. It outlives the node's processes, so a partition survives a restart. */
 export class OwnNetworks {
   readonly #options: OwnNetworksOptions;
   readonly #namespaces: Namespaces;
-  readonly #members: readonly Member[];
+  readonly #members: readonly Partitionable[];
 
   /** @throws HarnessError like {@link openNamespaces}. */
   static async open(options: OwnNetworksOptions): Promise<OwnNetworks> {
@@ -55,17 +50,17 @@ export class OwnNetworks {
     return partitionLinks(this.#members, grudge, this.#options.blockedPorts);
   }
 
-  nodeFaultsOf(node: NodeId): TrafficNodeFaults {
+  trafficOf(node: NodeId): Traffic {
     const member = this.#members.find(({ id }) => id === node);
     assert(member !== undefined, () => `'${node}' has no network namespace`);
-    return member.nodeFaults;
+    return member.traffic;
   }
 
   close(): Promise<void> {
     return this.#namespaces.close();
   }
 
-  #create(id: NodeId): Member {
+  #create(id: NodeId): Partitionable {
     const { blockedPorts, linkConditions, peerPort, stateOf } = this.#options;
     const own = this.#namespaces.all.get(id);
     assert(own !== undefined, () => `${id} has a namespace`);
@@ -90,7 +85,6 @@ export class OwnNetworks {
           return stateOf(id);
         },
       },
-      nodeFaults: new TrafficNodeFaults({ traffic, agent, peers, peerPort }),
     };
   }
 }

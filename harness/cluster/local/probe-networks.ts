@@ -1,6 +1,7 @@
 import { messageOf } from "../../core/errors.ts";
+import type { UnmetNeeds } from "../fault-table.ts";
 import { openNamespaces } from "../network/namespaces.ts";
-import { type TrafficCapabilities, trafficCapabilities } from "../network/traffic-capabilities.ts";
+import { type TrafficNeed, unmetTrafficNeeds } from "../network/traffic-faults.ts";
 import { isProgramHere } from "./program-in-path.ts";
 
 /** The programs that network namespaces need, and their Debian packages. */
@@ -11,20 +12,22 @@ const PROGRAMS = {
   nsenter: "util-linux",
 };
 
-/** Finds out which network faults this machine supports, by trying them in a temporary network namespace. */
-export async function probeNetworks(): Promise<TrafficCapabilities> {
+/** Finds out what this machine lacks for network faults, by trying them in a temporary network namespace. */
+export async function probeNetworks(): Promise<UnmetNeeds<TrafficNeed>> {
   const why = whyNoNetworks();
-  if (why !== null) return unable(why);
+  if (why !== null) return { filter: why };
   try {
     const { all, close } = await openNamespaces({ nodes: ["n1"] });
     try {
       const found = await all.get("n1")?.agent.capabilities();
-      return found ? trafficCapabilities({ ...found, queue: found.queue && NO_QUEUE }) : unable("");
+      return found
+        ? unmetTrafficNeeds({ ...found, queue: found.queue && NO_QUEUE })
+        : { filter: "" };
     } finally {
       await close();
     }
   } catch (thrown) {
-    return unable(messageOf(thrown));
+    return { filter: messageOf(thrown) };
   }
 }
 
@@ -46,8 +49,4 @@ function whyNoNetworks(): string | null {
     return "needs root on Linux to give each server node its own network namespace; --on docker does not need root";
   const missing = Object.keys(PROGRAMS).find((program) => !isProgramHere(program));
   return missing === undefined ? null : `needs the program '${missing}', which is not installed`;
-}
-
-function unable(why: string): TrafficCapabilities {
-  return { partition: why, reset: why, packet: why, bandwidth: why };
 }

@@ -39,17 +39,17 @@ const CLOSED_PORT = 9;
  * made while the agent is busy are applied together.
  */
 export class Traffic {
-  readonly #options: TrafficOptions;
+  readonly options: TrafficOptions;
   #faults: Faults = { unheard: [], packet: null, bandwidthKbit: null, reset: false };
   readonly #queue = new SerialQueue();
   #droppedPackets = 0;
 
   constructor(options: TrafficOptions) {
-    this.#options = options;
+    this.options = options;
   }
 
   get peerPort(): number {
-    return this.#options.peerPort || CLOSED_PORT;
+    return this.options.peerPort || CLOSED_PORT;
   }
 
   /** Whether a partition blocks traffic to this node. */
@@ -63,14 +63,14 @@ export class Traffic {
 
   /** The effective conditions for packets that this node sends. */
   get conditions(): LinkConditions {
-    return combined(this.#options.linkConditions, this.#faults.packet ?? PERFECT_LINKS);
+    return combined(this.options.linkConditions, this.#faults.packet ?? PERFECT_LINKS);
   }
 
   /** @throws HarnessError if the agent has exited or fails. */
   change(faults: Partial<Faults>): Promise<Applied> {
     this.#faults = { ...this.#faults, ...faults };
     return this.#queue.take(async () => {
-      const applied = await this.#options.agent.apply(this.#desiredState());
+      const applied = await this.options.agent.apply(this.#desiredState());
       this.#droppedPackets += Number(applied.evidence.droppedPackets ?? 0);
       return applied;
     });
@@ -84,7 +84,7 @@ export class Traffic {
   }
 
   #desiredState(): DesiredState {
-    const { peers, blockedPorts } = this.#options;
+    const { peers, blockedPorts } = this.options;
     const ports = blockedPorts.length > 0 ? blockedPorts : [null];
     const { unheard, bandwidthKbit, reset } = this.#faults;
     const { conditions, peerPort } = this;

@@ -1,7 +1,7 @@
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { sleep } from "../../core/time/waiting.ts";
-import type { Cluster, Incident, Processes, Verification } from "../cluster.ts";
+import type { Cluster, Incident, NodeFaults, Processes, Verification } from "../cluster.ts";
 import { dependenciesOf, roleOf } from "./roles.ts";
 import type { Server } from "./server.ts";
 
@@ -27,6 +27,7 @@ interface Exits {
  */
 export class Supervisor {
   readonly processes: Processes;
+  readonly nodeFaults: NodeFaults;
   readonly #cluster: Cluster;
   readonly #server: Server;
   readonly #clock: Clock;
@@ -48,7 +49,6 @@ export class Supervisor {
     this.#server = server;
     this.#clock = clock;
     const inner = cluster.processes;
-    const { crashAt } = inner;
     const holding = (action: "kill" | "losePower" | "terminate") => (node: NodeId) => {
       this.#held.add(node);
       return inner[action](node);
@@ -58,13 +58,6 @@ export class Supervisor {
       kill: holding("kill"),
       terminate: holding("terminate"),
       losePower: holding("losePower"),
-      ...(crashAt && {
-        crashAt: async (node, ...rest) => {
-          const verification = await crashAt(node, ...rest);
-          if (verification.holds) this.#held.add(node);
-          return verification;
-        },
-      }),
       resume: (node) => inner.resume(node).finally(() => this.onHealed()),
       restart: (node) => {
         this.#held.delete(node);
@@ -73,6 +66,17 @@ export class Supervisor {
         return restart.finally(() => {
           this.#restarts.delete(node);
           this.onHealed();
+        });
+      },
+    };
+    this.nodeFaults = {
+      ...cluster.nodeFaults,
+      inject: (node, fault) => {
+        const injected = cluster.nodeFaults.inject(node, fault);
+        if (fault.kind !== "crash-point") return injected;
+        return injected.then((verification) => {
+          if (verification?.holds) this.#held.add(node);
+          return verification;
         });
       },
     };

@@ -6,8 +6,9 @@ import type { ServiceNode } from "../../simulator/nodejs/service-node.ts";
 import type { Ending } from "../../simulator/nodejs/sim-process.ts";
 import type { Tcp } from "../../simulator/nodejs/tcp/tcp.ts";
 import type { Verification } from "../cluster.ts";
+import { NOT_DOWN } from "../common/process-faults.ts";
 import { capabilitiesOf, type FaultTable, type PartitionedLinks } from "../fault-table.ts";
-import { isIn, NOT_DOWN, SHARED_SIM_FAULTS, type SimTarget } from "./shared-faults.ts";
+import { isIn, SHARED_SIM_FAULTS, type SimTarget } from "./shared-faults.ts";
 
 /** The time between SIGTERM and SIGKILL. */
 const GRACE_MS = 3_000;

@@ -11,11 +11,6 @@ export interface SimTarget {
   readonly network: { shape(node: NodeId, conditions: LinkConditions | null): void };
 }
 
-export const NOT_DOWN: Verification = {
-  holds: false,
-  evidence: { error: "the node was not down" },
-};
-
 /** The faults that are the same for built-in programs and for Node.js programs. Each takes effect immediately. */
 export const SHARED_SIM_FAULTS = {
   partition: PARTITION,

@@ -5,6 +5,7 @@ import { runInVirtualTime } from "../../simulator/engine/virtual-time.ts";
 import { eventLabel, World } from "../../simulator/engine/world.ts";
 import { describeCluster } from "../cluster.contract.ts";
 import { createSimCluster } from "./sim-cluster.ts";
+import { SIM_CAPABILITIES } from "./sim-node-faults.ts";
 
 let world = new World();
 
@@ -18,7 +19,7 @@ describeCluster({
       createProgram: (env) => new FixtureProgram(env),
       program: { bugs: new Set(), settings: {} },
     }),
-  skip: ["freeze", "bandwidth", "reset", "cpu", "memory"],
+  capabilities: SIM_CAPABILITIES,
   mayKeepUnsynced: true,
   play: async (work) => {
     world = new World();

@@ -6,8 +6,9 @@ import type { SimNetwork } from "../../simulator/programs/sim-network.ts";
 import type { SimNode } from "../../simulator/programs/sim-node.ts";
 import type { Verification } from "../cluster.ts";
 import { BYZANTINE, type ByzantineTarget } from "../common/byzantine-nodes.ts";
+import { NOT_DOWN } from "../common/process-faults.ts";
 import { capabilitiesOf, type FaultTable, type PartitionedLinks } from "../fault-table.ts";
-import { isIn, NOT_DOWN, SHARED_SIM_FAULTS, type SimTarget } from "./shared-faults.ts";
+import { isIn, SHARED_SIM_FAULTS, type SimTarget } from "./shared-faults.ts";
 
 interface ProgramTarget extends SimTarget, ByzantineTarget {
   readonly node: SimNode;

@@ -71,10 +71,15 @@ export const nodeFaultSchema = z.discriminatedUnion("kind", [
 export type NodeFault = Readonly<z.infer<typeof nodeFaultSchema>>;
 export const NODE_FAULTS = nodeFaultSchema.options.map(({ shape }) => shape.kind.value);
 
+/** The faults that `Processes` has a method for. */
+export type ProcessInjection = { readonly kind: "kill" | "terminate" | "power-loss" | "pause" };
+
 /** A fault that a driver injects on one node. */
 export type Injection =
   | NodeFault
-  | { readonly kind: "kill" | "terminate" | "power-loss" | "pause" | "freeze" }
+  | ProcessInjection
+  /** Suspends the node's container, including all child processes. */
+  | { readonly kind: "freeze" }
   /** Terminates the node and starts the version in the `upgrade` setting, which later restarts also use. */
   | { readonly kind: "upgrade" }
   /** Kills the node and permanently corrupts its disk. Verified by reading the files back. */

@@ -1,4 +1,4 @@
-import type { Processes, Verification } from "../../cluster/cluster.ts";
+import type { Cluster, Verification } from "../../cluster/cluster.ts";
 import {
   type CorruptionBound,
   FILE_CORRUPTION_KINDS,
@@ -29,7 +29,7 @@ const BOUNDED: ProcessFault = {
   targets: ["one", "minority"],
   isLasting: true,
   keepsToMinority: true,
-  inject: (processes, node, seed) => corrupt(processes, node, seed, "found-out"),
+  inject: (cluster, node, seed) => corrupt(cluster, node, seed, "found-out"),
 };
 
 export const corruption: ProcessFault & Fault = {
@@ -38,19 +38,20 @@ export const corruption: ProcessFault & Fault = {
     ...BOUNDED,
     targets: ["one", "minority", "majority", "all"],
     keepsToMinority: false,
-    inject: (processes, node, seed) => corrupt(processes, node, seed, "none"),
+    inject: (cluster, node, seed) => corrupt(cluster, node, seed, "none"),
   }),
 };
 
 /** Tries the kinds of corruption in random order until one finds data to corrupt. */
 async function corrupt(
-  processes: Processes,
+  { nodeFaults }: Cluster,
   node: NodeId,
   seed: Seed,
   bound: CorruptionBound,
 ): Promise<Verification | null> {
   for (const kind of random(seed, "damage").shuffle(CORRUPTION_KINDS[bound])) {
-    const verification = await processes.corrupt(node, { kind, bound, seed });
+    const corruption = { kind, bound, seed };
+    const verification = await nodeFaults.inject(node, { kind: "corruption", corruption });
     if (verification) return verification;
   }
   return null;

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { CRASH_MOMENTS, type CrashPoint } from "../../core/faults/fault-types.ts";
 import { random, type Seed } from "../../core/random.ts";
 import { numberOption, wordOption } from "../fault-options.ts";
-import { KILLING_FAULT, processFault, unsupportedHere } from "../processes/process-fault.ts";
+import { KILLING_FAULT, processFault } from "../processes/process-fault.ts";
 
 const optionsSchema = z.strictObject({
   at: wordOption(CRASH_MOMENTS).optional(),
@@ -30,10 +30,14 @@ export const crashPoint = processFault({
   over: [],
   waitsForNode: true,
   options: optionsSchema,
-  inject({ crashAt }, node, seed, given) {
+  inject({ nodeFaults }, node, seed, given) {
     const options = optionsSchema.parse(given);
     const withinMs = (options.at ?? options.nth) ? NAMED_TIMEOUT_MS : TIMEOUT_MS;
-    return crashAt?.(node, pointsOf(options, seed), withinMs) ?? unsupportedHere("crash-point");
+    return nodeFaults.inject(node, {
+      kind: "crash-point",
+      points: pointsOf(options, seed),
+      withinMs,
+    });
   },
   describe(evidence) {
     const reached = reachedSchema.safeParse(evidence).data;

@@ -8,6 +8,6 @@ export const freeze = processFault({
   leaves: "frozen",
   injectedLabel: "frozen",
   healedLabel: "thawed",
-  inject: (processes, node) => processes.freeze(node),
-  heal: (processes, node) => processes.thaw(node),
+  inject: ({ nodeFaults }, node) => nodeFaults.inject(node, { kind: "freeze" }),
+  heal: ({ nodeFaults }, node) => nodeFaults.heal(node, "freeze"),
 });

@@ -8,5 +8,5 @@ export const kill = processFault({
   injectedLabel: "killed",
   awaitsWrites: true,
   isCrash: true,
-  inject: (processes, node) => processes.kill(node),
+  inject: ({ processes }, node) => processes.kill(node),
 });

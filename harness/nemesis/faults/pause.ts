@@ -8,6 +8,6 @@ export const pause = processFault({
   leaves: "paused",
   injectedLabel: "paused",
   healedLabel: "resumed",
-  inject: (processes, node) => processes.pause(node),
-  heal: (processes, node) => processes.resume(node),
+  inject: ({ processes }, node) => processes.pause(node),
+  heal: ({ processes }, node) => processes.resume(node),
 });

@@ -8,5 +8,5 @@ export const powerLoss = processFault({
   injectedLabel: "powered off",
   awaitsWrites: true,
   isCrash: true,
-  inject: (processes, node) => processes.losePower(node),
+  inject: ({ processes }, node) => processes.losePower(node),
 });

@@ -1,11 +1,6 @@
 import { z } from "zod";
 import type { Fault } from "../fault.ts";
-import {
-  KILLING_FAULT,
-  type ProcessFault,
-  processFault,
-  unsupportedHere,
-} from "../processes/process-fault.ts";
+import { KILLING_FAULT, type ProcessFault, processFault } from "../processes/process-fault.ts";
 
 const restoredSchema = z.object({ disk: z.object({ file: z.string(), offset: z.number() }) });
 
@@ -24,8 +19,7 @@ const BOUNDED: ProcessFault = {
   canHit: ["running"],
   over: [],
   waitsForNode: true,
-  inject: ({ restoreStaleChunk }, node, seed) =>
-    restoreStaleChunk?.(node, seed) ?? unsupportedHere("stale-chunk"),
+  inject: ({ nodeFaults }, node, seed) => nodeFaults.inject(node, { kind: "stale-chunk", seed }),
   describe(evidence) {
     const chunk = restoredSchema.safeParse(evidence).data?.disk;
     return chunk ? `${chunk.file} at byte ${chunk.offset}` : null;

@@ -9,5 +9,5 @@ export const terminate = processFault({
   injectedLabel: "terminated",
   canHit: ["running"],
   over: [],
-  inject: (processes, node) => processes.terminate(node),
+  inject: ({ processes }, node) => processes.terminate(node),
 });

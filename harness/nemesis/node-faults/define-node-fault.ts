@@ -1,4 +1,5 @@
 import type { Fault } from "../fault.ts";
+import { startAndStop } from "../fault-nemesis.ts";
 import { firstNodeTargets, NODE_TARGETS, withBothLeaderTargets } from "../targets.ts";
 import { type NodeFaultName, NodeFaultNemesis, type NodeFaultType } from "./node-fault-nemesis.ts";
 import { NODE_FAULT_SHRINKING } from "./node-fault-shrinking.ts";
@@ -19,8 +20,7 @@ export function defineNodeFault<Name extends NodeFaultName>(
     targets,
     otherTargets: withBothLeaderTargets(targets),
     firstTargets: firstNodeTargets(targets),
-    start: `start-${name}`,
-    stop: `stop-${name}`,
+    ...startAndStop(name),
     shrinking: NODE_FAULT_SHRINKING,
     // The cast is safe: `describe` only receives node faults that this fault generated.
     create: (context) => new NodeFaultNemesis(nodeFault as unknown as NodeFaultType, context),

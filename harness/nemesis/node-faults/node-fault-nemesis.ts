@@ -1,22 +1,21 @@
-import type { Cluster } from "../../cluster/cluster.ts";
 import { HarnessError } from "../../core/errors.ts";
 import type { NodeFault } from "../../core/faults/fault-types.ts";
 import type { FaultRecord } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
-import { type Random, random, type Seed } from "../../core/random.ts";
+import { type Random, random } from "../../core/random.ts";
 import type { Json } from "../../core/values/json.ts";
-import { attempt, parseTargetSpec, type TargetSpec } from "../attempt.ts";
-import { type Effect, recordOfStart, recordOfStop } from "../effects.ts";
+import { attempt, type TargetSpec } from "../attempt.ts";
+import { type Effect, HEAL_LABELS, recordOfStart, recordOfStop } from "../effects.ts";
 import {
-  EXPLICIT,
+  type EXPLICIT,
   type ExplicitNodeFaults,
   explicitNodeFaultsSchema,
   ofNodes,
 } from "../explicit-values.ts";
 import type { FaultTraits, NemesisContext } from "../fault.ts";
+import { FaultNemesis, startAndStop } from "../fault-nemesis.ts";
 import type { FaultOptions } from "../fault-options.ts";
 import type { NodeHolds } from "../node-holds.ts";
-import type { Nemesis } from "../package.ts";
 import {
   chooseNodes,
   leadersFor,
@@ -25,7 +24,7 @@ import {
   targetSize,
   withBothLeaderTargets,
 } from "../targets.ts";
-import { nodeFaultsAsJson } from "./node-fault-json.ts";
+import { nodeFaultsAsJson } from "./node-fault-shrinking.ts";
 
 export type NodeFaultName = NodeFault["kind"];
 type Of<Name extends NodeFaultName> = Extract<NodeFault, { readonly kind: Name }>;
@@ -70,57 +69,39 @@ interface Chosen {
  * Injects one kind of node fault on running nodes and heals it. The nodes and the severity are random, unless the
  * start operation specifies both. Healing also restarts nodes that the node fault crashed.
  */
-export class NodeFaultNemesis implements Nemesis {
+export class NodeFaultNemesis extends FaultNemesis<NodeTarget, ExplicitNodeFaults> {
   readonly #fault: NodeFaultType;
   readonly #generator: NodeFaultType["draw"];
-  readonly #cluster: Cluster;
-  readonly #seed: Seed;
   readonly #holds: NodeHolds;
   readonly #endangered: readonly NodeId[];
   /** Nodes where injection was attempted, verified or not, and healing has not been verified yet. */
   readonly #affected = new Set<NodeId>();
   #target: NodeTarget | typeof EXPLICIT | "none" = "none";
-  #starts = 0;
 
   constructor(
     fault: NodeFaultType,
     { cluster, endangered, holds, usesScenarios = false, seed }: NemesisContext,
   ) {
+    const targets = withBothLeaderTargets(fault.targets ?? NODE_TARGETS);
+    const example = '{"disturbances":{"n1":{"kind":"cpu","percent":20}}}';
+    super(
+      { ...startAndStop(fault.name), targets, explicit: explicitNodeFaultsSchema, example },
+      cluster,
+      seed,
+    );
     this.#fault = fault;
     this.#generator = (usesScenarios && fault.drawForScenario) || fault.draw;
-    this.#cluster = cluster;
-    this.#seed = seed;
     this.#holds = holds;
     this.#endangered = endangered ?? [];
   }
 
-  async invoke(f: string, value: Json): Promise<FaultRecord> {
-    if (f === `start-${this.#fault.name}`) return this.#start(this.#parseSpec(f, value));
-    if (f === `stop-${this.#fault.name}`) return this.#stop();
-    throw new HarnessError(`The ${this.#fault.name} nemesis has no operation '${f}'`);
-  }
-
-  #parseSpec(f: string, value: Json): TargetSpec<NodeTarget, ExplicitNodeFaults> {
-    const spec = parseTargetSpec(f, value, {
-      targets: withBothLeaderTargets(this.#fault.targets ?? NODE_TARGETS),
-      explicit: explicitNodeFaultsSchema,
-      example: '{"disturbances":{"n1":{"kind":"cpu","percent":20}}}',
-    });
-    const named = spec.kind === "explicit" ? Object.values(spec.explicit.disturbances) : [];
-    for (const { kind } of named) {
-      if (kind === this.#fault.name) continue;
-      throw new HarnessError(`Nemesis operation '${f}' names a disturbance of kind '${kind}'`, {
-        hint: `This operation can only inject '${this.#fault.name}'.`,
-      });
-    }
-    return spec;
-  }
-
-  async #start(spec: TargetSpec<NodeTarget, ExplicitNodeFaults>): Promise<FaultRecord> {
-    const start = this.#starts++;
-    const target = spec.kind === "target" ? spec.target : EXPLICIT;
+  protected async start(
+    spec: TargetSpec<NodeTarget, ExplicitNodeFaults>,
+    start: number,
+  ): Promise<FaultRecord> {
+    const { target } = spec;
     const leaders =
-      spec.kind === "target" ? await leadersFor(spec.target, this.#cluster, spec.among) : [];
+      spec.kind === "target" ? await leadersFor(spec.target, this.cluster, spec.among) : [];
     const { drawn, remark } =
       spec.kind === "target" ? this.#choose(spec, leaders, start) : this.#named(spec.explicit);
     const chosen = [...drawn.keys()];
@@ -143,12 +124,12 @@ export class NodeFaultNemesis implements Nemesis {
     leaders: readonly NodeId[],
     start: number,
   ): Chosen {
-    const nodes = among ?? this.#cluster.nodes;
+    const nodes = among ?? this.cluster.nodes;
     const { canCrashNodes, maxNodesPerRun } = this.#fault;
     const minority = targetSize("minority", nodes.length);
     const limit = maxNodesPerRun?.(nodes.length) ?? (canCrashNodes ? minority : nodes.length);
     const atMost = among ? Math.max(1, limit) : limit;
-    const order = random(this.#seed, this.#fault.name, maxNodesPerRun ? "victims" : start)
+    const order = random(this.seed, this.#fault.name, maxNodesPerRun ? "victims" : start)
       .shuffle(nodes)
       .slice(0, maxNodesPerRun ? atMost : nodes.length);
     const chosen = chooseNodes({
@@ -168,12 +149,21 @@ export class NodeFaultNemesis implements Nemesis {
   }
 
   #named({ disturbances: nodeFaults }: ExplicitNodeFaults): Chosen {
-    const named = ofNodes(this.#cluster.nodes, nodeFaults);
+    const { name } = this.#fault;
+    const other = Object.values(nodeFaults).find(({ kind }) => kind !== name);
+    if (other)
+      throw new HarnessError(
+        `Nemesis operation 'start-${name}' names a disturbance of kind '${other.kind}'`,
+        {
+          hint: `This operation can only inject '${name}'.`,
+        },
+      );
+    const named = ofNodes(this.cluster.nodes, nodeFaults);
     return { drawn: new Map(named.filter(([node]) => this.#canHit(node))), remark: null };
   }
 
   #canHit(node: NodeId): boolean {
-    const isRunning = this.#cluster.processes.state(node) === "running";
+    const isRunning = this.cluster.processes.state(node) === "running";
     return isRunning && this.#holds.mayTake(node, this.#fault.name, []);
   }
 
@@ -187,14 +177,14 @@ export class NodeFaultNemesis implements Nemesis {
     return new Map(
       nodes.map((node) => {
         const purpose = ["strength", start, ...(variesByNode ? [node] : [])];
-        const stream = random(this.#seed, this.#fault.name, ...purpose);
+        const stream = random(this.seed, this.#fault.name, ...purpose);
         return [node, this.#generator(isMinority, stream, options)];
       }),
     );
   }
 
   async #inject(node: NodeId, nodeFault: NodeFault): Promise<Effect> {
-    const { processes, nodeFaults } = this.#cluster;
+    const { processes, nodeFaults } = this.cluster;
     const { canCrashNodes, holdsNodes } = this.#fault;
     this.#affected.add(node);
     if (canCrashNodes || holdsNodes) this.#holds.take(node, this.#fault.name);
@@ -215,23 +205,17 @@ export class NodeFaultNemesis implements Nemesis {
     return { node, result: "superseded", evidence };
   }
 
-  async #stop(): Promise<FaultRecord> {
-    const affected = this.#cluster.nodes.filter((node) => this.#affected.has(node));
+  protected override async stop(): Promise<FaultRecord> {
+    const affected = this.cluster.nodes.filter((node) => this.#affected.has(node));
     const effects = await Promise.all(affected.map((node) => this.#heal(node)));
-    const labels = {
-      verified: (healed: readonly NodeId[]) => `healed on ${healed.join(" ")}`,
-      unverified: "not verified as healed",
-      superseded: "affected by another fault in the meantime",
-      none: "nothing to heal",
-    };
     const target = affected.length > 0 ? this.#target : "none";
-    return recordOfStop(effects, { fault: this.#fault.name, target, labels });
+    return recordOfStop(effects, { fault: this.#fault.name, target, labels: HEAL_LABELS });
   }
 
   /** Heals a node even if another fault has it down. Otherwise the node fault would return when it restarts. */
   async #heal(node: NodeId): Promise<Effect> {
     this.#holds.beginRecovery(node, this.#fault.name);
-    const { nodeFaults } = this.#cluster;
+    const { nodeFaults } = this.cluster;
     const { holds, evidence } = await attempt(() => nodeFaults.heal(node, this.#fault.name));
     const isStillDeadly = !holds && this.#fault.canCrashNodes;
     if (isStillDeadly) this.#holds.take(node, this.#fault.name);

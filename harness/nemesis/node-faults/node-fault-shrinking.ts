@@ -1,7 +1,13 @@
 import type { NodeFault } from "../../core/faults/fault-types.ts";
+import type { NodeId } from "../../core/ids.ts";
+import type { Json } from "../../core/values/json.ts";
 import { explicitNodeFaultsSchema } from "../explicit-values.ts";
 import { shrinkingOf, withOneLess } from "../shrinking.ts";
-import { nodeFaultsAsJson } from "./node-fault-json.ts";
+
+/** The explicit value of a start operation that injects these node faults. */
+export function nodeFaultsAsJson(faulty: readonly (readonly [NodeId, NodeFault])[]): Json {
+  return { disturbances: Object.fromEntries(faulty) };
+}
 
 /** Removes a node, or one impairment on a node. */
 export const NODE_FAULT_SHRINKING = shrinkingOf(explicitNodeFaultsSchema, {

@@ -1,4 +1,3 @@
-import { HarnessError } from "../../core/errors.ts";
 import type { Fault } from "../fault.ts";
 import { NODE_SHRINKING } from "../shrinking.ts";
 import { firstNodeTargets, NODE_TARGETS, withBothLeaderTargets } from "../targets.ts";
@@ -19,11 +18,6 @@ export function processFault(fault: ProcessFault): ProcessFault & Fault {
   };
 }
 
-/** For a fault whose method of `Processes` the driver lacks. Planning refuses such a fault, with the reason. */
-export function unsupportedHere(fault: string): never {
-  throw new HarnessError(`The fault '${fault}' needs a server on the docker driver.`);
-}
-
 /** Shared properties of faults that kill a node. */
 export const KILLING_FAULT = {
   targets: NODE_TARGETS,
@@ -34,7 +28,7 @@ export const KILLING_FAULT = {
   keepsToMinority: false,
   awaitsWrites: false,
   /** If the node is up, an earlier attempt restarted it but it never became ready, so kill it first. */
-  async heal(processes, node) {
+  async heal({ processes }, node) {
     if (processes.state(node) !== "down") await processes.kill(node);
     return processes.restart(node);
   },

@@ -1,17 +1,16 @@
-import type { Cluster, Processes, ProcessState, Verification } from "../../cluster/cluster.ts";
-import { HarnessError } from "../../core/errors.ts";
+import type { Cluster, ProcessState, Verification } from "../../cluster/cluster.ts";
 import type { FaultName, FaultRecord } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { deriveSeed, type Random, random, type Seed } from "../../core/random.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import type { Json, JsonObject } from "../../core/values/json.ts";
-import { attempt, parseTargetSpec, type TargetSpec, type TargetSpecFormat } from "../attempt.ts";
+import { attempt, type TargetSpec } from "../attempt.ts";
 import { type Effect, nodesWith, recordOfStart, recordOfStop } from "../effects.ts";
-import { EXPLICIT, type ExplicitNodes, explicitNodesSchema } from "../explicit-values.ts";
+import { type EXPLICIT, type ExplicitNodes, NODES_FORMAT } from "../explicit-values.ts";
 import type { FaultTraits, NemesisContext } from "../fault.ts";
+import { FaultNemesis } from "../fault-nemesis.ts";
 import type { FaultOptions } from "../fault-options.ts";
 import type { NodeHolds } from "../node-holds.ts";
-import type { Nemesis } from "../package.ts";
 import {
   type Choice,
   chooseNodes,
@@ -49,24 +48,23 @@ export interface ProcessFault extends FaultTraits {
   describe?(evidence: Json): string | null;
   /** `seed` is specific to this injection and node. Returns null, changing nothing, if there is nothing to act on. */
   inject(
-    processes: Processes,
+    cluster: Cluster,
     node: NodeId,
     seed: Seed,
     options: FaultOptions,
   ): Promise<Verification | null>;
-  heal(processes: Processes, node: NodeId): Promise<Verification>;
+  heal(cluster: Cluster, node: NodeId): Promise<Verification>;
 }
 
-type Named = Extract<TargetSpec<NodeTarget, never>, { kind: "target" }>;
+type Spec = TargetSpec<NodeTarget, ExplicitNodes>;
+type Named = Extract<Spec, { kind: "target" }>;
 
 /**
  * Kills or pauses nodes and brings them back. It restores only nodes that it took down itself, so a node that crashed
  * on its own stays down and the crash remains visible.
  */
-export class ProcessNemesis implements Nemesis {
+export class ProcessNemesis extends FaultNemesis<NodeTarget, ExplicitNodes> {
   readonly #fault: ProcessFault;
-  readonly #cluster: Cluster;
-  readonly #seed: Seed;
   readonly #holds: NodeHolds;
   readonly #voters: readonly NodeId[];
   readonly #endangered: readonly NodeId[];
@@ -75,13 +73,12 @@ export class ProcessNemesis implements Nemesis {
   /** Affected nodes that are not yet verified as healed, and whether an attempt to heal them has failed. */
   readonly #affected = new Map<NodeId, "hit" | "heal-failed">();
   #target: NodeTarget | typeof EXPLICIT | "none" = "none";
-  #starts = 0;
 
   constructor(fault: ProcessFault, context: NemesisContext) {
     const { clock, cluster, endangered, holds, usesScenarios = false, seed, voters } = context;
+    const targets = withBothLeaderTargets(fault.targets);
+    super({ ...fault, ...NODES_FORMAT, start: fault.name, targets }, cluster, seed);
     this.#fault = fault;
-    this.#cluster = cluster;
-    this.#seed = seed;
     this.#holds = holds;
     this.#voters = voters ?? cluster.nodes;
     this.#endangered = endangered ?? [];
@@ -89,35 +86,23 @@ export class ProcessNemesis implements Nemesis {
     this.#usesScenarios = usesScenarios;
   }
 
-  async invoke(f: string, value: Json): Promise<FaultRecord> {
-    if (f === this.#fault.name) return this.#start(parseTargetSpec(f, value, this.#specFormat()));
-    if (f === this.#fault.stop) return this.#stop();
-    throw new HarnessError(`The ${this.#fault.name} nemesis has no operation '${f}'`);
-  }
-
-  #specFormat(): TargetSpecFormat<NodeTarget, ExplicitNodes> {
-    const targets = withBothLeaderTargets(this.#fault.targets);
-    return { targets, explicit: explicitNodesSchema, example: '{"nodes":["n1"]}' };
-  }
-
-  async #start(spec: TargetSpec<NodeTarget, ExplicitNodes>): Promise<FaultRecord> {
+  protected async start(spec: Spec, start: number): Promise<FaultRecord> {
     const { awaitsWrites, name, injectedLabel } = this.#fault;
-    const start = this.#starts++;
-    const target = spec.kind === "target" ? spec.target : EXPLICIT;
+    const { target } = spec;
     const leaders = spec.kind === "target" ? await this.#leadersFor(spec, start) : [];
     const chosen =
       spec.kind === "target" ? this.#pickNodes(spec, leaders, start) : this.#named(spec.explicit);
     if (chosen.nodes.length > 0) this.#target = target;
     // Take the nodes before any await, so that no other lane chooses them in the meantime.
     for (const node of chosen.nodes) this.#holds.take(node, name);
-    const moment = random(this.#seed, name, "moment", start);
+    const moment = random(this.seed, name, "moment", start);
     if (spec.kind === "target" && awaitsWrites && !this.#usesScenarios)
-      await awaitPendingWrites(this.#cluster, chosen.nodes, moment);
+      await awaitPendingWrites(this.cluster, chosen.nodes, moment);
     const stalledMs = this.#stallMsOf(spec, moment);
     const isStalled =
       stalledMs > 0 &&
       this.#clock !== null &&
-      (await stallDisks(this.#cluster, this.#clock, chosen.nodes, stalledMs));
+      (await stallDisks(this.cluster, this.#clock, chosen.nodes, stalledMs));
     const { effects, seeds } = await this.#injectAll(chosen.nodes, start, spec);
     const labels = {
       verified: (hit: readonly NodeId[]) => `${injectedLabel} ${hit.join(" ")}`,
@@ -144,13 +129,13 @@ export class ProcessNemesis implements Nemesis {
   }
 
   async #leadersFor({ among, target }: Named, start: number): Promise<readonly NodeId[]> {
-    if (!needsLeader(target)) return leadersFor(target, this.#cluster, among);
-    const stream = random(this.#seed, this.#fault.name, "election", start);
-    return awaitLeaders(this.#cluster, stream, this.#clock, among);
+    if (!needsLeader(target)) return leadersFor(target, this.cluster, among);
+    const stream = random(this.seed, this.#fault.name, "election", start);
+    return awaitLeaders(this.cluster, stream, this.#clock, among);
   }
 
   #pickNodes({ among, target }: Named, leaders: readonly NodeId[], start: number): Choice {
-    const nodes = among ?? this.#cluster.nodes;
+    const nodes = among ?? this.cluster.nodes;
     return chooseNodes({
       target,
       nodes,
@@ -163,7 +148,7 @@ export class ProcessNemesis implements Nemesis {
   }
 
   #named({ nodes: named }: ExplicitNodes): Choice {
-    const { nodes } = this.#cluster;
+    const { nodes } = this.cluster;
     return {
       nodes: nodes.filter((node) => named.includes(node) && this.#canHit(node)),
       remark: null,
@@ -171,7 +156,7 @@ export class ProcessNemesis implements Nemesis {
   }
 
   /** Scenarios have no time to wait for unsynced writes, so they stall the disks to create some. */
-  #stallMsOf(spec: TargetSpec<NodeTarget, ExplicitNodes>, moment: Random): number {
+  #stallMsOf(spec: Spec, moment: Random): number {
     if (!this.#fault.awaitsWrites) return 0;
     if (spec.kind === "explicit") return spec.explicit.stalledMs ?? 0;
     return this.#usesScenarios ? randomStallMs(moment) : 0;
@@ -184,7 +169,7 @@ export class ProcessNemesis implements Nemesis {
   async #injectAll(
     chosen: readonly NodeId[],
     start: number,
-    spec: TargetSpec<NodeTarget, ExplicitNodes>,
+    spec: Spec,
   ): Promise<{ readonly effects: readonly Effect[]; readonly seeds: ReadonlyMap<NodeId, Seed> }> {
     const mayReplace = spec.kind === "target" && !this.#fault.waitsForNode;
     const order = mayReplace ? this.#order(start, spec.among) : [];
@@ -205,13 +190,9 @@ export class ProcessNemesis implements Nemesis {
     return { effects, seeds };
   }
 
-  #seedsOf(
-    nodes: readonly NodeId[],
-    start: number,
-    spec: TargetSpec<NodeTarget, ExplicitNodes>,
-  ): ReadonlyMap<NodeId, Seed> {
+  #seedsOf(nodes: readonly NodeId[], start: number, spec: Spec): ReadonlyMap<NodeId, Seed> {
     const given = spec.kind === "explicit" ? spec.explicit.seeds : undefined;
-    const derived = (node: NodeId): Seed => deriveSeed(this.#seed, this.#fault.name, start, node);
+    const derived = (node: NodeId): Seed => deriveSeed(this.seed, this.#fault.name, start, node);
     return new Map(nodes.map((node) => [node, given?.[node] ?? derived(node)]));
   }
 
@@ -223,26 +204,26 @@ export class ProcessNemesis implements Nemesis {
   }
 
   #order(start: number, among: Named["among"]): readonly NodeId[] {
-    const nodes = among ?? this.#cluster.nodes;
+    const nodes = among ?? this.cluster.nodes;
     const { name, keepsToMinority } = this.#fault;
-    const order = random(this.#seed, name, start).shuffle(nodes);
+    const order = random(this.seed, name, start).shuffle(nodes);
     if (!keepsToMinority || among?.length === 1) return order;
-    const victims = pickVictims(nodes, among ?? this.#voters, victimStream(this.#seed));
+    const victims = pickVictims(nodes, among ?? this.#voters, victimStream(this.seed));
     return order.filter((node) => victims.includes(node));
   }
 
   #canHit(node: NodeId): boolean {
     const { name, canHit, over } = this.#fault;
-    const state = this.#cluster.processes.state(node);
+    const state = this.cluster.processes.state(node);
     return canHit.includes(state) && this.#holds.mayTake(node, name, over);
   }
 
   async #inject(node: NodeId, seed: Seed, options: FaultOptions): Promise<Effect> {
-    const { processes } = this.#cluster;
+    const { processes } = this.cluster;
     const { name, leaves } = this.#fault;
     this.#affected.set(node, "hit");
     this.#holds.take(node, name);
-    const verification = await attempt(() => this.#fault.inject(processes, node, seed, options));
+    const verification = await attempt(() => this.#fault.inject(this.cluster, node, seed, options));
     if (verification === null) {
       this.#forget(node);
       return { node, result: "spared", evidence: { state: processes.state(node) } };
@@ -257,9 +238,9 @@ export class ProcessNemesis implements Nemesis {
     return { node, result: isGone ? "superseded" : "unverified", evidence };
   }
 
-  async #stop(): Promise<FaultRecord> {
+  protected override async stop(): Promise<FaultRecord> {
     const { name, leaves, healedLabel } = this.#fault;
-    const affected = this.#cluster.nodes.filter((node) => this.#affected.has(node));
+    const affected = this.cluster.nodes.filter((node) => this.#affected.has(node));
     const effects = await Promise.all(affected.map((node) => this.#heal(node)));
     const labels = {
       verified: (healed: readonly NodeId[]) => `${healedLabel} ${healed.join(" ")}`,
@@ -273,7 +254,7 @@ export class ProcessNemesis implements Nemesis {
 
   /** Skips a node whose state has since been changed by another fault. */
   async #heal(node: NodeId): Promise<Effect> {
-    const { processes } = this.#cluster;
+    const { processes } = this.cluster;
     const { name, leaves, isLasting } = this.#fault;
     const state = processes.state(node);
     const isRetry = this.#affected.get(node) === "heal-failed" && state !== "down";
@@ -282,7 +263,7 @@ export class ProcessNemesis implements Nemesis {
       return { node, result: "superseded", evidence: { state } };
     }
     this.#holds.beginRecovery(node, name);
-    const { holds, evidence } = await attempt(() => this.#fault.heal(processes, node));
+    const { holds, evidence } = await attempt(() => this.#fault.heal(this.cluster, node));
     const isDown = processes.state(node) === "down";
     const isSuperseded = !holds && isDown && leaves !== "down";
     if (holds || isSuperseded) {
@@ -300,6 +281,6 @@ export class ProcessNemesis implements Nemesis {
   }
 }
 
-function optionsOf(spec: TargetSpec<NodeTarget, ExplicitNodes>): FaultOptions | undefined {
+function optionsOf(spec: Spec): FaultOptions | undefined {
   return spec.kind === "target" ? spec.options : spec.explicit.options;
 }

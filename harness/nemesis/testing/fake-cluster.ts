@@ -1,6 +1,13 @@
 import type { Session } from "../../client/client.ts";
-import type { Clog, Cluster, Grudge, ProcessState, Verification } from "../../cluster/cluster.ts";
-import type { CrashPoint, FileCorruption, NodeFault } from "../../core/faults/fault-types.ts";
+import type {
+  Clog,
+  Cluster,
+  Grudge,
+  Injected,
+  ProcessState,
+  Verification,
+} from "../../cluster/cluster.ts";
+import type { FileCorruption, Injection, NodeFault } from "../../core/faults/fault-types.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { NodeView } from "../../node/program.ts";
 
@@ -42,7 +49,7 @@ export class FakeCluster implements Cluster {
   clogs: readonly Clog[] = [];
   readonly corruptions: FileCorruption[] = [];
   /** Keyed by node and kind, such as `n1 packet`. */
-  readonly injected = new Map<string, NodeFault>();
+  readonly injected = new Map<string, Injection>();
   /** Nodes that a node fault has crashed. */
   readonly endedBy = new Map<NodeId, NodeFault["kind"]>();
 
@@ -73,18 +80,6 @@ export class FakeCluster implements Cluster {
     kill: (node: NodeId) => this.#perform("kill", node, "down"),
     terminate: (node: NodeId) => this.#perform("terminate", node, "down"),
     losePower: (node: NodeId) => this.#perform("lose-power", node, "down"),
-    corrupt: async (node: NodeId, corruption: FileCorruption): Promise<Verification | null> => {
-      if (this.failures.empty?.includes(node)) return null;
-      this.corruptions.push(corruption);
-      return this.#perform("corrupt", node, "down");
-    },
-    crashAt: async (node: NodeId, [point]: readonly CrashPoint[]): Promise<Verification> => {
-      if (this.failures.empty?.includes(node))
-        return { holds: false, evidence: null, unsupported: `${node} made no call` };
-      const { holds } = await this.#perform("crash-at", node, "down");
-      return { holds, evidence: { ...point, call: `call ${point?.nth}` } };
-    },
-    restoreStaleChunk: (node: NodeId) => this.#perform("restore-stale-chunk", node, "down"),
     isCorrupted: (node: NodeId): boolean => this.failures.refuse?.includes(node) === true,
     restart: async (node: NodeId): Promise<Verification> => {
       const refuses = this.failures.refuse?.includes(node) === true;
@@ -93,19 +88,14 @@ export class FakeCluster implements Cluster {
     },
     pause: (node: NodeId) => this.#perform("pause", node, "paused"),
     resume: (node: NodeId) => this.#perform("resume", node, "running"),
-    freeze: (node: NodeId) => this.#perform("freeze", node, "frozen"),
-    thaw: (node: NodeId) => this.#perform("thaw", node, "running"),
     state: (node: NodeId): ProcessState => this.states.get(node) ?? "down",
   };
 
   readonly nodeFaults = {
-    inject: async (node: NodeId, nodeFault: NodeFault): Promise<Verification> => {
-      const key = `${node} ${nodeFault.kind}`;
-      await this.#begin("inject", key, node);
-      if (!this.failures.inject?.includes(node)) this.injected.set(key, nodeFault);
-      return this.#isInjected(key, true);
-    },
-    heal: async (node: NodeId, kind: NodeFault["kind"]): Promise<Verification> => {
+    inject: <Fault extends Injection>(node: NodeId, fault: Fault) =>
+      this.#inject(node, fault) as Promise<Injected<Fault>>,
+    heal: async (node: NodeId, kind: Injection["kind"]): Promise<Verification> => {
+      if (kind === "freeze") return this.#perform("thaw", node, "running");
       const key = `${node} ${kind}`;
       await this.#begin("healNode", key, node);
       if (!this.failures.healNode?.includes(node)) this.injected.delete(key);
@@ -139,6 +129,32 @@ export class FakeCluster implements Cluster {
 
   messageCounts() {
     return { sent: 0, delivered: 0, dropped: 0 };
+  }
+
+  async #inject(node: NodeId, nodeFault: Injection): Promise<Verification | null> {
+    const isEmpty = this.failures.empty?.includes(node);
+    switch (nodeFault.kind) {
+      case "freeze":
+        return this.#perform("freeze", node, "frozen");
+      case "stale-chunk":
+        return this.#perform("restore-stale-chunk", node, "down");
+      case "corruption":
+        if (isEmpty) return null;
+        this.corruptions.push(nodeFault.corruption);
+        return this.#perform("corrupt", node, "down");
+      case "crash-point": {
+        if (isEmpty) return { holds: false, evidence: null, unsupported: `${node} made no call` };
+        const [point] = nodeFault.points;
+        const { holds } = await this.#perform("crash-at", node, "down");
+        return { holds, evidence: { ...point, call: `call ${point?.nth}` } };
+      }
+      default: {
+        const key = `${node} ${nodeFault.kind}`;
+        await this.#begin("inject", key, node);
+        if (!this.failures.inject?.includes(node)) this.injected.set(key, nodeFault);
+        return this.#isInjected(key, true);
+      }
+    }
   }
 
   async #perform(action: string, node: NodeId, after: ProcessState): Promise<Verification> {

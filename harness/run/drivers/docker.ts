@@ -1,22 +1,20 @@
-import type { Capabilities } from "../../cluster/cluster.ts";
-import { probeDockerCapabilities } from "../../cluster/docker/capabilities.ts";
+import { probeDocker } from "../../cluster/docker/capabilities.ts";
 import { whyNoServerClocks } from "../../cluster/docker/clock/server-clock.ts";
 import { connectDaemon, type Daemon } from "../../cluster/docker/daemon.ts";
 import { createDockerCluster } from "../../cluster/docker/docker-cluster.ts";
+import { DOCKER_FAULTS } from "../../cluster/docker/docker-faults.ts";
 import { ensureImages, type ImageNames } from "../../cluster/docker/images/images.ts";
 import type { ServerInImage } from "../../cluster/docker/options.ts";
 import { dataFolderOf } from "../../cluster/docker/server-container.ts";
 import { sweepDeadRuns } from "../../cluster/docker/sweep.ts";
 import { whyNoStrace } from "../../cluster/docker/syscalls/strace.ts";
 import { inTrialRun } from "../../cluster/docker/trial-run.ts";
+import { capabilitiesOf } from "../../cluster/fault-table.ts";
 import { inImages } from "../../cluster/server/in-images.ts";
-import { initTimeoutMsOf } from "../../cluster/server/server.ts";
 import { assert } from "../../core/assert.ts";
-import { serverDiskFaults } from "../../core/faults/faults.ts";
 import type { Plan } from "../../core/plans/plan.ts";
-import { deriveSeed } from "../../core/random.ts";
-import { createRealClock } from "../../core/time/real-clock.ts";
 import type { System } from "../../system/system.ts";
+import { clusterOptionsOf } from "./cluster-options.ts";
 import type { Driver } from "./driver.ts";
 
 /**
@@ -35,37 +33,23 @@ export async function openDockerDriver(
     nodes.kind === "server"
       ? await inImages({ daemon, onProgress: printStatus }, base, nodes, settings)
       : null;
-  const [capabilities, clock, strace] = await Promise.all([
-    probeDockerCapabilities(daemon, image),
+  const [unmet, clock, strace] = await Promise.all([
+    probeDocker(daemon, image),
     servers && inTrialRun((runId) => whyNoServerClocks(daemon, image, runId)),
     servers && inTrialRun((runId) => whyNoStrace(daemon, image, runId)),
   ]);
-  const traced =
-    strace === null ? {} : { "crash-point": strace, "disk-error": strace, "disk-slow": strace };
+  const ofNodes = servers
+    ? { clock, strace, dataFolder: whyNoDisk(servers.server) }
+    : { server: SERVERS_ONLY };
+  const capabilities = capabilitiesOf(DOCKER_FAULTS, { ...unmet, ...ofNodes });
   return {
-    capabilities: servers
-      ? { ...capabilities, ...traced, ...disksOf(servers.server), clock }
-      : { ...capabilities, ...serverDiskFaults(SERVERS_ONLY) },
+    capabilities,
     stage({ plan }, folder) {
-      const clock = createRealClock();
-      const { latency, lossPpm, duplicatePpm, reorderPpm, bugs, settings } = plan;
-      const common = {
-        daemon,
-        image,
-        clock,
-        nodes: plan.nodes,
-        dataRoot: folder.nodesPath,
-        program: { bugs, settings },
-        seed: deriveSeed(plan.seed, "cluster"),
-        linkConditions: { latency, lossPpm, duplicatePpm, reorderPpm },
-        partitionPorts: plan.partitionPorts,
-      };
+      const common = { ...clusterOptionsOf(plan, folder), capabilities, daemon, image };
       const cluster = createDockerCluster(
-        servers
-          ? { ...common, ...servers, initTimeoutMs: initTimeoutMsOf(servers.server) }
-          : { ...common, entry: entryOf(nodes) },
+        servers ? { ...common, ...servers } : { ...common, entry: entryOf(nodes) },
       );
-      return { clock, cluster, play: (work) => work() };
+      return { clock: common.clock, cluster, play: (work) => work() };
     },
   };
 }
@@ -92,14 +76,7 @@ const SERVERS_ONLY =
   "only for servers; for a built-in system, use power-loss, which stalls its disk between a write and a sync";
 const NO_DISK = "this server has no persistent data: its definition names no data folder";
 
-/** Disables the disk faults for a server that has no data folder. */
-function disksOf(server: ServerInImage): Partial<Capabilities> {
+function whyNoDisk(server: ServerInImage): string | null {
   const roles = server.roles ? Object.values(server.roles) : [server];
-  if (roles.some((role) => dataFolderOf(role) !== undefined)) return {};
-  return {
-    "power-loss": NO_DISK,
-    corruption: NO_DISK,
-    "disk-full": NO_DISK,
-    ...serverDiskFaults(NO_DISK),
-  };
+  return roles.some((role) => dataFolderOf(role) !== undefined) ? null : NO_DISK;
 }

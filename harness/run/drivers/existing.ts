@@ -1,6 +1,7 @@
-import { PROJECT_CAPABILITIES, projectNodes } from "../../cluster/docker/project/project-nodes.ts";
-import { ADDRESS_CAPABILITIES, nodesAt } from "../../cluster/existing/addresses.ts";
+import { PROJECT_FAULTS, ProjectNodes } from "../../cluster/docker/project/project-nodes.ts";
+import { ADDRESS_FAULTS, nodesAt } from "../../cluster/existing/addresses.ts";
 import { ExistingCluster } from "../../cluster/existing/existing-cluster.ts";
+import { capabilitiesOf } from "../../cluster/fault-table.ts";
 import type { ExistingServer, Server } from "../../cluster/server/server.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { prepareDaemon } from "./docker.ts";
@@ -15,12 +16,12 @@ export async function openExistingDriver(
   const isProject = "project" in existing;
   const prepared = isProject ? await prepareDaemon(printStatus) : null;
   return {
-    capabilities: isProject ? PROJECT_CAPABILITIES : ADDRESS_CAPABILITIES,
+    capabilities: capabilitiesOf(isProject ? PROJECT_FAULTS : ADDRESS_FAULTS),
     stage({ plan: { nodes, partitionPorts, settings } }, folder) {
       const clock = createRealClock();
       const found =
         prepared && isProject
-          ? projectNodes({
+          ? new ProjectNodes({
               daemon: prepared.daemon,
               image: prepared.image,
               project: existing.project,

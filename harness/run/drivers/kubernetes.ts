@@ -1,10 +1,10 @@
-import type { LinkConditions } from "../../cluster/cluster.ts";
 import { ExistingCluster } from "../../cluster/existing/existing-cluster.ts";
+import { capabilitiesOf } from "../../cluster/fault-table.ts";
 import { listAll, podsPath } from "../../cluster/kubernetes/api.ts";
-import { OWNED_CAPABILITIES, workloadCapabilities } from "../../cluster/kubernetes/capabilities.ts";
 import { healNamespaces } from "../../cluster/kubernetes/heal.ts";
 import { RunImages } from "../../cluster/kubernetes/images.ts";
 import { connectKubectl } from "../../cluster/kubernetes/kubectl.ts";
+import { OWNED_FAULTS, WORKLOAD_FAULTS } from "../../cluster/kubernetes/kubernetes-faults.ts";
 import { KubernetesCluster } from "../../cluster/kubernetes/owned/kubernetes-cluster.ts";
 import type { Runs } from "../../cluster/kubernetes/owned/options.ts";
 import {
@@ -21,9 +21,8 @@ import type { KubernetesWorkloads, Server } from "../../cluster/server/server.ts
 import { assert } from "../../core/assert.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
-import { deriveSeed } from "../../core/random.ts";
-import { createRealClock } from "../../core/time/real-clock.ts";
 import type { System } from "../../system/system.ts";
+import { clusterOptionsOf } from "./cluster-options.ts";
 import type { Driver } from "./driver.ts";
 
 export interface KubernetesDriver extends Driver {
@@ -72,23 +71,12 @@ export async function openKubernetesDriver(
     ].map(indented),
   ];
   return {
-    capabilities: OWNED_CAPABILITIES,
+    capabilities: capabilitiesOf(OWNED_FAULTS),
     describe,
     stage({ plan }, folder) {
-      const clock = createRealClock();
-      const cluster = new KubernetesCluster({
-        kubectl,
-        image,
-        runs,
-        clock,
-        printStatus,
-        nodes: plan.nodes,
-        dataRoot: folder.nodesPath,
-        program: { bugs: plan.bugs, settings: plan.settings },
-        seed: deriveSeed(plan.seed, "cluster"),
-        linkConditions: conditionsOf(plan),
-        partitionPorts: plan.partitionPorts,
-      });
+      const options = clusterOptionsOf(plan, folder);
+      const { clock } = options;
+      const cluster = new KubernetesCluster({ ...options, kubectl, image, runs, printStatus });
       return { clock, cluster, play: announced(() => describe(plan), images, printStatus) };
     },
   };
@@ -113,13 +101,13 @@ export async function openWorkloadsDriver(
   for (const [role, selector] of Object.entries(roles))
     pods.set(role, (await listAll(kubectl, podsPath(namespace), selector, podSchema)).items);
   const bare = [...pods.values()].flat().find((it) => isActive(it) && !controllerKindOf(it));
-  const capabilities = workloadCapabilities(
+  const deletion =
     missing.length > 0
       ? `the user of the context ${context} lacks the RBAC permission to ${DELETE_PODS}`
       : bare
         ? `nothing would replace the pod ${bare.metadata.name}, because it has no controller`
-        : null,
-  );
+        : null;
+  const capabilities = capabilitiesOf(WORKLOAD_FAULTS, { deletion });
   const images = new RunImages(registry, printStatus);
   const image = await images.faultline();
   const describe = ({ faults, nodes }: Plan): readonly string[] => {
@@ -142,7 +130,7 @@ export async function openWorkloadsDriver(
     capabilities,
     describe,
     stage({ plan }, folder) {
-      const clock = createRealClock();
+      const { clock, ...options } = clusterOptionsOf(plan, folder);
       const existing = new WorkloadNodes({
         kubectl,
         workloads,
@@ -150,11 +138,8 @@ export async function openWorkloadsDriver(
         image,
         server,
         printStatus,
-        nodes: plan.nodes,
+        ...options,
         settings: plan.settings,
-        linkConditions: conditionsOf(plan),
-        partitionPorts: plan.partitionPorts,
-        dataRoot: folder.nodesPath,
       });
       const cluster = new ExistingCluster({ clock, server, existing });
       return { clock, cluster, play: announced(() => describe(plan), images, printStatus) };
@@ -173,10 +158,6 @@ function announced(
     await images.push();
     return work();
   };
-}
-
-function conditionsOf({ duplicatePpm, latency, lossPpm, reorderPpm }: Plan): LinkConditions {
-  return { latency, lossPpm, duplicatePpm, reorderPpm };
 }
 
 function indented(line: string): string {

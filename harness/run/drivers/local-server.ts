@@ -1,9 +1,10 @@
 import { copyFileSync, existsSync, rmSync } from "node:fs";
 import { basename, resolve } from "node:path";
+import type { UnmetNeeds } from "../../cluster/fault-table.ts";
 import type { LocalClusterOptions } from "../../cluster/local/options.ts";
 import { probeNetworks } from "../../cluster/local/probe-networks.ts";
 import { addressAt } from "../../cluster/network/namespaces.ts";
-import type { TrafficCapabilities } from "../../cluster/network/traffic-capabilities.ts";
+import type { TrafficNeed } from "../../cluster/network/traffic-faults.ts";
 import { logFilesOf } from "../../cluster/server/definition.ts";
 import { freePorts } from "../../cluster/server/free-ports.ts";
 import { missingProgram } from "../../cluster/server/missing-program.ts";
@@ -22,8 +23,8 @@ import type { System } from "../../system/system.ts";
 export interface LocalServer {
   readonly system: System;
   readonly server: Server;
-  /** The network faults that are available. */
-  readonly network: TrafficCapabilities;
+  /** What this machine lacks for network faults. */
+  readonly network: UnmetNeeds<TrafficNeed>;
   /** Free ports for all nodes if they share this machine's network. Null if each has its own namespace. */
   readonly ports: readonly number[] | null;
   /**
@@ -44,9 +45,9 @@ export async function localServer(
     assertVersions(role, settings);
     assertInstalled(system, role, settings);
   }
-  const network = server.sharesNetwork ? SHARED : await probeNetworks();
+  const network = server.sharesNetwork ? { filter: WHY_SHARED } : await probeNetworks();
   const mostPorts = Math.max(...rolesOf(server).map((role) => Object.keys(role.ports).length));
-  const ports = network.partition === null ? null : await freePorts(mostPorts * nodeCount);
+  const ports = network.filter === null ? null : await freePorts(mostPorts * nodeCount);
   return {
     system,
     server,
@@ -70,12 +71,6 @@ function assertInstalled(system: System, role: Role, settings: Plan["settings"])
 
 const WHY_SHARED =
   "needs containers: this server's nodes share this machine's network; use --on docker, or set sharesNetwork: false and run as root";
-const SHARED: TrafficCapabilities = {
-  partition: WHY_SHARED,
-  reset: WHY_SHARED,
-  packet: WHY_SHARED,
-  bandwidth: WHY_SHARED,
-};
 
 type ServerNodes = Pick<
   LocalClusterOptions,

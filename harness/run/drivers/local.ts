@@ -1,16 +1,16 @@
 import type { Capabilities } from "../../cluster/cluster.ts";
 import { whyNoClockSkew } from "../../cluster/common/vdso/probe-clocks.ts";
-import { localCapabilities, localServerCapabilities } from "../../cluster/local/capabilities.ts";
+import { capabilitiesOf } from "../../cluster/fault-table.ts";
 import { createLocalCluster } from "../../cluster/local/local-cluster.ts";
+import { BINARY_FAULTS, PROGRAM_FAULTS, SERVER_FAULTS } from "../../cluster/local/local-faults.ts";
 import type { LocalClusterOptions } from "../../cluster/local/options.ts";
 import { serveDefinition } from "../../cluster/server/definition-socket.ts";
 import { assert, assertNever } from "../../core/assert.ts";
 import type { Plan } from "../../core/plans/plan.ts";
-import { deriveSeed } from "../../core/random.ts";
-import { createRealClock } from "../../core/time/real-clock.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 import { WITHOUT_CERTIFICATES } from "../../node/without-certificates.ts";
 import type { System } from "../../system/system.ts";
+import { clusterOptionsOf } from "./cluster-options.ts";
 import type { Driver } from "./driver.ts";
 import { type LocalServer, localServer, serverNodes, tidyUpNodes } from "./local-server.ts";
 
@@ -34,19 +34,15 @@ export async function openLocalDriver(
   return {
     capabilities,
     stage({ plan, workload }, folder, observer) {
-      const clock = createRealClock();
+      const options = clusterOptionsOf(plan, folder);
+      const { clock, nodes } = options;
       const served = definition && serveDefinition(definition.server, definition.ports === null);
-      const { nodes, latency, lossPpm, duplicatePpm, reorderPpm, bugs, settings } = plan;
       const cluster = createLocalCluster({
-        nodes,
-        clock,
+        ...options,
         observer,
+        capabilities,
         ...howNodesStart(plan, served?.path ?? null),
         introduction: workload.introduction?.(plan),
-        dataRoot: folder.nodesPath,
-        program: { bugs, settings },
-        seed: deriveSeed(plan.seed, "cluster"),
-        linkConditions: { latency, lossPpm, duplicatePpm, reorderPpm },
       });
       const tidyUp = (): void => {
         served?.close();
@@ -80,7 +76,7 @@ async function preparationOf(
     case "program": {
       const command = { file: process.execPath, args: [compiledEntry(nodes.entry)] };
       return {
-        capabilities: localCapabilities("program"),
+        capabilities: capabilitiesOf(PROGRAM_FAULTS),
         howNodesStart: () => ({ command, nodeEnv: WITHOUT_CERTIFICATES }),
       };
     }
@@ -88,7 +84,7 @@ async function preparationOf(
       // As in Maelstrom, programs run in the current directory, because their arguments may be relative paths.
       const command = { file: nodes.path, args: nodes.args, folder: process.cwd() };
       return {
-        capabilities: localCapabilities("binary"),
+        capabilities: capabilitiesOf(BINARY_FAULTS),
         howNodesStart: ({ initTimeoutMs }) => ({
           command,
           isForeign: true,
@@ -99,7 +95,10 @@ async function preparationOf(
     case "server": {
       const local = await localServer(system, nodes, settings, nodeCount);
       return {
-        capabilities: localServerCapabilities(local.network, await whyNoClockSkew()),
+        capabilities: capabilitiesOf(SERVER_FAULTS, {
+          ...local.network,
+          clock: await whyNoClockSkew(),
+        }),
         howNodesStart: (plan, socket) => serverNodes(local, plan, socket),
         ...(local.isServed && { definition: local }),
       };

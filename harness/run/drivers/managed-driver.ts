@@ -56,7 +56,7 @@ export async function managedDriver(
         nodes: faultableNodes({ ...testCase.plan, nodes: inner.nodes }),
         processes: { ...supervisor.processes, restart: (node) => restart(node) },
         network: overridden(inner.network, { heal: () => healed(inner.network.heal()) }),
-        nodeFaults: overridden(inner.nodeFaults, {
+        nodeFaults: overridden(supervisor.nodeFaults, {
           heal: (...args) => healed(inner.nodeFaults.heal(...args)),
         }),
         incidents: () => supervisor.incidents(),

@@ -1,13 +1,14 @@
 import { expect, test } from "vitest";
 import { parseRunFlags } from "../../cli/run-flags.ts";
-import { localCapabilities } from "../../cluster/local/capabilities.ts";
+import { capabilitiesOf } from "../../cluster/fault-table.ts";
+import { PROGRAM_FAULTS } from "../../cluster/local/local-faults.ts";
 import { RUN_DEFAULTS } from "../plan/run-defaults.ts";
 import { builtInPlan, simulateBuiltIn } from "../testing/built-in.ts";
 
 /** Simulates the default `faultline run SYSTEM`, without invariants. */
 async function defaultRun(system: string, seed: number, more: object = {}) {
   const flags = parseRunFlags({ ...RUN_DEFAULTS, system, json: false, ...more });
-  const plan = builtInPlan(flags, seed, new Date(0), localCapabilities("program"));
+  const plan = builtInPlan(flags, seed, new Date(0), capabilitiesOf(PROGRAM_FAULTS));
   const { verdict } = await simulateBuiltIn({ ...plan, ignoresInvariants: true });
   return verdict;
 }

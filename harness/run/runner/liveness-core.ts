@@ -85,7 +85,7 @@ async function quorumsOf(
 
 async function keepOnly(cluster: Cluster, core: readonly NodeId[]): Promise<void> {
   await cluster.network.partition(grudgeAround(cluster.nodes, core));
-  await cluster.network.clog?.([]);
+  await cluster.network.clog([]);
   for (const node of core) {
     for (const kind of NODE_FAULTS) await cluster.nodeFaults.heal(node, kind);
     await revive(cluster, node);
@@ -102,7 +102,7 @@ function grudgeAround(nodes: readonly NodeId[], core: readonly NodeId[]): Grudge
   );
 }
 
-async function revive({ processes }: Cluster, node: NodeId): Promise<void> {
+async function revive({ nodeFaults, processes }: Cluster, node: NodeId): Promise<void> {
   const state = processes.state(node);
   switch (state) {
     case "running":
@@ -114,7 +114,7 @@ async function revive({ processes }: Cluster, node: NodeId): Promise<void> {
       await processes.resume(node);
       return;
     case "frozen":
-      await processes.thaw(node);
+      await nodeFaults.heal(node, "freeze");
       return;
     default:
       assertNever(state);

@@ -1,6 +1,8 @@
-import { probeDockerCapabilities } from "../../cluster/docker/capabilities.ts";
+import { probeDocker } from "../../cluster/docker/capabilities.ts";
 import { connectDaemon, type Daemon } from "../../cluster/docker/daemon.ts";
+import { DOCKER_FAULTS } from "../../cluster/docker/docker-faults.ts";
 import { findImages } from "../../cluster/docker/images/images.ts";
+import { capabilitiesOf } from "../../cluster/fault-table.ts";
 import { FaultlineError, messageOf } from "../../core/errors.ts";
 import { faultsOn } from "./faults.ts";
 import type { Finding } from "./finding.ts";
@@ -34,7 +36,7 @@ async function examineImages(daemon: Daemon): Promise<readonly Finding[]> {
 
 async function examineFaults(daemon: Daemon, image: string): Promise<Finding> {
   try {
-    return faultsOn("docker", await probeDockerCapabilities(daemon, image));
+    return faultsOn("docker", capabilitiesOf(DOCKER_FAULTS, await probeDocker(daemon, image)));
   } catch (thrown) {
     return unusable("faults, docker", thrown);
   }

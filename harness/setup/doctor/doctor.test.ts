@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { displayFaultName } from "../../api/compat/old-names.ts";
-import { localCapabilities } from "../../cluster/local/capabilities.ts";
+import { capabilitiesOf } from "../../cluster/fault-table.ts";
+import { PROGRAM_FAULTS } from "../../cluster/local/local-faults.ts";
 import { FAULT_NAMES } from "../../core/faults/faults.ts";
 import { examineClockLibrary } from "./clock-library.ts";
 import { condaServers, examineCondaServers } from "./conda-servers.ts";
@@ -34,7 +35,7 @@ it("tutorial: one line per finding, with its fix below", () => {
 });
 
 it("lists every fault of a driver, and gives each reason once", () => {
-  const able = localCapabilities("program");
+  const able = capabilitiesOf(PROGRAM_FAULTS);
   const faults = { ...able, cpu: "no cgroups", memory: "no cgroups", clock: "no libfaketime" };
   const finding = faultsOn("docker", faults);
   expect(finding.state).toBe("limited");

@@ -1,6 +1,7 @@
 import { displayFaultName } from "../../api/compat/old-names.ts";
 import type { Capabilities } from "../../cluster/cluster.ts";
-import { localCapabilities } from "../../cluster/local/capabilities.ts";
+import { capabilitiesOf } from "../../cluster/fault-table.ts";
+import { PROGRAM_FAULTS } from "../../cluster/local/local-faults.ts";
 import { FAULT_NAMES } from "../../core/faults/faults.ts";
 import type { Finding } from "./finding.ts";
 
@@ -19,5 +20,5 @@ export function faultsOn(driver: "local" | "docker", faults: Capabilities): Find
 }
 
 export function localFaults(): Finding {
-  return faultsOn("local", localCapabilities("program"));
+  return faultsOn("local", capabilitiesOf(PROGRAM_FAULTS));
 }

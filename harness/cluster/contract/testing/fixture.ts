@@ -1,11 +1,12 @@
-import { afterAll, beforeAll, describe } from "vitest";
+import { afterAll, beforeAll, describe, it } from "vitest";
 import type { Session } from "../../../client/client.ts";
 import { assert } from "../../../core/assert.ts";
 import type { FaultName } from "../../../core/faults/faults.ts";
+import { FAULT_NAMES } from "../../../core/faults/faults.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import type { Seed } from "../../../core/random.ts";
 import type { Json } from "../../../core/values/json.ts";
-import type { Cluster } from "../../cluster.ts";
+import type { Capabilities, Cluster } from "../../cluster.ts";
 import { expectBlockedLinks, waitUntil } from "./expectations.ts";
 import { PATIENT_MS } from "./timeouts.ts";
 
@@ -13,8 +14,8 @@ export interface ClusterUnderTest {
   readonly name: string;
   /** Creates a cluster, not yet started, whose nodes run `node/fixtures/fixture-program.ts`. */
   readonly createCluster: (spec: ClusterSpec) => Cluster | Promise<Cluster>;
-  /** The faults that this driver does not support on this machine. */
-  readonly skip?: readonly FaultName[];
+  /** The capabilities of the driver's table on this machine. They decide which cases run. */
+  readonly capabilities: Capabilities;
   /** Advances the cluster's virtual time until the work is done. Absent for clusters in real time. */
   readonly play?: (work: () => Promise<void>) => Promise<void>;
   /** Sleeps on the cluster's clock. */
@@ -23,6 +24,8 @@ export interface ClusterUnderTest {
   readonly mayKeepUnsynced?: boolean;
 }
 
+type Test = (name: string, work: () => Promise<void>) => void;
+
 interface ClusterSpec {
   readonly nodes: readonly NodeId[];
   readonly seed: Seed;
@@ -30,6 +33,8 @@ interface ClusterSpec {
 
 /** The fixture for the contract tests: a cluster per test or group of tests, and ways to wait on its clock. */
 export interface ContractFixture {
+  readonly capabilities: Capabilities;
+  /** The faults that the driver refuses. */
   readonly skip: readonly FaultName[];
   readonly mayKeepUnsynced: boolean;
   readonly inRealTime: boolean;
@@ -41,7 +46,10 @@ export interface ContractFixture {
   /** Runs after each test. A failed test's cluster is never reused. */
   readonly clear: (hasFailed: boolean) => Promise<void>;
   readonly play: (work: () => Promise<void>) => Promise<void>;
-  readonly played: (work: () => Promise<void>) => () => Promise<void>;
+  /** Declares a test that runs on the cluster's clock. */
+  readonly test: Test;
+  /** The same for a test that is skipped unless the driver supports these faults. */
+  readonly testWith: (...faults: readonly FaultName[]) => Test;
   readonly eventually: (
     holds: () => boolean | Promise<boolean>,
     state?: () => unknown,
@@ -57,7 +65,7 @@ export interface ContractFixture {
 }
 
 export function createContractFixture(driver: ClusterUnderTest): ContractFixture {
-  const { createCluster, skip = [], play = (work) => work(), sleep = realSleep } = driver;
+  const { capabilities, createCluster, play = (work) => work(), sleep = realSleep } = driver;
   let cluster: Cluster;
   let isUp = false;
   let isShared = false;
@@ -67,8 +75,13 @@ export function createContractFixture(driver: ClusterUnderTest): ContractFixture
   };
   const eventually: ContractFixture["eventually"] = (holds, state) =>
     waitUntil(sleep, holds, state);
+  const testWith: ContractFixture["testWith"] =
+    (...faults) =>
+    (name, work) =>
+      it.runIf(faults.every((fault) => capabilities[fault] === null))(name, () => play(work));
   return {
-    skip,
+    capabilities,
+    skip: FAULT_NAMES.filter((fault) => capabilities[fault] !== null),
     mayKeepUnsynced: driver.mayKeepUnsynced ?? false,
     inRealTime: driver.play === undefined,
     get cluster() {
@@ -102,7 +115,8 @@ export function createContractFixture(driver: ClusterUnderTest): ContractFixture
       if (hasFailed || !isShared) await stop();
     },
     play,
-    played: (work) => () => play(work),
+    test: testWith(),
+    testWith,
     eventually,
     expectBlocked: (session, blocked, what) =>
       expectBlockedLinks(eventually, cluster, session, blocked, what),

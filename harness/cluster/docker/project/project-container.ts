@@ -65,8 +65,16 @@ export class ProjectContainer {
     this.#watching.abort();
   }
 
+  kill(): Promise<Verification> {
+    return this.#end("SIGKILL");
+  }
+
+  terminate(): Promise<Verification> {
+    return this.#end("SIGTERM");
+  }
+
   /** Docker does not apply a restart policy to a container that was stopped in this way. */
-  end(signal: "SIGKILL" | "SIGTERM"): Promise<Verification> {
+  #end(signal: "SIGKILL" | "SIGTERM"): Promise<Verification> {
     return this.#queue.take(async () => {
       this.stopWatching();
       if (this.#state === "paused") await this.#setPaused(false);
@@ -95,8 +103,12 @@ export class ProjectContainer {
     });
   }
 
-  setPaused(isPaused: boolean): Promise<Verification> {
-    return this.#queue.take(() => this.#setPaused(isPaused));
+  pause(): Promise<Verification> {
+    return this.#queue.take(() => this.#setPaused(true));
+  }
+
+  resume(): Promise<Verification> {
+    return this.#queue.take(() => this.#setPaused(false));
   }
 
   /** Runs the service's health check now, because Docker's next run can be 30 seconds away. Null if it has none. */

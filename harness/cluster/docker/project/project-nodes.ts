@@ -4,11 +4,11 @@ import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { assert } from "../../../core/assert.ts";
 import { messageOf } from "../../../core/errors.ts";
-import { ADMINISTRATIVE_FAULTS } from "../../../core/faults/faults.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import type { ProcessState, Verification } from "../../cluster.ts";
+import { PROCESS_FAULTS } from "../../common/process-faults.ts";
 import type { ExistingEvents, ExistingNodes } from "../../existing/existing-cluster.ts";
-import { capabilitiesOf, unsupportedFaults } from "../../existing/unsupported.ts";
+import { type FaultTable, faultControls, PARTITION } from "../../fault-table.ts";
 import { dependenciesOf, portsOf, roleOf } from "../../server/roles.ts";
 import {
   addressOf,
@@ -41,48 +41,28 @@ export interface ProjectOptions {
   readonly printStatus: (message: string) => void;
 }
 
-const WHY = "it works only on containers that Faultline created";
 const LOG_LINES = 100_000;
 const LAST_LINES = 20;
 const READY_TIMEOUT_MS = 10_000;
 const POLL_MS = 200;
 
 /** The faults that can be injected into a user's containers and fully reverted. */
-export const PROJECT_CAPABILITIES = capabilitiesOf(
-  ["partition", "kill", "terminate", "pause", ...ADMINISTRATIVE_FAULTS],
-  WHY,
-);
+export const PROJECT_FAULTS: FaultTable<{ readonly node: ProjectContainer }, ProjectNetwork> = {
+  ...PROCESS_FAULTS,
+  partition: PARTITION,
+  otherwise: "it works only on containers that Faultline created",
+};
 
 /** Uses the services of a Compose project as nodes. They are partitioned, killed and paused, but never removed. */
-export function projectNodes(options: ProjectOptions): ExistingNodes {
-  const project = new Project(options);
-  const { processes, ...others } = unsupportedFaults(WHY, (node: NodeId = "") =>
-    project.state(node),
-  );
-  return {
-    driver: "docker",
-    nodes: options.nodes,
-    network: {
-      partition: (grudge) => project.network.partition(grudge),
-      heal: () => project.network.partition(new Map()),
-    },
-    processes: {
-      ...processes,
-      kill: (node) => project.of(node).end("SIGKILL"),
-      terminate: (node) => project.of(node).end("SIGTERM"),
-      restart: (node) => project.restart(node),
-      pause: (node) => project.of(node).setPaused(true),
-      resume: (node) => project.of(node).setPaused(false),
-    },
-    ...others,
-    open: (events) => project.open(events),
-    dependenciesOf: (node) => project.dependenciesOf(node),
-    endpointOf: (node) => project.endpointOf(node),
-    release: () => project.release(),
-  };
-}
-
-class Project {
+export class ProjectNodes implements ExistingNodes {
+  readonly driver = "docker";
+  readonly nodes: readonly NodeId[];
+  readonly controls = faultControls(PROJECT_FAULTS, {
+    links: () => this.network,
+    node: (id) => ({ node: this.of(id) }),
+    restart: (id) => this.restart(id),
+    state: (id) => this.state(id),
+  });
   readonly #options: ProjectOptions;
   readonly #runId = randomUUID().replaceAll("-", "").slice(0, 12);
   readonly #containers = new Map<NodeId, ProjectContainer>();
@@ -94,6 +74,7 @@ class Project {
 
   constructor(options: ProjectOptions) {
     this.#options = options;
+    this.nodes = options.nodes;
   }
 
   get network(): ProjectNetwork {
@@ -182,7 +163,7 @@ class Project {
     const restoring = new Map<NodeId, Promise<void>>();
     const restore = async (node: NodeId): Promise<void> => {
       await Promise.allSettled(this.dependenciesOf(node).map(restored));
-      if (this.state(node) === "paused") await this.of(node).setPaused(false);
+      if (this.state(node) === "paused") await this.of(node).resume();
       if (this.state(node) === "down") await this.restart(node);
     };
     const restored = (node: NodeId): Promise<void> => {

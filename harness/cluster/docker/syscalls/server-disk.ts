@@ -52,7 +52,7 @@ export class ServerDisk {
     return this.#active?.kind === "disk-error" && (this.#strace?.count ?? 0) > 0;
   }
 
-  /** See `Processes.crashAt`. */
+  /** Stops the first process that reaches one of the points, and cuts the power. The evidence names the call. */
   async crashAt(points: readonly CrashPoint[], withinMs: number): Promise<Verification> {
     this.#assertUntraced();
     const mayKeepMetadata = points.some(keepsMetadata);
@@ -78,7 +78,7 @@ export class ServerDisk {
     }
   }
 
-  /** See `Processes.restoreStaleChunk`. */
+  /** Watches the files for a second, and gives one chunk that changed its old contents back. */
   async restoreStaleChunk(seed: Seed): Promise<Verification> {
     await this.#disk.snapshot();
     await sleep(STALE_MS);

@@ -1,11 +1,11 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { FAULT_NAMES } from "../../../core/faults/faults.ts";
 import { createRealClock } from "../../../core/time/real-clock.ts";
 import { describeCluster } from "../../cluster.contract.ts";
-import { OWNED_CAPABILITIES } from "../capabilities.ts";
+import { capabilitiesOf } from "../../fault-table.ts";
 import { connectKubectl } from "../kubectl.ts";
+import { OWNED_FAULTS } from "../kubernetes-faults.ts";
 import { useSealedCluster } from "../testing/use-sealed-cluster.ts";
 import { KubernetesCluster } from "./kubernetes-cluster.ts";
 
@@ -13,7 +13,7 @@ const sealed = useSealedCluster();
 
 describeCluster({
   name: "kubernetes",
-  skip: FAULT_NAMES.filter((fault) => OWNED_CAPABILITIES[fault] !== null),
+  capabilities: capabilitiesOf(OWNED_FAULTS),
   createCluster: async ({ nodes, seed }) =>
     new KubernetesCluster({
       kubectl: await connectKubectl("admin"),

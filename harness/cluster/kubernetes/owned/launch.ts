@@ -1,7 +1,8 @@
 import type { NodeId } from "../../../core/ids.ts";
-import { deriveSeed } from "../../../core/random.ts";
 import { NODE_SETTINGS_VARIABLE, type NodeSettings } from "../../../node/node-settings.ts";
-import { CLIENT_PORT, COMPILED_ROOT, PEER_PORT } from "../../docker/options.ts";
+import type { CommonSettings } from "../../common/real-cluster.ts";
+import { CLIENT_PORT, PEER_PORT } from "../../containers/container-cluster.ts";
+import { COMPILED_ROOT } from "../../docker/options.ts";
 import { launchOf, roleOf } from "../../server/roles.ts";
 import type { ServerAddress } from "../../server/server.ts";
 import { AGENT_DATA_FOLDER } from "../agent/protocol.ts";
@@ -26,13 +27,14 @@ export interface Launch {
 export interface Start {
   readonly node: ServerAddress;
   readonly nodes: readonly ServerAddress[];
-  readonly incarnation: number;
-  readonly isByzantine: boolean;
+  readonly common: CommonSettings;
 }
 
-export function launchFor(options: KubernetesClusterOptions, start: Start): Launch {
-  const { image, program: { bugs = [], settings = {} } = {}, runs, seed } = options;
-  const { incarnation, isByzantine, node, nodes } = start;
+export function launchFor(
+  { image, runs }: KubernetesClusterOptions,
+  { common, node, nodes }: Start,
+): Launch {
+  const { bugs, settings } = common;
   if (runs.server) {
     const { dataFolder, isImageWhole } = roleOf(runs.server, node.name);
     const own = launchOf(runs.server, {
@@ -46,16 +48,8 @@ export function launchFor(options: KubernetesClusterOptions, start: Start): Laun
     return { ...own, command, image: runs.imageOf(node.name), dataFolder, isConfined: false };
   }
   const hosts: Record<NodeId, string> = Object.fromEntries(nodes.map((it) => [it.name, it.host]));
-  const nodeSettings: NodeSettings = {
-    bugs,
-    settings,
-    dataFolder: AGENT_DATA_FOLDER,
-    seed: deriveSeed(seed, "node", node.name, incarnation),
-    clock: { offsetMs: 0, driftPpm: 0 },
-    diskFull: false,
-    ...(isByzantine && { isByzantine }),
-    tcp: { peerPort: PEER_PORT, clientPort: CLIENT_PORT, hosts },
-  };
+  const tcp = { peerPort: PEER_PORT, clientPort: CLIENT_PORT, hosts };
+  const nodeSettings: NodeSettings = { ...common, dataFolder: AGENT_DATA_FOLDER, tcp };
   return {
     image,
     command: ["node", `${COMPILED_ROOT}/${runs.entry}`],

@@ -2,16 +2,10 @@ import { randomUUID } from "node:crypto";
 import path from "node:path";
 import { assert } from "../../../core/assert.ts";
 import type { NodeId } from "../../../core/ids.ts";
-import type {
-  Capabilities,
-  LinkConditions,
-  Network,
-  NodeFaults,
-  Processes,
-} from "../../cluster.ts";
+import type { Capabilities, Grudge, LinkConditions } from "../../cluster.ts";
 import { within } from "../../common/within.ts";
 import type { ExistingEvents, ExistingNodes } from "../../existing/existing-cluster.ts";
-import { unable } from "../../existing/unsupported.ts";
+import { type FaultControls, faultControls } from "../../fault-table.ts";
 import { dependenciesOf, isNodeOf, portsOf, roleNameOf } from "../../server/roles.ts";
 import {
   addressOf,
@@ -20,10 +14,10 @@ import {
   type PlacedEndpoint,
   type Server,
 } from "../../server/server.ts";
-import { nodeFaultsOf, refusedProcessFaults } from "../capabilities.ts";
 import { ClientPorts } from "../client-ports.ts";
 import type { Image } from "../containers.ts";
 import type { Kubectl } from "../kubectl.ts";
+import { WORKLOAD_FAULTS } from "../kubernetes-faults.ts";
 import { controllerKindOf, isActive } from "../pod.ts";
 import { PodNetwork } from "../pod-network.ts";
 import { PodWatch } from "../pod-watch.ts";
@@ -47,8 +41,6 @@ export interface WorkloadOptions {
   readonly printStatus: (message: string) => void;
 }
 
-/** Never 0: a forced deletion lets a StatefulSet start the replacement while the old pod still runs. */
-const GRACE_SECONDS = { kill: 1, terminate: 10 };
 const SCHEDULING_MS = 10_000;
 const RELEASE_TIMEOUT_MS = 10_000;
 const OPEN_ROUTES = [
@@ -59,9 +51,7 @@ const OPEN_ROUTES = [
 export class WorkloadNodes implements ExistingNodes {
   readonly driver = "kubernetes";
   readonly nodes: readonly NodeId[];
-  readonly network: Network;
-  readonly processes: Processes;
-  readonly nodeFaults: NodeFaults;
+  readonly controls: FaultControls;
   readonly #options: WorkloadOptions;
   readonly #network: PodNetwork;
   readonly #ports: ClientPorts;
@@ -95,22 +85,17 @@ export class WorkloadNodes implements ExistingNodes {
       placeOf: (node) => this.#of(node).place,
     });
     this.#network = network;
-    this.network = {
-      partition: async (grudge) => ({ ...(await network.partition(grudge)), gaps: OPEN_ROUTES }),
-      heal: () => network.partition(new Map()),
+    const partition = async (grudge: Grudge) => ({
+      ...(await network.partition(grudge)),
+      gaps: OPEN_ROUTES,
+    });
+    const targets = {
+      links: () => ({ partition }),
+      node: (id: NodeId) => ({ id, network, node: this.#of(id) }),
+      restart: (id: NodeId) => this.#of(id).restart(),
+      state: (id: NodeId) => this.#members.get(id)?.state ?? "down",
     };
-    const deleting = (fault: keyof typeof GRACE_SECONDS) => (node: NodeId) => {
-      const why = capabilities[fault];
-      return why === null ? this.#of(node).delete(GRACE_SECONDS[fault]) : unable(why);
-    };
-    this.processes = {
-      ...refusedProcessFaults(capabilities),
-      kill: deleting("kill"),
-      terminate: deleting("terminate"),
-      restart: (node) => this.#of(node).restart(),
-      state: (node) => this.#members.get(node)?.state ?? "down",
-    };
-    this.nodeFaults = nodeFaultsOf(network, capabilities);
+    this.controls = faultControls(WORKLOAD_FAULTS, targets, capabilities);
   }
 
   async open(events: ExistingEvents): Promise<void> {
@@ -136,7 +121,7 @@ export class WorkloadNodes implements ExistingNodes {
     await Promise.all([...this.#members.values()].map((member) => member.open()));
     await this.#ports.open(this.nodes);
     for (const node of this.nodes) this.#hasMoved(node);
-    const { evidence, holds } = await this.network.heal();
+    const { evidence, holds } = await this.controls.network.heal();
     if (!holds)
       printStatus(
         `Some pods cannot reach each other even without faults, perhaps because of a NetworkPolicy, so partitions cannot be verified: ${Object(evidence).disagreeing}`,

@@ -89,7 +89,7 @@ async function injectFaults({ clock }: World, cluster: Cluster, rng: Random): Pr
       () => network.heal(),
       () => processes.kill(node),
       () => processes.losePower(node),
-      () => processes.corrupt(node, corruption),
+      () => cluster.nodeFaults.inject(node, { kind: "corruption", corruption }),
       () => processes.pause(node),
       () => nodeFaults.inject(node, { kind: "packet", conditions }),
       () => nodeFaults.inject(node, { kind: "clock", offsetMs: 5_000, driftPpm: 200 }),

@@ -1,19 +1,17 @@
 import { explicitClogsSchema } from "../../explicit-values.ts";
 import type { Fault } from "../../fault.ts";
 import { shrinkingOf, withOneLess } from "../../shrinking.ts";
-import { ClogNemesis, START_CLOG, STOP_CLOG } from "./clog-nemesis.ts";
+import { CLOG_OPERATIONS, ClogNemesis } from "./clog-nemesis.ts";
 import { CLOG_TARGETS } from "./random-clogs.ts";
 
 export const clog: Fault = {
-  name: "clog",
+  ...CLOG_OPERATIONS,
   summary: "Holds back messages on links between nodes for a while, then delivers them late.",
   needsLinks: true,
   onlyDegrades: true,
   targets: CLOG_TARGETS,
   otherTargets: ["all"],
   firstTargets: ["link", "leader"],
-  start: START_CLOG,
-  stop: STOP_CLOG,
   shrinking: shrinkingOf(explicitClogsSchema, {
     on(value, isKept) {
       const clogs = value.clogs.filter(({ from, to }) => isKept(from) && isKept(to));

@@ -4,11 +4,7 @@ import {
   FAKE_ADMINISTRATION,
   instantClock,
 } from "../../testing/administered-cluster.ts";
-import {
-  LEADER_TRANSFER,
-  LeaderTransferNemesis,
-  STOP_LEADER_TRANSFER,
-} from "./leader-transfer-nemesis.ts";
+import { LeaderTransferNemesis } from "./leader-transfer-nemesis.ts";
 
 function start() {
   const cluster = new AdministeredCluster(5);
@@ -24,7 +20,7 @@ function start() {
 
 test("tutorial: another member becomes the leader, and there is nothing to undo", async () => {
   const { invoke } = start();
-  const record = await invoke(LEADER_TRANSFER, { target: "member" });
+  const record = await invoke("hand-over", { target: "member" });
   expect(record).toMatchObject({ fault: "hand-over", outcome: "installed", target: "member" });
   const [, to = "none"] = record.nodes;
   expect(["n2", "n3"]).toContain(to);
@@ -33,7 +29,7 @@ test("tutorial: another member becomes the leader, and there is nothing to undo"
     evidence: { leaders: [to] },
     description: `leadership transfer from n1 to ${to}: ${to} is the leader`,
   });
-  expect(await invoke(STOP_LEADER_TRANSFER, null)).toMatchObject({
+  expect(await invoke("stop-hand-over", null)).toMatchObject({
     phase: "stop",
     outcome: "healed",
   });
@@ -43,34 +39,34 @@ test("the transfer is skipped if the leader stays the same, regardless of its re
   const { cluster, invoke } = start();
   const value = { handOver: { ask: "n1", to: "n3" } };
   cluster.answers.set("n1", 11);
-  expect(await invoke(LEADER_TRANSFER, value)).toMatchObject({
+  expect(await invoke("hand-over", value)).toMatchObject({
     outcome: "skipped",
     target: "explicit",
     effect: value,
     description: "leadership transfer from n1 to n3: refused (n1: not now)",
   });
   cluster.answers.set("n1", "never");
-  expect((await invoke(LEADER_TRANSFER, value)).description).toContain("open (n1 did not answer");
+  expect((await invoke("hand-over", value)).description).toContain("open (n1 did not answer");
 });
 
 test("the transfer is skipped if there is no leader or no successor", async () => {
   const { cluster, invoke } = start();
   cluster.states.set("n2", "down").set("n3", "paused");
-  const alone = await invoke(LEADER_TRANSFER, { target: "member" });
+  const alone = await invoke("hand-over", { target: "member" });
   expect(alone).toMatchObject({ outcome: "skipped", description: "n1 is the only running member" });
   cluster.states.set("n1", "down");
-  const headless = await invoke(LEADER_TRANSFER, { target: "member" });
+  const headless = await invoke("hand-over", { target: "member" });
   expect(headless.description).toBe("no running node reports being the leader");
-  const stranger = await invoke(LEADER_TRANSFER, { handOver: { ask: "n9", to: "n1" } });
+  const stranger = await invoke("hand-over", { handOver: { ask: "n9", to: "n1" } });
   expect(stranger.description).toBe("cannot request a leadership transfer from n9 to n1");
 });
 
 test("a transfer in progress is reported", async () => {
   const { nemesis, invoke } = start();
-  const done = invoke(LEADER_TRANSFER, { target: "member" });
+  const done = invoke("hand-over", { target: "member" });
   while (nemesis.underWay() === null) await Promise.resolve();
   const begun = nemesis.underWay();
   const { effect } = await done;
-  expect(begun).toMatchObject({ f: LEADER_TRANSFER, record: { outcome: "skipped", effect } });
+  expect(begun).toMatchObject({ f: "hand-over", record: { outcome: "skipped", effect } });
   expect(nemesis.underWay()).toBeNull();
 });

@@ -5,7 +5,7 @@ import {
   FAKE_ADMINISTRATION,
   instantClock,
 } from "../../testing/administered-cluster.ts";
-import { CHANGE_MEMBERS, MembershipNemesis, RESTORE_MEMBERS } from "./membership-nemesis.ts";
+import { MembershipNemesis } from "./membership-nemesis.ts";
 
 function start(...leaders: readonly string[]) {
   const cluster = new AdministeredCluster(5);
@@ -21,10 +21,10 @@ function start(...leaders: readonly string[]) {
     cluster,
     meanwhile,
     nemesis,
-    change: (target: string) => nemesis.invoke(CHANGE_MEMBERS, { target }),
+    change: (target: string) => nemesis.invoke("change-members", { target }),
     ask: (...changes: readonly { ask: string; add: string[]; remove: string[] }[]) =>
-      nemesis.invoke(CHANGE_MEMBERS, { changes }),
-    restore: () => nemesis.invoke(RESTORE_MEMBERS, null),
+      nemesis.invoke("change-members", { changes }),
+    restore: () => nemesis.invoke("restore-members", null),
   };
 }
 
@@ -129,7 +129,7 @@ test("if nodes may be lost, an unsafe change is replaced, and a removal from thr
   const administered = { administration: FAKE_ADMINISTRATION, membersAtStart, clock };
   const nemesis = new MembershipNemesis(cluster, 7, administered, ["n3"]);
   // Every node is a member, so none can join. Without n1 or n2, losing n3 would leave no majority.
-  const record = await nemesis.invoke(CHANGE_MEMBERS, { target: "join" });
+  const record = await nemesis.invoke("change-members", { target: "join" });
   expect(record).toMatchObject({
     outcome: "installed",
     nodes: ["n3"],
@@ -186,6 +186,6 @@ test("a change in progress is reported", async () => {
   while (nemesis.underWay() === null) await Promise.resolve();
   const begun = nemesis.underWay();
   const { effect } = await done;
-  expect(begun).toMatchObject({ f: CHANGE_MEMBERS, record: { outcome: "skipped", effect } });
+  expect(begun).toMatchObject({ f: "change-members", record: { outcome: "skipped", effect } });
   expect(nemesis.underWay()).toBeNull();
 });

@@ -1,14 +1,13 @@
 import type { Cluster } from "../../../cluster/cluster.ts";
-import { HarnessError } from "../../../core/errors.ts";
 import type { FaultRecord } from "../../../core/faults/faults.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../../core/ids.ts";
 import { random, type Seed } from "../../../core/random.ts";
-import type { Json } from "../../../core/values/json.ts";
 import type { NodeView } from "../../../node/program.ts";
 import type { Administered } from "../../admin-requests.ts";
-import { parseTargetSpec, type TargetSpecFormat } from "../../attempt.ts";
+import type { TargetSpec } from "../../attempt.ts";
 import { EXPLICIT } from "../../explicit-values.ts";
-import type { Nemesis, UnderWay } from "../../package.ts";
+import { FaultNemesis } from "../../fault-nemesis.ts";
+import type { UnderWay } from "../../package.ts";
 import { awaitLeaders } from "../../processes/timing.ts";
 import { findLeaders } from "../../targets.ts";
 import { viewsOf } from "../../views.ts";
@@ -31,18 +30,20 @@ import {
 } from "./membership-requests.ts";
 import { leadersIn, requestRivalChanges } from "./membership-rivals.ts";
 
-export const CHANGE_MEMBERS = "change-members";
-export const RESTORE_MEMBERS = "restore-members";
+export const MEMBERSHIP_OPERATIONS = {
+  name: "membership",
+  start: "change-members",
+  stop: "restore-members",
+} as const;
 
-const SPEC_FORMAT: TargetSpecFormat<
-  MembershipTarget,
-  { readonly changes: readonly RequestedChange[] }
-> = {
+const FORMAT = {
+  ...MEMBERSHIP_OPERATIONS,
   targets: MEMBERSHIP_TARGETS,
   explicit: explicitChangesSchema,
   example: '{"changes":[{"ask":"n1","add":["n4"],"remove":[]}]}',
 };
 
+type ExplicitChanges = { readonly changes: readonly RequestedChange[] };
 type Views = ReadonlyMap<NodeId, NodeView>;
 
 /**
@@ -53,13 +54,10 @@ type Views = ReadonlyMap<NodeId, NodeView>;
  * A change that is refused or times out is recorded as skipped, because the system may decide when to allow changes.
  * The record of a timed-out change notes that it may still take effect.
  */
-export class MembershipNemesis implements Nemesis {
-  readonly #cluster: Cluster;
-  readonly #seed: Seed;
+export class MembershipNemesis extends FaultNemesis<MembershipTarget, ExplicitChanges> {
   readonly #administered: Administered;
   readonly #requests: MembershipRequests;
   readonly #endangered: readonly NodeId[];
-  #starts = 0;
   /** When the latest start operation was invoked. */
   #startedNs: TimeNs = 0;
   #target = "none";
@@ -74,21 +72,18 @@ export class MembershipNemesis implements Nemesis {
     administered: Administered,
     endangered: readonly NodeId[] = [],
   ) {
+    super(FORMAT, cluster, seed);
     this.#endangered = endangered;
-    this.#cluster = cluster;
-    this.#seed = seed;
     this.#administered = administered;
     this.#requests = new MembershipRequests(cluster, administered);
   }
 
-  async invoke(f: string, value: Json): Promise<FaultRecord> {
-    if (f === RESTORE_MEMBERS) return this.#restore();
-    if (f !== CHANGE_MEMBERS)
-      throw new HarnessError(`The membership nemesis has no operation '${f}'`);
-    const spec = parseTargetSpec(f, value, SPEC_FORMAT);
-    const start = this.#starts++;
+  protected async start(
+    spec: TargetSpec<MembershipTarget, ExplicitChanges>,
+    start: number,
+  ): Promise<FaultRecord> {
     this.#startedNs = this.#administered.clock.now();
-    this.#target = spec.kind === "explicit" ? EXPLICIT : spec.target;
+    this.#target = spec.target;
     try {
       if (spec.kind === "explicit") return await this.#explicit(spec.explicit.changes);
       return await (spec.target === "rivals"
@@ -102,23 +97,13 @@ export class MembershipNemesis implements Nemesis {
   underWay(): UnderWay | null {
     const { asked } = this.#requests;
     if (asked.length === 0) return null;
-    return {
-      f: CHANGE_MEMBERS,
-      record: {
-        fault: "membership",
-        phase: "start",
-        outcome: "skipped",
-        target: this.#target,
-        nodes: [],
-        evidence: null,
-        effect: changesAsJson(asked),
-        description: `${asked.map(changeText).join("; ")}, in progress when the run ended`,
-      },
-    };
+    const description = `${asked.map(changeText).join("; ")}, in progress when the run ended`;
+    const record = { ...this.skipped(this.#target, description), effect: changesAsJson(asked) };
+    return { f: FORMAT.start, record };
   }
 
   async #explicit(changes: readonly RequestedChange[]): Promise<FaultRecord> {
-    const possible = possibleOn(this.#cluster.nodes, changes);
+    const possible = possibleOn(this.cluster.nodes, changes);
     return this.#recorded(
       EXPLICIT,
       await Promise.all(possible.map((each) => this.#requests.ask(each))),
@@ -127,7 +112,7 @@ export class MembershipNemesis implements Nemesis {
 
   async #randomChanges(target: MembershipTarget, start: number): Promise<FaultRecord> {
     await this.#leaders(start);
-    const views = await viewsOf(this.#cluster);
+    const views = await viewsOf(this.cluster);
     const asked = this.#recipients(views, start).map(async (node) => {
       const change = this.#pickChange(target, start, node, views);
       return typeof change === "string" ? change : this.#requestNow(change);
@@ -145,8 +130,8 @@ export class MembershipNemesis implements Nemesis {
   async #leaders(start: number): Promise<readonly NodeId[]> {
     const { administration, clock } = this.#administered;
     if (!administration.transferRequest) return [];
-    const stream = random(this.#seed, "membership", start, "election");
-    return awaitLeaders(this.#cluster, stream, clock);
+    const stream = random(this.seed, "membership", start, "election");
+    return awaitLeaders(this.cluster, stream, clock);
   }
 
   /** Records the results. Reverts a change that left too few members to survive a failure. */
@@ -173,10 +158,10 @@ export class MembershipNemesis implements Nemesis {
 
   async #rivals(start: number): Promise<FaultRecord> {
     const asked = await requestRivalChanges({
-      cluster: this.#cluster,
+      cluster: this.cluster,
       clock: this.#administered.clock,
       asking: this.#requests,
-      stream: random(this.#seed, "membership", start, "rivals"),
+      stream: random(this.seed, "membership", start, "rivals"),
       draw: (node, views) => this.#pickChange("rivals", start, node, views),
     });
     return this.#recordAndRevertIfUnsafe("rivals", start, asked);
@@ -186,7 +171,7 @@ export class MembershipNemesis implements Nemesis {
   #recipients(views: Views, start: number): readonly NodeId[] {
     const leaders = leadersIn(views);
     if (leaders.length > 0 || this.#administered.administration.transferRequest) return leaders;
-    return random(this.#seed, "membership", start, "ask")
+    return random(this.seed, "membership", start, "ask")
       .shuffle([...views.keys()])
       .slice(0, 1);
   }
@@ -200,17 +185,13 @@ export class MembershipNemesis implements Nemesis {
     const members = this.#requests.membersBy(views.get(asked));
     if (members === null) return `${asked} does not report its members`;
     const situation = {
-      nodes: this.#cluster.nodes,
+      nodes: this.cluster.nodes,
       running: new Set(views.keys()),
       endangered: this.#endangered,
       members,
       asked,
     };
-    return randomMembershipChange(
-      target,
-      situation,
-      random(this.#seed, "membership", start, asked),
-    );
+    return randomMembershipChange(target, situation, random(this.seed, "membership", start, asked));
   }
 
   async #recorded(
@@ -220,10 +201,10 @@ export class MembershipNemesis implements Nemesis {
     return membershipRecord(target, results, await this.#requests.reportedMembers());
   }
 
-  async #restore(): Promise<FaultRecord> {
+  protected override async stop(): Promise<FaultRecord> {
     const { administration } = this.#administered;
-    const [leader] = await findLeaders(this.#cluster);
-    const [anyNode] = administration.transferRequest ? [] : (await viewsOf(this.#cluster)).keys();
+    const [leader] = await findLeaders(this.cluster);
+    const [anyNode] = administration.transferRequest ? [] : (await viewsOf(this.cluster)).keys();
     const { answer, wanted } = await this.#requests.requestRestore(leader ?? anyNode);
     const reported = await this.#requests.reportedMembers();
     const holds = answer.kind === "done" && isReportedByMajority(reported, wanted);

@@ -1,18 +1,17 @@
 import type { Cluster, Grudge } from "../../../cluster/cluster.ts";
-import { HarnessError } from "../../../core/errors.ts";
 import type { FaultRecord } from "../../../core/faults/faults.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import { type Random, random, type Seed } from "../../../core/random.ts";
 import type { Clock } from "../../../core/time/clock.ts";
 import type { Json } from "../../../core/values/json.ts";
-import { attempt, parseTargetSpec, type TargetSpec, type TargetSpecFormat } from "../../attempt.ts";
+import { attempt, type TargetSpec } from "../../attempt.ts";
 import {
-  EXPLICIT,
+  type EXPLICIT,
   type ExplicitPartition,
   explicitPartitionSchema,
   ofNodes,
 } from "../../explicit-values.ts";
-import type { Nemesis } from "../../package.ts";
+import { FaultNemesis } from "../../fault-nemesis.ts";
 import { awaitLeaders, awaitPendingWrites } from "../../processes/timing.ts";
 import { findLeaders, targetSize } from "../../targets.ts";
 import { describedGrudge } from "./describe-grudge.ts";
@@ -34,16 +33,18 @@ export const PARTITION_TARGETS = [
 export const OTHER_PARTITION_TARGETS = ["minority", "all"] as const;
 export type PartitionTarget = (typeof PARTITION_TARGETS | typeof OTHER_PARTITION_TARGETS)[number];
 
-export const START_PARTITION = "start-partition";
-export const STOP_PARTITION = "stop-partition";
+export const PARTITION_OPERATIONS = {
+  name: "partition",
+  start: "start-partition",
+  stop: "stop-partition",
+} as const;
 
-const SPEC_FORMAT: TargetSpecFormat<PartitionTarget, ExplicitPartition> = {
+const FORMAT = {
+  ...PARTITION_OPERATIONS,
   targets: [...PARTITION_TARGETS, ...OTHER_PARTITION_TARGETS],
   explicit: explicitPartitionSchema,
   example: '{"grudge":{"n1":["n2"]}}, where n1 drops messages from n2',
 };
-
-const SKIPPED = { outcome: "skipped", nodes: [], evidence: null } as const;
 
 /** A partition that was injected, verified or not, and is not yet verified as healed. */
 interface ActivePartition {
@@ -52,12 +53,9 @@ interface ActivePartition {
 }
 
 /** Partitions the network and heals it. The nodes are random, unless the start operation lists the blocked links. */
-export class PartitionNemesis implements Nemesis {
-  readonly #cluster: Cluster;
-  readonly #seed: Seed;
+export class PartitionNemesis extends FaultNemesis<PartitionTarget, ExplicitPartition> {
   readonly #clock: Clock | null;
   readonly #pausedFirst: boolean;
-  #starts = 0;
   #active: ActivePartition | null = null;
 
   /**
@@ -70,44 +68,30 @@ export class PartitionNemesis implements Nemesis {
     clock: Clock | null = null,
     pausedFirst: boolean = false,
   ) {
+    super(FORMAT, cluster, seed);
     this.#pausedFirst = pausedFirst;
-    this.#cluster = cluster;
-    this.#seed = seed;
     this.#clock = clock;
   }
 
-  async invoke(f: string, value: Json): Promise<FaultRecord> {
-    if (f === START_PARTITION) return this.#start(parseTargetSpec(f, value, SPEC_FORMAT));
-    if (f === STOP_PARTITION) return this.#stop();
-    throw new HarnessError(`The partition nemesis has no operation '${f}'`);
-  }
-
-  async #start(spec: TargetSpec<PartitionTarget, ExplicitPartition>): Promise<FaultRecord> {
-    const target = spec.kind === "target" ? spec.target : EXPLICIT;
-    const start = this.#starts++;
+  protected async start(
+    spec: TargetSpec<PartitionTarget, ExplicitPartition>,
+    start: number,
+  ): Promise<FaultRecord> {
+    const { target } = spec;
     const plan = await this.#plan(spec, start);
     const facts = { fault: "partition", phase: "start", target } as const;
-    if (typeof plan === "string") return { ...facts, ...SKIPPED, description: plan };
+    if (typeof plan === "string") return this.skipped(target, plan);
     if (target === "leader" || target === "leader-minority") {
-      await awaitPendingWrites(this.#cluster, plan.nodes, random(this.#seed, "moment", start));
+      await awaitPendingWrites(this.cluster, plan.nodes, random(this.seed, "moment", start));
       if (!this.#separatesLiveNodes(plan))
-        return {
-          ...facts,
-          ...SKIPPED,
-          description: `${plan.nodes.join(" ")} went down in the meantime`,
-        };
+        return this.skipped(target, `${plan.nodes.join(" ")} went down in the meantime`);
     }
     this.#active = { target, partition: plan };
-    const verification = await attempt(() => this.#cluster.network.partition(plan.grudge));
+    const verification = await attempt(() => this.cluster.network.partition(plan.grudge));
     const { gaps = [], unsupported } = verification;
     // The driver could block only some of the links, so heal those and skip the fault.
-    if (unsupported !== undefined && (await this.#stop()).outcome === "healed")
-      return {
-        ...facts,
-        ...SKIPPED,
-        description: `not supported here: ${unsupported}`,
-        gaps: [unsupported],
-      };
+    if (unsupported !== undefined && (await this.stop()).outcome === "healed")
+      return { ...this.skipped(target, `not supported here: ${unsupported}`), gaps: [unsupported] };
     return {
       ...facts,
       outcome: verification.holds ? "installed" : "failed",
@@ -124,7 +108,7 @@ export class PartitionNemesis implements Nemesis {
     spec: TargetSpec<PartitionTarget, ExplicitPartition>,
     start: number,
   ): Promise<Partition | string> {
-    const { nodes } = this.#cluster;
+    const { nodes } = this.cluster;
     if (nodes.filter((node) => this.#isUp(node)).length < 2) return "fewer than two nodes are up";
     const partition =
       spec.kind === "explicit"
@@ -142,9 +126,9 @@ export class PartitionNemesis implements Nemesis {
     start: number,
     among?: readonly NodeId[],
   ): Promise<Partition | string | null> {
-    const { nodes } = this.#cluster;
+    const { nodes } = this.cluster;
     const pool = among ?? nodes;
-    const stream = random(this.#seed, "partition", start);
+    const stream = random(this.seed, "partition", start);
     if (target === "all" && pool.length === nodes.length)
       return describedGrudge(
         nodes,
@@ -162,17 +146,12 @@ export class PartitionNemesis implements Nemesis {
     if (!isAboutLeaders(target)) return partitionOf(target, pool, stream);
     const leaders =
       target === "followers"
-        ? await findLeaders(this.#cluster, pool)
-        : await awaitLeaders(
-            this.#cluster,
-            random(this.#seed, "election", start),
-            this.#clock,
-            pool,
-          );
+        ? await findLeaders(this.cluster, pool)
+        : await awaitLeaders(this.cluster, random(this.seed, "election", start), this.#clock, pool);
     if (target !== "followers" && leaders.length === 0)
       return "no running node reports being the leader";
     if (target === "leader-deaf") return blockIncoming(nodes, stream.pick(leaders));
-    const { processes } = this.#cluster;
+    const { processes } = this.cluster;
     const asleep = nodes.filter((node) => this.#pausedFirst && processes.state(node) === "paused");
     return splitBetween(nodes, new Set(sideOf(target, { nodes: pool, leaders, asleep }, stream)));
   }
@@ -185,12 +164,12 @@ export class PartitionNemesis implements Nemesis {
   }
 
   #isUp(node: NodeId): boolean {
-    return this.#cluster.processes.state(node) !== "down";
+    return this.cluster.processes.state(node) !== "down";
   }
 
-  async #stop(): Promise<FaultRecord> {
+  protected override async stop(): Promise<FaultRecord> {
     const active = this.#active;
-    const verification = await attempt(() => this.#cluster.network.heal());
+    const verification = await attempt(() => this.cluster.network.heal());
     if (verification.holds) this.#active = null;
     const what = active?.partition.description ?? "all links (no partition was active)";
     return {

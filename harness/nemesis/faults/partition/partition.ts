@@ -1,15 +1,14 @@
 import type { Fault } from "../../fault.ts";
 import {
   OTHER_PARTITION_TARGETS,
+  PARTITION_OPERATIONS,
   PARTITION_TARGETS,
   PartitionNemesis,
-  START_PARTITION,
-  STOP_PARTITION,
 } from "./partition-nemesis.ts";
 import { PARTITION_SHRINKING } from "./partition-shrinking.ts";
 
 export const partition: Fault = {
-  name: "partition",
+  ...PARTITION_OPERATIONS,
   summary: "Partitions the network between nodes, in one or both directions. Some partitions flap.",
   deposes: true,
   needsLinks: true,
@@ -21,8 +20,6 @@ export const partition: Fault = {
     ),
   }),
   firstTargets: ["followers", "leader"],
-  start: START_PARTITION,
-  stop: STOP_PARTITION,
   flaps: true,
   shrinking: PARTITION_SHRINKING,
   create: ({ clock = null, cluster, usesScenarios = false, seed }) =>

@@ -6,7 +6,7 @@ import { upgrade } from "./upgrade.ts";
 function start(act = async () => ({ holds: true, evidence: "it answers" })) {
   const cluster = new FakeCluster(3);
   const upgraded = [];
-  cluster.processes.upgrade = async (node) => {
+  cluster.nodeFaults.inject = async (node) => {
     upgraded.push(node);
     return act(node);
   };

@@ -1,10 +1,11 @@
 import { expect, it } from "vitest";
 import { FAULT_NAMES } from "../../core/faults/faults.ts";
-import { localCapabilities } from "./capabilities.ts";
+import { capabilitiesOf } from "../fault-table.ts";
+import { BINARY_FAULTS, PROGRAM_FAULTS } from "./local-faults.ts";
 
 it("reports which faults are supported, with a reason for the others", () => {
-  const builtIn = localCapabilities("program");
-  const foreign = localCapabilities("binary");
+  const builtIn = capabilitiesOf(PROGRAM_FAULTS);
+  const foreign = capabilitiesOf(BINARY_FAULTS);
   const able = (capabilities: typeof builtIn) =>
     FAULT_NAMES.filter((fault) => capabilities[fault] === null);
   expect(able(foreign)).toEqual([
