@@ -77,6 +77,7 @@ module.exports = {
     layer("options", [harness("core"), oldNames]),
     layer("system", [
       harness("core", "options", "node", "cluster/server", "nemesis/aim"),
+      "^harness/simulator/nodejs/randomness.ts",
       workloads,
       oldNames,
     ]),

@@ -15,6 +15,22 @@ jobs:
     steps:
       - id: name
         run: echo "name=$(date -u +%F)-${{ github.run_number }}" >>"$GITHUB_OUTPUT"
+  stacks:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        node: ["20", "24"]
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: ${{ matrix.node }}
+          cache: npm
+      - run: sudo apt-get update && sudo apt-get install --yes postgresql redis-server
+      - run: npm ci
+      - run: npm run test:stacks
   shard:
     needs: night
     runs-on: ubuntu-24.04

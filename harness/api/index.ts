@@ -1,5 +1,7 @@
 /** The exports of `faultline`. */
 
+import { patchRandomnessEarly } from "../simulator/nodejs/randomness.ts";
+
 export type { CustomModel, RecordedInput } from "../checkers/linearizability/custom-model.ts";
 export { traceparent } from "../client/correlation.ts";
 export type { AimedFault } from "../nemesis/aim/fault-list.ts";
@@ -29,3 +31,5 @@ export { run } from "./run.ts";
 export type { RunOptions } from "./run-options.ts";
 export type { RunResult } from "./run-result.ts";
 export { type ClusterOptions, type TestCluster, withCluster } from "./with-cluster.ts";
+
+patchRandomnessEarly();

@@ -19,6 +19,7 @@ export async function loadConfig(path: string = CONFIG_FILE): Promise<ResolvedCo
     throw new UsageError(`There is no configuration at ${file}`, {
       hint: "Create one (see docs/nightly.md), or pass its path with --config.",
     });
+  (await import("../simulator/nodejs/randomness.ts")).patchRandomnessEarly();
   const { createJiti } = await import("jiti");
   const jiti = createJiti(dirname(file), {
     alias: {

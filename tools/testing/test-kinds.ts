@@ -52,6 +52,12 @@ export const TEST_KINDS: Readonly<Record<string, TestKind>> = {
     whyNot: () => (process.env.FAULTLINE_MANUAL ? null : "FAULTLINE_MANUAL is not set"),
     mayBeMissing: true,
   },
+  stacks: {
+    needs: "the packages of the services in tools/fixtures/stacks",
+    programs: {},
+    whyNot: () => (process.env.FAULTLINE_STACKS ? null : "run `npm run test:stacks`"),
+    mayBeMissing: true,
+  },
   namespaces: {
     needs: "root, a C compiler and the Linux networking tools",
     programs: { ip: "iproute2", iptables: "iptables", gcc: "gcc libc6-dev" },

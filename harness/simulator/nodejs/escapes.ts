@@ -25,6 +25,7 @@ const HINTS = {
   protocol: `The simulator carries plain TCP and HTTP/1.1. Use those between nodes, ${LOCAL}`,
   dns: `Look up nodes by name with dns.lookup or dns.resolve4, ${LOCAL}`,
   key: `OpenSSL's randomness cannot be seeded. Load a fixed key, ${LOCAL}`,
+  random: `A package saved a function of node:crypto before Faultline was loaded. Import "faultline" before that package, ${LOCAL}`,
   timer: `The function was saved in a variable before the run. Call it through its module or as a global, ${LOCAL}`,
   file: `Clients cannot wait for real files. Read files and import modules before the run, make a migration a role with \`once: true\`, ${LOCAL}`,
 } as const;
@@ -84,7 +85,7 @@ const REAL_RESOURCES: readonly (readonly [type: RegExp, what: string, hint: stri
   [/^(FSREQ|FILEHANDLE|FSEVENTWRAP|STATWATCHER|DIRHANDLE)/, "a real file", HINTS.file],
   [/^(TCP|PIPE|UDPSEND|HTTP2)[A-Z]*$/, "a real socket", HINTS.protocol],
   [/^(GETADDRINFO|GETNAMEINFO|QUERY)[A-Z]*WRAP$/, "a real DNS query", HINTS.dns],
-  [/^RANDOMBYTESREQUEST$/, "real randomness", HINTS.timer],
+  [/^RANDOMBYTESREQUEST$/, "real randomness", HINTS.random],
   [/^PROCESSWRAP$/, "a child process", HINTS.process],
   [/^(WORKER|MESSAGEPORT)$/, "a worker thread or a message port", HINTS.thread],
   [/^(?!HTTP)[A-Z0-9]+REQUEST$/, "the real thread pool", `Use the synchronous version, ${LOCAL}`],

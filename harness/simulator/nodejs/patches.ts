@@ -23,7 +23,7 @@ export function patchFunction(owner: object, key: PropertyKey, simulated: Simula
   let patched: Callable | undefined;
   return () => {
     const found: unknown = Reflect.get(owner, key);
-    if (typeof found !== "function") return () => {};
+    if (typeof found !== "function" || found === patched) return () => {};
     // Reusing the wrapper keeps the code that V8 has optimized for it.
     if (found !== original) {
       original = found as Callable;

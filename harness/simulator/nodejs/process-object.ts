@@ -65,6 +65,10 @@ export function processObject(owner: SimProcess): NodeJS.Process {
     _getActiveHandles: () => [],
     _getActiveRequests: () => [],
     setSourceMapsEnabled() {},
+    setUncaughtExceptionCaptureCallback(capture: (() => void) | null): void {
+      const object = owner.local(processObject).removeAllListeners("uncaughtException");
+      if (capture) object.on("uncaughtException", capture);
+    },
     resourceUsage: () =>
       Object.fromEntries(Object.keys(realProcess.resourceUsage()).map((it) => [it, 0])),
     cpuUsage: () => ({ user: 0, system: 0 }),
@@ -206,6 +210,13 @@ const MACHINE: Readonly<Record<string, (owner: SimProcess) => unknown>> = {
   hostname: ({ machine }) => machine.node,
   homedir: ({ env, machine }) => env.HOME ?? machine.dataFolder,
   tmpdir: ({ env }) => env.TMPDIR ?? "/tmp",
+  userInfo: ({ machine }) => ({
+    username: "node",
+    uid: 1_000,
+    gid: 1_000,
+    shell: null,
+    homedir: machine.dataFolder,
+  }),
   availableParallelism: () => 1,
   cpus: () => [CPU],
   loadavg: () => [0, 0, 0],
@@ -240,6 +251,11 @@ export const PROCESS_PATCHES: readonly Patch[] = [
     idle: 0,
     active: 0,
     utilization: 0,
+  })),
+  // Packages look here for the C library. The real function would look up the names of open sockets.
+  patchFunction(realProcess.report, "getReport", () => ({
+    header: { glibcVersionRuntime: "2.36" },
+    sharedObjects: [],
   })),
   patchFunction(v8, "getHeapSpaceStatistics", () => []),
   patchFunction(v8, "getHeapStatistics", (_, __, ___, original) => ({

@@ -20,6 +20,7 @@ import { type Patch, patchValue } from "./patches.ts";
 import { consoleObject, exitState, onUncaught, processObject } from "./process-object.ts";
 import { Changes } from "./shared-objects.ts";
 import type { SimProcess } from "./sim-process.ts";
+import type { MessagePort } from "./threads/message-ports.ts";
 import { threadsModule } from "./threads/workers.ts";
 
 /** A command whose main file has been found. */
@@ -182,7 +183,13 @@ function createLoader(process: SimProcess, program: Program, disk: NodeDisk): Lo
     module: () =>
       Object.assign(loader.Module, {
         syncBuiltinESMExports: () => loader.es.syncBuiltins(),
-        register(hooks: unknown): void {
+        register(
+          hooks: unknown,
+          ...options: { data?: { addHookMessagePort?: MessagePort } }[]
+        ): void {
+          // A tracer can wait until import-in-the-middle has acknowledged each hook.
+          const port = options.at(-1)?.data?.addHookMessagePort;
+          port?.on("message", () => port.postMessage("ack")).unref();
           if (REDUNDANT_MODULES.test(String(hooks)) || TRACING_HOOKS.test(String(hooks))) return;
           process.refuse(
             `the module hooks ${hooks}`,

@@ -1,4 +1,5 @@
 import crypto from "node:crypto";
+import { syncBuiltinESMExports } from "node:module";
 import { deriveSeed, drawBelow } from "../../core/random.ts";
 import { type Patch, patchFunction } from "./patches.ts";
 import type { SimProcess } from "./sim-process.ts";
@@ -11,8 +12,13 @@ function streamOf({ seed }: SimProcess) {
   return { seed: deriveSeed(seed, "randomness"), count: 0 };
 }
 
-function below(process: SimProcess, limit: number): number {
-  const stream = process.local(streamOf);
+/** Packages fill pools, and a client's pool outlives the run. When it runs empty must not affect other random values. */
+function poolStreamOf({ seed }: SimProcess) {
+  return { seed: deriveSeed(seed, "pools"), count: 0 };
+}
+
+function below(process: SimProcess, limit: number, source = streamOf): number {
+  const stream = process.local(source);
   return drawBelow(stream.seed, stream.count++, limit);
 }
 
@@ -22,6 +28,7 @@ function fill<T extends ArrayBuffer | ArrayBufferView>(
   target: T,
   offset = 0,
   size?: number,
+  source = streamOf,
 ): T {
   const unit = "BYTES_PER_ELEMENT" in target ? Number(target.BYTES_PER_ELEMENT) : 1;
   const bytes = ArrayBuffer.isView(target)
@@ -33,7 +40,7 @@ function fill<T extends ArrayBuffer | ArrayBufferView>(
   );
   let bits = 0;
   for (let at = 0; at < part.length; at++) {
-    bits = at % BYTES_PER_DRAW === 0 ? below(process, 2 ** 32) : bits >>> 8;
+    bits = at % BYTES_PER_DRAW === 0 ? below(process, 2 ** 32, source) : bits >>> 8;
     part[at] = bits;
   }
   return target;
@@ -61,14 +68,13 @@ function withCallback(
 
 const webCrypto: object = Object.getPrototypeOf(crypto.webcrypto);
 
-export const RANDOMNESS_PATCHES: readonly Patch[] = [
-  patchFunction(Math, "random", (process) => below(process, FRACTIONS) / FRACTIONS),
+const CRYPTO_PATCHES: readonly Patch[] = [
   ...["randomBytes", "pseudoRandomBytes"].map((name) =>
     withCallback(name, (process, [size]) => fill(process, Buffer.alloc(size as never))),
   ),
   ...["randomFill", "randomFillSync"].map((name) =>
     withCallback(name, (process, [target, offset, size]) =>
-      fill(process, target as never, offset, size),
+      fill(process, target as never, offset, size, poolStreamOf),
     ),
   ),
   withCallback("randomInt", (process, args) => {
@@ -81,3 +87,17 @@ export const RANDOMNESS_PATCHES: readonly Patch[] = [
   patchFunction(webCrypto, "randomUUID", uuid),
   patchFunction(webCrypto, "getRandomValues", (process, [target]) => fill(process, target)),
 ];
+
+export const RANDOMNESS_PATCHES: readonly Patch[] = [
+  patchFunction(Math, "random", (process) => below(process, FRACTIONS) / FRACTIONS),
+  ...CRYPTO_PATCHES,
+];
+
+/**
+ * Installs the patches of `node:crypto` for good. A client's packages load before the run, and some of them, such as `ws`, keep
+ * functions of `node:crypto` in variables. Outside a simulation, the patched functions behave as before.
+ */
+export function patchRandomnessEarly(): void {
+  for (const patch of CRYPTO_PATCHES) patch();
+  syncBuiltinESMExports();
+}

@@ -3,6 +3,7 @@
  * them, as tracers and polyfills do. Its changes are applied when it starts to run, and undone when it stops.
  */
 import { EventEmitter } from "node:events";
+import net from "node:net";
 import stream from "node:stream";
 import { inspect, types } from "node:util";
 import { type Patch, patchFunction } from "./patches.ts";
@@ -35,6 +36,38 @@ const GLOBALS =
   `Object Function Array String Number Boolean BigInt Symbol Error Promise RegExp Date Map Set WeakMap JSON Math
   Reflect Uint8Array ArrayBuffer Buffer URL URLSearchParams Headers Request Response AbortController AbortSignal
   EventTarget TextEncoder TextDecoder performance crypto Intl`.split(/\s+/);
+
+/** Settings that Node.js keeps in private variables. */
+const SETTINGS: Readonly<
+  Record<PropertyKey, readonly [get: () => unknown, set: (value: never) => unknown]>
+> = {
+  listeners: [
+    () => EventEmitter.defaultMaxListeners,
+    (value) => EventEmitter.setMaxListeners(value),
+  ],
+  bytes: [
+    () => stream.getDefaultHighWaterMark(false),
+    (value) => stream.setDefaultHighWaterMark(false, value),
+  ],
+  objects: [
+    () => stream.getDefaultHighWaterMark(true),
+    (value) => stream.setDefaultHighWaterMark(true, value),
+  ],
+  family: [net.getDefaultAutoSelectFamily, net.setDefaultAutoSelectFamily],
+};
+/** Shows those settings as the data properties of an object. */
+const settings = new Proxy(SETTINGS, {
+  get: (_, key) => SETTINGS[key]?.[0](),
+  getOwnPropertyDescriptor: (_, key) => ({
+    value: SETTINGS[key]?.[0](),
+    writable: true,
+    configurable: true,
+  }),
+  defineProperty(_, key, { value }) {
+    SETTINGS[key]?.[1](value as never);
+    return true;
+  },
+});
 
 const baselines = new Map<object, Baseline>();
 const objectsByModule = new Map<unknown, readonly object[]>();
@@ -170,7 +203,7 @@ function takeChanges(target: object, { descriptors }: Baseline): void {
   for (const key of new Set([...descriptors.keys(), ...ownKeys(target)])) {
     const [before, now] = [descriptors.get(key), getOwnPropertyDescriptor(target, key)];
     // Node.js replaces its lazy getters itself, and packages leave `Error.prepareStackTrace` undefined.
-    if (before?.get || is(before?.value, now?.value)) continue;
+    if (before?.get || (is(before?.value, now?.value) && !now?.get)) continue;
     for (const changes of suspects) {
       changes.record(target, key, now);
       changes.run.comparesAlways ||= suspects.size > 1;
@@ -191,7 +224,7 @@ function baselineOf(target: object): Baseline {
 function watchLanguage(): void {
   const { features, release, versions } = process;
   const named = GLOBALS.map((name) => Reflect.get(realGlobal, name));
-  const others = [realGlobal, features, release, versions, inspect.defaultOptions, types];
+  const others = [realGlobal, features, release, versions, inspect.defaultOptions, types, settings];
   watch([
     ...[...named, EventEmitter, stream.Duplex, stream.Writable].flatMap(withPrototypes),
     ...others,

@@ -35,7 +35,7 @@ export interface CompiledModule extends ModuleShape {
 export type Compiled = CompiledModule | { readonly kind: "commonjs"; readonly wrapper: Wrapper };
 
 const PARAMETERS = ["exports", "require", "module", "__filename", "__dirname", IMPORT];
-/** An ES module has none of the first five. TypeScript keeps them, because its runners differ in that. */
+/** Hides the first five. */
 const MODULE_PARAMETERS = PARAMETERS.map((name) => (name === IMPORT ? name : `$$$${name}`));
 /** A call of `import`, as opposed to the same word in a type comment. */
 const DYNAMIC_IMPORT = /(?<![\w.$])import\s*\((?<!^\s*(?:\*|\/[/*]).{0,200})/m;
@@ -109,6 +109,11 @@ function compile(source: string, file: string, project: Project): Compiled {
   return attempt(() => as("commonjs")) ?? as("module");
 }
 
+/** Whether an ES module also has `require` and `__dirname`, as some runners of TypeScript allow. */
+export function keepsRequire(file: string): boolean {
+  return TYPESCRIPT.test(file) || !(isInstalled(file) || isDeclaredModule(file));
+}
+
 export function isDeclaredModule(file: string): boolean {
   return /\.m[jt]s$/.test(file) || packageAbove(dirname(file))?.type === "module";
 }
@@ -136,7 +141,11 @@ function wrapped(kind: Compiled["kind"], code: string, file: string, inSource?: 
       };
     }
     const { code: body, shifts, ...shape } = rewriteModule(code, file);
-    const wrapper = wrap({ code: body, shifts }, isTyped ? PARAMETERS : MODULE_PARAMETERS, -1);
+    const wrapper = wrap(
+      { code: body, shifts },
+      keepsRequire(file) ? PARAMETERS : MODULE_PARAMETERS,
+      -1,
+    );
     const placeOf = (offset: number): string => {
       const lines = code.slice(0, offset).split("\n");
       return locate(lines.length - 1, lines.at(-1)?.length ?? 0);

@@ -9,16 +9,9 @@ import {
   moduleClass,
   requireOf,
 } from "./commonjs.ts";
-import { type Compiled, compiledFile, sourceOf } from "./compiled-files.ts";
+import { type Compiled, compiledFile, keepsRequire, sourceOf } from "./compiled-files.ts";
 import { EsModules } from "./es-modules.ts";
-import {
-  attempt,
-  type LoadKind,
-  type Project,
-  RELATIVE,
-  resolved,
-  TYPESCRIPT,
-} from "./resolution.ts";
+import { attempt, type LoadKind, type Project, RELATIVE, resolved } from "./resolution.ts";
 
 export interface LoaderOptions {
   readonly project: Project;
@@ -177,7 +170,7 @@ export class Loader {
     this.#options.onEvaluate?.();
     const importer = (specifier: unknown) => this.es.import(specifier, file);
     importer.meta = meta;
-    if (!TYPESCRIPT.test(file)) return [null, null, null, null, null, importer];
+    if (!outside(() => keepsRequire(file))) return [null, null, null, null, null, importer];
     const module = Object.assign(new this.Module(file), { filename: file });
     if (file === this.#mainFile) this.#host.mainModule = module;
     const require = requireOf(this.Module, module, this.mainModule);

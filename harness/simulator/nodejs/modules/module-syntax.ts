@@ -52,7 +52,9 @@ export function rewriteScript(source: string, file: string): Rewritten {
  * @throws acorn's SyntaxError.
  */
 export function rewriteModule(source: string, file: string): Rewritten & ModuleShape {
-  const program = parse(source, { ecmaVersion: "latest", sourceType: "module" });
+  // Node.js 20 still accepts the old keyword of import attributes.
+  const current = source.replace(/(?<=\.json["'] +)assert(?= *\{)/g, "with  ");
+  const program = parse(current, { ecmaVersion: "latest", sourceType: "module" });
   const found = new Declarations(source);
   for (const node of program.body) if (node.type === "ImportDeclaration") found.addImports(node);
   for (const node of program.body) found.add(node);

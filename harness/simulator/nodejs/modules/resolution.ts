@@ -9,7 +9,7 @@ import {
   resolveImports,
 } from "resolve-pkg-maps";
 
-export const TYPESCRIPT = /\.[cm]?tsx?$/;
+export const TYPESCRIPT = /\.([cm]?tsx?|jsx)$/;
 export const RELATIVE = /^\.\.?(\/|$)/;
 
 export type LoadKind = "import" | "require";

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -17,6 +18,8 @@ export interface Scenario {
   readonly seed?: number;
   /** More environment variables for every node. */
   readonly env?: Readonly<Record<string, string>>;
+  /** Default: `node` and the first file. */
+  readonly command?: readonly string[];
   /** Runs in the clients' process after the nodes have been started. Default: waits for a minute. */
   readonly drive?: (cluster: Cluster, wait: (ms: number) => Promise<void>) => Promise<unknown>;
 }
@@ -64,7 +67,7 @@ export async function runInFolder(folder: string, scenario: Scenario): Promise<O
     world,
     server: {
       kind: "server",
-      command: () => ["node", Object.keys(files)[0] ?? ""],
+      command: () => scenario.command ?? ["node", Object.keys(files)[0] ?? ""],
       env: ({ name }) => ({ NODE: name, PORT: String(PORT), ...scenario.env }),
       ports: { client: PORT },
       ready: () => true,
@@ -90,4 +93,19 @@ export async function runInFolder(folder: string, scenario: Scenario): Promise<O
   });
   const incidents = cluster.incidents().map(({ message }) => message);
   return { lines, endings, incidents, result, hash: world.hash };
+}
+
+/** The lines that the first file prints under the real Node.js, and in the simulator. */
+export async function realAndSimulated(files: Scenario["files"]) {
+  const folder = writeProject(files);
+  try {
+    const args = ["--no-warnings", Object.keys(files)[0] ?? ""];
+    const real = execFileSync(process.execPath, args, { cwd: folder, encoding: "utf8", env: {} });
+    return {
+      real: real.trimEnd().split("\n"),
+      simulated: (await runInFolder(folder, { files })).lines,
+    };
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
 }
