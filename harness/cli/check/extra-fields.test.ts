@@ -84,7 +84,7 @@ describe("a file with Faultline's own names is read by those names", () => {
     [(at) => ({ request: { key: at, path: "/kv" } }), () => ({ response: { code: 200 } })],
     [none, () => ({ result: "done", status: 200 })],
     [none, () => ({ result: 7, status: "timeout", found: false })],
-    [() => ({ old: 9, new: 8 }), none],
+    [() => ({ old: 9, new: 8, Index: 0 }), none],
     [() => ({ timestamp: "01/02/2025 10:00" }), none],
     [() => ({ logged_at: "2025-01-02T10:00:01Z" }), () => ({ latency_ms: 3, elapsed: 1 })],
     [none, (at) => ({ ts: 100 - at, error: null, err: "none" })],
@@ -92,6 +92,13 @@ describe("a file with Faultline's own names is read by those names", () => {
   ])("%#", async (both, completion) => {
     await expectAnswer(fileOf(history(2, both, completion)), VALID, "--field ignore=");
     await expectAnswer(fileOf(history(1, both, completion)), INVALID);
+  });
+
+  test("a lock's request and response are not its token", async () => {
+    const more = [{ request: "r1" }, { response: { code: 200 } }];
+    const operations = ["acquire", "release", "acquire"].map((f) => [f, null, ...more]);
+    const text = jsonOf(operations).replace(/"process":\d/g, '"process":0');
+    await expectAnswer(fileOf(text), VALID);
   });
 
   test("a read without a value read null, as JSON.stringify writes it", async () => {

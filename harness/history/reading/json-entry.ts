@@ -5,7 +5,7 @@ import { isJsonArray, type Json, type JsonObject } from "../../core/values/json.
 const MAX_DEPTH = 1_000;
 
 /** Matches numbers that JSON.parse might round. */
-const LONG_NUMBER = /(?:\d\.?){16}|\d[eE][+-]?\d{3}/;
+const LONG_NUMBER = /[\d.]{16}|\d[eE][+-]?\d{3}/;
 const STRING_OR_NUMBER = /"(?:[^"\\]|\\.)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
 
 /** Parses JSON without rounding numbers. Returns the error for invalid JSON. */

@@ -20,7 +20,7 @@ export class JsonScanner extends OperationScanner {
   }
 
   protected override isAtWord(): boolean {
-    return this.text.charCodeAt(this.at) === Code.quote;
+    return this.codeAt(this.at) === Code.quote;
   }
 
   protected override word(): string | typeof NEEDS_FULL_PARSER {
@@ -28,7 +28,7 @@ export class JsonScanner extends OperationScanner {
   }
 
   protected override form(level = 0): Json | typeof NEEDS_FULL_PARSER {
-    const code = this.text.charCodeAt(this.at);
+    const code = this.codeAt(this.at);
     if (code === Code.quote) return this.string();
     if (code === Code.openBracket)
       return level < MOST_LEVELS ? this.#list(level + 1) : NEEDS_FULL_PARSER;

@@ -53,7 +53,7 @@ export function withMissingInvocations(
         ...(time !== undefined && { time }),
       };
       added.set(after, [...(added.get(after) ?? []), invocation]);
-      tally.add(startsMidway ? STARTS_MIDWAY : MISSING_INVOCATION, line);
+      tally.add(startsMidway && type !== "info" ? STARTS_MIDWAY : MISSING_INVOCATION, line);
       hasRealTime &&= startsMidway;
     }
     latest.set(process, { at, isOpen: type === "invoke" });

@@ -58,11 +58,14 @@ export abstract class OperationScanner {
   /** The offset of the next character. */
   at = 0;
   protected text = "";
+  /** The characters of `text` and then a zero. V8 reads a typed array much faster than a string. */
+  #codes = new Uint16Array(1);
+  #bytes = Buffer.from(this.#codes.buffer);
   readonly #words: string[] = new Array<string>(CACHE_SIZE).fill("");
 
   /** Scans the operation that starts at `begin`. */
   entry(text: string, begin: number, line: number): Entry | null {
-    this.text = text;
+    if (text !== this.text) this.#load(text);
     this.at = begin;
     this.index = -1;
     let process: Json | typeof NEEDS_FULL_PARSER | undefined;
@@ -162,25 +165,29 @@ export abstract class OperationScanner {
     return this.form();
   }
 
+  protected codeAt(at: number): number {
+    return this.#codes[at] as number;
+  }
+
   protected take(code: number): boolean {
-    if (this.text.charCodeAt(this.at) !== code) return false;
+    if (this.codeAt(this.at) !== code) return false;
     this.at++;
     return true;
   }
 
   protected number(): number | typeof NEEDS_FULL_PARSER {
-    const { at: begin, text } = this;
+    const begin = this.at;
     let end = begin;
     let number = 0;
     for (;;) {
-      const digit = text.charCodeAt(end) - Code.zero;
+      const digit = this.codeAt(end) - Code.zero;
       if (!(digit >= 0 && digit <= 9)) break;
       number = 10 * number + digit;
       end++;
     }
     this.at = end;
     const digits = end - begin;
-    const isPlain = digits === 1 || (digits > 1 && this.text.charCodeAt(begin) !== Code.zero);
+    const isPlain = digits === 1 || (digits > 1 && this.codeAt(begin) !== Code.zero);
     return isPlain && digits <= MAX_DIGITS ? number : NEEDS_FULL_PARSER;
   }
 
@@ -188,7 +195,7 @@ export abstract class OperationScanner {
   protected string(): string | typeof NEEDS_FULL_PARSER {
     const begin = this.at + 1;
     for (let end = begin; end <= begin + MAX_STRING_LENGTH; end++) {
-      const code = this.text.charCodeAt(end);
+      const code = this.codeAt(end);
       if (code === Code.backslash || !(code >= Code.space)) return NEEDS_FULL_PARSER;
       if (code !== Code.quote) continue;
       this.at = end + 1;
@@ -200,16 +207,26 @@ export abstract class OperationScanner {
   /** Caches strings, because the same few occur on every line. */
   protected remembered(begin: number, end: number): string {
     if (begin === end) return "";
-    const place = (7 * (end - begin) + this.text.charCodeAt(begin)) & (CACHE_SIZE - 1);
+    const place = (7 * (end - begin) + this.codeAt(begin)) & (CACHE_SIZE - 1);
     const known = this.#words[place] as string;
     if (known.length === end - begin) {
       let at = 0;
-      while (at < known.length && known.charCodeAt(at) === this.text.charCodeAt(begin + at)) at++;
+      while (at < known.length && known.charCodeAt(at) === this.codeAt(begin + at)) at++;
       if (at === known.length) return known;
     }
     const word = this.text.slice(begin, end);
     this.#words[place] = word;
     return word;
+  }
+
+  #load(text: string): void {
+    this.text = text;
+    if (this.#codes.length <= text.length) {
+      this.#codes = new Uint16Array(2 * text.length);
+      this.#bytes = Buffer.from(this.#codes.buffer);
+    }
+    this.#bytes.write(text, "utf16le");
+    this.#codes[text.length] = 0;
   }
 
   /** Unix timestamps in nanoseconds need a bigint. */
@@ -222,12 +239,12 @@ export abstract class OperationScanner {
 
   #member(): string {
     if (!this.beginsMember()) return "";
-    const { at: begin, text } = this;
-    const names = MEMBERS_BY_LETTER[text.charCodeAt(begin) - Code.lowerA] ?? [];
+    const begin = this.at;
+    const names = MEMBERS_BY_LETTER[this.codeAt(begin) - Code.lowerA] ?? [];
     for (let candidate = 0; candidate < names.length; candidate++) {
       const name = names[candidate] as string;
       let at = 1;
-      while (at < name.length && text.charCodeAt(begin + at) === name.charCodeAt(at)) at++;
+      while (at < name.length && this.codeAt(begin + at) === name.charCodeAt(at)) at++;
       if (at < name.length) continue;
       this.at += at;
       return this.endsMember() ? name : "";

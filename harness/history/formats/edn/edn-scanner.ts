@@ -12,7 +12,7 @@ const TAG = "#jepsen.history.Op";
 /** `{:type :invoke, :f :read, :value [25 nil], :time 10077, :process 3, :index 0}`, with or without its tag. */
 export class EdnScanner extends OperationScanner {
   protected override begins(): boolean {
-    if (this.text.charCodeAt(this.at) === Code.hash && this.text.startsWith(TAG, this.at))
+    if (this.codeAt(this.at) === Code.hash && this.text.startsWith(TAG, this.at))
       this.at += TAG.length;
     return this.take(Code.openBrace);
   }
@@ -27,18 +27,16 @@ export class EdnScanner extends OperationScanner {
 
   protected override goesOn(): boolean {
     this.#skipWhitespace();
-    return this.text.charCodeAt(this.at) === Code.colon;
+    return this.codeAt(this.at) === Code.colon;
   }
 
   protected override isAtWord(): boolean {
-    const code = this.text.charCodeAt(this.at);
+    const code = this.codeAt(this.at);
     return code === Code.colon || code === Code.quote;
   }
 
   protected override word(): string | typeof NEEDS_FULL_PARSER {
-    return this.text.charCodeAt(this.at) === Code.quote
-      ? this.#plainString()
-      : this.#keyword(this.at + 1);
+    return this.codeAt(this.at) === Code.quote ? this.#plainString() : this.#keyword(this.at + 1);
   }
 
   protected override value(): Json | typeof NEEDS_FULL_PARSER {
@@ -52,7 +50,7 @@ export class EdnScanner extends OperationScanner {
   }
 
   protected override form(level = 0): Json | typeof NEEDS_FULL_PARSER {
-    const code = this.text.charCodeAt(this.at);
+    const code = this.codeAt(this.at);
     if (code === Code.openBracket)
       return level < MOST_LEVELS ? this.#vector(level + 1) : NEEDS_FULL_PARSER;
     if (code === Code.colon) return this.#keyword(this.at);
@@ -65,14 +63,14 @@ export class EdnScanner extends OperationScanner {
 
   /** A string that looks like a keyword is left to the full parser, which keeps the two distinct. */
   #plainString(): string | typeof NEEDS_FULL_PARSER {
-    return this.text.charCodeAt(this.at + 1) === Code.colon ? NEEDS_FULL_PARSER : this.string();
+    return this.codeAt(this.at + 1) === Code.colon ? NEEDS_FULL_PARSER : this.string();
   }
 
   /** Consumes the current keyword, and returns its text from `begin`. */
   #keyword(begin: number): string | typeof NEEDS_FULL_PARSER {
     if (!this.take(Code.colon)) return NEEDS_FULL_PARSER;
     const first = this.at;
-    while (isPlainLetter(this.text.charCodeAt(this.at))) this.at++;
+    while (isPlainLetter(this.codeAt(this.at))) this.at++;
     return this.at === first ? NEEDS_FULL_PARSER : this.#endOf(this.remembered(begin, this.at));
   }
 
@@ -90,7 +88,7 @@ export class EdnScanner extends OperationScanner {
 
   /** Requires a delimiter after a token, so that `1.5`, `1N` and `nilpotent` are not read as `1` or `nil`. */
   #endOf<T>(found: T): T | typeof NEEDS_FULL_PARSER {
-    const code = this.text.charCodeAt(this.at);
+    const code = this.codeAt(this.at);
     const isEnd =
       code === Code.comma ||
       code === Code.space ||
@@ -101,7 +99,7 @@ export class EdnScanner extends OperationScanner {
 
   #skipWhitespace(): void {
     for (;;) {
-      const code = this.text.charCodeAt(this.at);
+      const code = this.codeAt(this.at);
       if (code !== Code.space && code !== Code.comma) return;
       this.at++;
     }

@@ -53,7 +53,9 @@ export class PorcupineEvents<Place extends { readonly line: number }> {
   }
 
   static isEvent(record: JsonObject): boolean {
-    return typeof record.Kind === "boolean" && "Id" in record && "Value" in record;
+    return (
+      typeof record.Kind === "boolean" && "Id" in record && "Value" in record && !("type" in record)
+    );
   }
 
   /** @returns the operation that this event completes. */

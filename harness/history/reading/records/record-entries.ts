@@ -92,8 +92,7 @@ export class RecordEntries {
           `Use true or false, or give the outcome in a status field and add --field ignore=${record.nameOf("output")}.`,
           "output",
         );
-      else if (!PLAIN_WRITES.includes(f) && !(record.hasOwnValue && typeof output === "object"))
-        return this.#entry(record, base, type, output, time);
+      else if (isResultOf(f, output, record)) return this.#entry(record, base, type, output, time);
       else this.#sink.skip(RESULT_OF_WRITE, base.line);
     }
     const absent = this.#syntax === "edn" ? null : undefined;
@@ -196,6 +195,13 @@ export class RecordEntries {
   plain(value: Json): Json {
     return this.#syntax === "json" ? value : plainWords(value);
   }
+}
+
+/** Next to Faultline's own names, an output may be the server's whole response. A lock returns only a fencing token. */
+function isResultOf(f: string, output: Json, record: FileRecord): boolean {
+  if (PLAIN_WRITES.includes(f)) return false;
+  if (record.layout.hasOwnNames && CONDITIONAL.includes(f)) return typeof output === "number";
+  return !record.hasOwnValue || typeof output !== "object";
 }
 
 const NUMBERED = {

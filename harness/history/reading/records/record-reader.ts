@@ -26,8 +26,7 @@ const OF_SPANS: readonly Field[] = ["start", "end", "duration"];
 
 /** Turns the records of JSON, EDN and CSV files into entries: either one record per event, or one per operation. */
 export class RecordReader {
-  /** Whether a scanner may read records that have only Faultline's own field names. */
-  readonly mayScan: boolean;
+  readonly #hasMappings: boolean;
   readonly #sink: EntrySink;
   readonly #syntax: Syntax;
   readonly #entries: RecordEntries;
@@ -40,13 +39,15 @@ export class RecordReader {
   /** Decided by the first record of a client. */
   #shape: "events" | "spans" | null = null;
   #hasTimes: boolean | null = null;
+  /** How many records in a row had unrecognized fields. */
+  #unusualCount = 0;
   #count = 0;
   #line = 0;
   #sharesLines = false;
 
   constructor(sink: EntrySink, { extra = [], fields, ops = {} }: Names, syntax: Syntax) {
     const mappings = mappingsOf(fields);
-    this.mayScan = mappings.length === 0;
+    this.#hasMappings = mappings.length > 0;
     this.#sink = sink;
     this.#syntax = syntax;
     this.#entries = new RecordEntries(sink, ops, syntax);
@@ -54,6 +55,11 @@ export class RecordReader {
     this.#unrecognized = new UnrecognizedFields(sink, extra, syntax);
     this.#order = new IndexOrder(sink.file);
     this.#events = new PorcupineEvents(sink.file);
+  }
+
+  /** Whether to try a scanner, which reads only records with Faultline's own field names. */
+  get mayScan(): boolean {
+    return !this.#hasMappings && this.#unusualCount < 16;
   }
 
   /**
@@ -66,6 +72,7 @@ export class RecordReader {
     if (f.charCodeAt(0) < LOWER_A || (time !== undefined && !this.#clock.isOfNumbers)) return false;
     if (value === undefined && type === "ok" && isRead(this.#entries.meant(f))) return false;
     const arrayIndex = this.#count++;
+    this.#unusualCount = 0;
     this.#line = line;
     if (index !== -1) this.#order.follow(index, line);
     if (process !== NEMESIS) this.#unrecognized.watch(entry);
@@ -108,6 +115,7 @@ export class RecordReader {
   #read(fields: JsonObject, place: Place): void {
     const { line } = place;
     const layout = this.#layouts.of(fields, line);
+    this.#unusualCount = layout.unrecognized.length === 0 ? 0 : this.#unusualCount + 1;
     const isWhole = layout.hasOwnNames && layout.names.value !== undefined;
     const flat = isWhole ? null : flattened(fields, layout, this.#layouts);
     const { file } = this.#sink;
@@ -145,7 +153,8 @@ export class RecordReader {
   #event(record: FileRecord, base: Base, stated: Stated, isNested: boolean): Entry {
     if (stated === undefined) throw record.wrongType("type");
     const index = record.get("index");
-    if (typeof index === "number") this.#order.follow(index, base.line);
+    const isIndex = !record.layout.hasOwnNames || record.nameOf("index") === "index";
+    if (typeof index === "number" && isIndex) this.#order.follow(index, base.line);
     const side = stated === "invoke" || isEmpty(record.get("end")) ? "start" : "end";
     const time = this.#clock.read(record, record.get("time") === undefined ? side : "time");
     if (base.process !== NEMESIS) {

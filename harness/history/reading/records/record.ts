@@ -5,7 +5,7 @@ import { canonicalJson, type Json, type JsonObject } from "../../../core/values/
 import { UnclearFields } from "../unclear-fields.ts";
 import type { Field } from "./field-names.ts";
 import type { Layout } from "./layout.ts";
-import { errorMeaning, flagIn, isRead, RETURNED, typeNamed } from "./outcomes.ts";
+import { errorMeaning, flagIn, isRead, isWrite, RETURNED, typeNamed } from "./outcomes.ts";
 import { isEmpty } from "./unrecognized-fields.ts";
 
 /** One record of a file, read through its layout. */
@@ -47,6 +47,10 @@ export class FileRecord {
     return this.layout.hasOwnNames && !isEmpty(this.get("value"));
   }
 
+  get #hasValueField(): boolean {
+    return this.layout.hasOwnNames && this.layout.names.value !== undefined;
+  }
+
   /** The file's name for a field. */
   nameOf(field: Field): string {
     return wordOf(this.layout.names[field] ?? field);
@@ -83,6 +87,7 @@ export class FileRecord {
 
   /** The argument of the operation. Undefined if the record has none. */
   argument(f: string): Json | undefined {
+    if (this.#hasValueField && !isWrite(f) && !isRead(f)) return this.get("value");
     const value = this.#either("input", "value");
     const expected = this.get("expected");
     if (f !== "cas" || expected === undefined) return value;
@@ -96,6 +101,7 @@ export class FileRecord {
     const output = this.get("output");
     // A transaction's value may repeat the request, whose reads are still null.
     const value = this.get("value");
+    if (this.#hasValueField && typeNamed(output) !== undefined) return value;
     if (Array.isArray(output) && Array.isArray(value))
       if (!this.hasOwnValue || (Array.isArray(value[0]) && Array.isArray(output[0]))) return output;
     return this.#either("output", "value");
