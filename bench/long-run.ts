@@ -2,12 +2,14 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { runOnNodes } from "../harness/api/run.ts";
+import { observersOf } from "../harness/api/run.ts";
 import { requestOf } from "../harness/api/run-options.ts";
+import { resultOf } from "../harness/api/run-result.ts";
 import type { Session } from "../harness/client/client.ts";
 import { random } from "../harness/core/random.ts";
 import type { Clock } from "../harness/core/time/clock.ts";
 import type { Json } from "../harness/core/values/json.ts";
+import { runCase } from "../harness/hunt/run-case.ts";
 import type { Body } from "../harness/node/message.ts";
 import { caseOf } from "../harness/run/case.ts";
 import type { Driver } from "../harness/run/drivers/driver.ts";
@@ -106,7 +108,13 @@ async function record(operations: number, out: string): Promise<void> {
       return stage;
     },
   };
-  const { summary, verdict } = await runOnNodes(caseOf(plan, system, workload), driver, { out });
+  const { data, folder } = await runCase(
+    caseOf(plan, system, workload),
+    driver,
+    { out },
+    observersOf({}),
+  );
+  const { summary, verdict } = resultOf(data, folder);
   console.log(`${verdict.ops.total.invoked} operations: ${summary.split("\n")[0]}`);
 }
 

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { defineConfig } from "vite";
+import { documentOptions } from "./document-options.ts";
 import { fastSpread } from "./fast-spread.ts";
 
 const { peerDependencies } = JSON.parse(readFileSync("package.json", "utf8"));
@@ -16,7 +17,7 @@ const NOT_PACKAGED = /[/](?:bench|testing|fixtures)[/]/;
 export default defineConfig({
   logLevel: "warn",
   publicDir: false,
-  plugins: [fastSpread()],
+  plugins: [fastSpread(), documentOptions()],
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
   // The built-in services import the public API by name. See harness/api/definitions.ts.
   resolve: {

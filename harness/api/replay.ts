@@ -3,6 +3,7 @@ import type { Workload } from "../../workloads/workload.ts";
 import { commandToReplay } from "../hunt/replay/command-to-replay.ts";
 import { readRecording } from "../hunt/replay/recording.ts";
 import { replayable } from "../hunt/replay/replayable.ts";
+import { runCase } from "../hunt/run-case.ts";
 import { simulateAndSave } from "../hunt/save-run.ts";
 import { subjectOf } from "../hunt/subject.ts";
 import { caseOf } from "../run/case.ts";
@@ -11,7 +12,7 @@ import { openDriver } from "../run/drivers/open-driver.ts";
 import { simCapabilities } from "../run/drivers/sim.ts";
 import { isOnlyHere } from "../system/registry.ts";
 import type { System } from "../system/system.ts";
-import { runOnNodes } from "./run.ts";
+import { observersOf } from "./run.ts";
 import type { RunOptions } from "./run-options.ts";
 import { type RunResult, resultOf } from "./run-result.ts";
 
@@ -68,5 +69,6 @@ export async function replay(recorded: string, options: ReplayOptions = {}): Pro
   for (const remark of remarks) log(remark);
   const reproduce = isInTest ? recording.plan.reproduce : commandToReplay(plan, out);
   const again = { ...testCase, plan: { ...plan, startedAt, reproduce } };
-  return runOnNodes(again, driver, { ...options, out });
+  const { data, folder } = await runCase(again, driver, { out }, observersOf(options));
+  return resultOf(data, folder);
 }

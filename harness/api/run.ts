@@ -1,17 +1,5 @@
-import { plantedBugDetection } from "../hunt/detection/planted-bugs.ts";
-import { assertDeterministic } from "../hunt/determinism.ts";
-import { simulate } from "../hunt/simulate.ts";
-import { type Case, caseOf } from "../run/case.ts";
-import type { Driver } from "../run/drivers/driver.ts";
-import { openDriver } from "../run/drivers/open-driver.ts";
-import { execute } from "../run/execute.ts";
-import { finish } from "../run/finish.ts";
-import { createRunFolder } from "../run/folder/run-folder.ts";
-import { assertCanLogMessages, logMessages } from "../run/log-messages.ts";
-import { followStderr } from "../run/logs/follow-files.ts";
-import { openTelemetry } from "../run/open-telemetry.ts";
-import { ALL_CAPABILITIES, firstSeed, nodeCountOf, planOf } from "../run/plan/plan.ts";
-import { serverNotes } from "../run/server-notes.ts";
+import { openRuns, type RunObservers, runCase } from "../hunt/run-case.ts";
+import { firstSeed } from "../run/plan/plan.ts";
 import { isOnlyHere } from "../system/registry.ts";
 import { type RunOptions, requestOf } from "./run-options.ts";
 import { type RunResult, resultOf, testCommand } from "./run-result.ts";
@@ -22,32 +10,14 @@ import { type RunResult, resultOf, testCommand } from "./run-result.ts";
  * @throws UsageError for invalid options, or HarnessError if the nodes fail to start.
  */
 export async function run(options: RunOptions): Promise<RunResult> {
-  const { definedFaults, flags, system, workload } = await requestOf(options);
-  assertCanLogMessages(flags);
-  // Planning first reports invalid options before anything starts.
-  const { settings } = planOf(flags, 0, new Date(), ALL_CAPABILITIES, system, workload);
-  const driver = await openDriver(system, {
-    settings,
-    on: flags.on,
-    context: flags.context,
-    registry: flags.registry,
-    nodeCount: nodeCountOf(flags, system),
-    printStatus: options.log ?? (() => {}),
-  });
-  const isInTest = workload !== null || isOnlyHere(system);
+  const { flags, ...subject } = await requestOf(options);
+  const observers = observersOf(options);
+  const commandFor =
+    subject.workload !== null || isOnlyHere(subject.system) ? testCommand : undefined;
+  const { caseAt, driver } = await openRuns(flags, subject, observers.log, commandFor);
   const runSeed = async (seed: number): Promise<RunResult> => {
-    const planned = planOf(flags, seed, new Date(), driver.capabilities, system, workload);
-    const plan = isInTest ? { ...planned, reproduce: testCommand(seed) } : planned;
-    if (flags.checkDeterminism) {
-      const message = await assertDeterministic(plan, simulate, {
-        definedFaults,
-        system,
-        workload,
-      });
-      options.log?.(message);
-    }
-    const testCase = { ...caseOf(plan, system, workload), definedFaults };
-    return runOnNodes(testCase, driver, { ...options, out: flags.out, telemetry: flags.telemetry });
+    const { data, folder } = await runCase(await caseAt(seed), driver, flags, observers);
+    return resultOf(data, folder);
   };
   const seed = firstSeed(flags);
   let worst = await runSeed(seed);
@@ -59,46 +29,11 @@ export async function run(options: RunOptions): Promise<RunResult> {
   return worst;
 }
 
-/** Executes a planned run on real nodes and checks its history. */
-export async function runOnNodes(
-  testCase: Case,
-  driver: Driver,
-  options: Pick<
-    RunOptions,
-    "log" | `log${"Stderr" | "NetSend" | "NetRecv"}` | "signal" | "telemetry"
-  > & { readonly out: string },
-): Promise<RunResult> {
-  const { log = () => {}, out, signal } = options;
-  for (const note of serverNotes(testCase)) log(note);
-  const telemetry = options.telemetry ? await openTelemetry(testCase.plan) : null;
-  if (telemetry) log(`Trace ${telemetry.traceId}`);
-  const folder = createRunFolder(out, testCase.plan);
-  // Output that was asked for must not be discarded with the progress messages.
-  const show = options.log ?? ((line: string) => process.stderr.write(`${line}\n`));
-  const unfollow = options.logStderr
-    ? followStderr(folder.nodesPath, testCase.plan.nodes, show)
-    : null;
-  const messageLog = logMessages(options, process.stderr, show);
-  const { history, messages, problems } = await execute({
-    testCase,
-    driver,
-    folder,
+export function observersOf({ log, signal }: Pick<RunOptions, "log" | "signal">): RunObservers {
+  return {
     interrupt: signal ?? new AbortController().signal,
-    onOp: () => {},
-    onPhase: () => {},
-    log,
-    messageObserver: messageLog?.messageObserver,
-    telemetry,
-  })
-    .finally(() => unfollow?.())
-    .catch((thrown) => {
-      folder.discard();
-      throw thrown;
-    });
-  messageLog?.end();
-  const rates = plantedBugDetection(folder, testCase);
-  const data = await finish(folder, testCase, history, { problems, messages }, rates);
-  const unsent = await telemetry?.end(data.verdict, history);
-  if (unsent) log(`Could not send telemetry: ${unsent}`);
-  return resultOf(data, folder);
+    log: log ?? (() => {}),
+    // Output that was asked for must not be discarded with the progress messages.
+    show: log ?? ((line) => process.stderr.write(`${line}\n`)),
+  };
 }

@@ -1,13 +1,12 @@
 import type { ServerEndpoint } from "../cluster/server/server.ts";
 import { HistoryWriter } from "../history/history-writer.ts";
 import { plantedBugDetection } from "../hunt/detection/planted-bugs.ts";
-import { caseOf } from "../run/case.ts";
-import { openDriver } from "../run/drivers/open-driver.ts";
+import { openRuns } from "../hunt/run-case.ts";
 import { finish } from "../run/finish.ts";
 import { createRunFolder } from "../run/folder/run-folder.ts";
 import { logsOf } from "../run/logs/file-feed.ts";
 import { LogWatch } from "../run/logs/log-watch.ts";
-import { ALL_CAPABILITIES, firstSeed, planOf } from "../run/plan/plan.ts";
+import { firstSeed } from "../run/plan/plan.ts";
 import { Journal } from "../run/runner/journal.ts";
 import { RunClock } from "../run/runner/run-clock.ts";
 import { type CheckerOptions, checkOnlyWorkload } from "./checker-options.ts";
@@ -46,22 +45,12 @@ export async function withCluster(
   const given = await requestOf({ ...runOptions, workload, faults: "none", rate: 0 });
   const { flags } = given;
   const { endpointOf, system } = trackEndpoints(given.system);
-  const { context, on, registry } = flags;
-  const printStatus = options.log ?? (() => {});
-  const { nodes, settings } = planOf(flags, 0, new Date(), ALL_CAPABILITIES, system, workload);
-  const driver = await openDriver(system, {
-    on,
-    context,
-    registry,
-    nodeCount: nodes.length,
-    settings,
-    printStatus,
-  });
-  const seed = firstSeed(flags);
-  const planned = planOf(flags, seed, new Date(), driver.capabilities, system, workload);
-  const plan = { ...planned, reproduce: testCommand(seed) };
+  const { log = () => {} } = options;
+  const { caseAt, driver } = await openRuns(flags, { system, workload }, log, testCommand);
+  const testCase = await caseAt(firstSeed(flags));
+  const { plan } = testCase;
+  const { nodes, seed } = plan;
   const folder = createRunFolder(flags.out, plan);
-  const testCase = caseOf(plan, system, workload);
   const stage = driver.stage(testCase, folder);
   const writer = new HistoryWriter(folder.file("history.jsonl"));
   const clock = new RunClock(stage.clock);

@@ -20,7 +20,7 @@ import { BISECT_FLAGS } from "../suite/bisect/bisect-flags.ts";
 import { parseResultsLog } from "../suite/results-log.ts";
 import { SuiteFolder } from "../suite/suite-folder.ts";
 import { parseConfig } from "../system/config.ts";
-import { parseCheckFlags } from "./check/check-flags.ts";
+import { CHECK_FLAGS } from "./check/check-flags.ts";
 import { diffRuns } from "./diff/diff-runs.ts";
 import { parseMeasureFlags } from "./every-bug/measure-flags.ts";
 import { parseHuntFlags } from "./hunt/hunt-flags.ts";
@@ -151,7 +151,8 @@ const PARSERS = {
   },
   "flags of check": {
     samples: ["awdit", "edn", "value", "60"],
-    parse: (text) => parseCheckFlags({ ...CHECK, format: text, keyIn: text, checkerTimeout: text }),
+    parse: (text) =>
+      flagsOf("check")(CHECK_FLAGS, { ...CHECK, format: text, keyIn: text, checkerTimeout: text }),
     names: /^--/,
   },
   "flags of hunt": {

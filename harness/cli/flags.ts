@@ -1,4 +1,4 @@
-import type { Argv, Options } from "yargs";
+import type { Argv } from "yargs";
 import { defaultTextOf, flagOf, GROUPS, type Table } from "../options/option.ts";
 
 /** Declares the options of a table as flags, under their headings. `flagsOf` checks the values and adds the defaults. */
@@ -29,25 +29,5 @@ export function declareFlags(yargs: Argv, table: Table): Argv {
     const flags = options.flatMap(([name, it]) => (it.group === title ? flagOf(name, it) : []));
     if (flags.length > 0) yargs.group(flags, `${title}:`);
   }
-  return yargs;
-}
-
-/** A flag that takes a value. */
-export function valued(describe: string, more: Options = {}): Options {
-  return { describe, requiresArg: true, ...more };
-}
-
-/** A boolean flag. */
-export function toggle(describe: string, isOn = false): Options {
-  return { describe, type: "boolean", default: isOn };
-}
-
-/** Declares flags under the headings that `--help` shows. */
-export function declareFlagGroups<T>(
-  yargs: Argv<T>,
-  groups: Readonly<Record<string, Record<string, Options>>>,
-): Argv<T> {
-  for (const [title, flags] of Object.entries(groups))
-    yargs.options(flags).group(Object.keys(flags), `${title}:`);
   return yargs;
 }

@@ -1,21 +1,13 @@
 import { displayFaultName } from "../api/compat/old-names.ts";
-import { UsageError } from "../core/errors.ts";
 import type { History } from "../core/history/history.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
-import { plantedBugDetection } from "../hunt/detection/planted-bugs.ts";
+import { runCase } from "../hunt/run-case.ts";
 import { listedFaultText } from "../nemesis/aim/fault-list.ts";
 import { countOf } from "../report/text/numbers.ts";
 import type { Case } from "../run/case.ts";
 import type { Driver } from "../run/drivers/driver.ts";
-import { execute } from "../run/execute.ts";
-import { finish } from "../run/finish.ts";
-import { createRunFolder } from "../run/folder/run-folder.ts";
-import { logMessages } from "../run/log-messages.ts";
-import { followStderr } from "../run/logs/follow-files.ts";
-import { openTelemetry } from "../run/open-telemetry.ts";
 import type { RunFlags } from "../run/plan/run-request.ts";
-import { serverNotes } from "../run/server-notes.ts";
 import { type ExitCode, exitCodeOf, worstExitCode } from "./exit-code.ts";
 import { listenForInterrupts } from "./interrupts.ts";
 import { printProblems, printSummary } from "./print-summary.ts";
@@ -34,46 +26,23 @@ export async function runOnce(
   flags: Pick<RunFlags, "json" | "out"> & Partial<RunFlags>,
 ): Promise<Run> {
   const { plan } = testCase;
-  const folder = createRunFolder(flags.out, plan);
   const progress = startProgress(process.stderr);
   const interrupts = listenForInterrupts(progress.printStatus);
-  const unfollow = flags.logStderr
-    ? followStderr(folder.nodesPath, plan.nodes, progress.printStatus)
-    : () => {};
-  const messageLog = logMessages(flags, process.stderr, progress.printStatus);
-  const telemetry = flags.telemetry ? await openTelemetry(plan) : null;
   try {
     progress.printStatus(introduction(plan));
-    for (const note of serverNotes(testCase)) progress.printStatus(note);
-    if (telemetry) progress.printStatus(`Trace ${telemetry.traceId}`);
     printSkippedFaults(plan, progress.printStatus);
-    const { history, messages, problems } = await execute({
-      testCase,
-      driver,
-      folder,
-      interrupt: interrupts.signal,
-      onOp: progress.onOp,
-      onPhase: progress.onPhase,
-      log: progress.printStatus,
-      messageObserver: messageLog?.messageObserver,
-      telemetry,
-    }).finally(unfollow);
-    messageLog?.end();
-    progress.onPhase("checking");
-    const rates = plantedBugDetection(folder, testCase);
-    const data = await finish(folder, testCase, history, { problems, messages }, rates);
-    const unsent = await telemetry?.end(data.verdict, history);
-    if (unsent) progress.printStatus(`Could not send telemetry: ${unsent}`);
+    const observers = { ...progress, log: progress.printStatus, interrupt: interrupts.signal };
+    const { data, folder } = await runCase(testCase, driver, flags, observers);
     progress.stop();
     if (!flags.json) printSummary(data, folder);
     printProblems(data.verdict);
     const code = exitCodeOf(data.verdict);
     const { aborted } = interrupts.signal;
-    return { verdict: data.verdict, history, code: aborted ? worstExitCode([130, code]) : code };
-  } catch (thrown) {
-    // The run never started (for example, the program does not exist), so remove its folder.
-    if (thrown instanceof UsageError) folder.discard();
-    throw thrown;
+    return {
+      verdict: data.verdict,
+      history: data.history,
+      code: aborted ? worstExitCode([130, code]) : code,
+    };
   } finally {
     progress.stop();
     interrupts.stop();

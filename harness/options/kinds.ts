@@ -24,6 +24,11 @@ export const BOOLEAN: Kind<boolean, boolean> = {
   type: "boolean",
 };
 
+export const ANY_NUMBER: Kind<number, number> = {
+  expected: "a number",
+  schema: numberSchema.pipe(z.number()),
+};
+
 export function text<Input = string>(
   expected: string,
   pattern = /./,

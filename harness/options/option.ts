@@ -10,6 +10,8 @@ export const GROUPS = [
   "Faults",
   "Network",
   "Checking",
+  "Input",
+  "Transactions",
   "Shrinking",
   "Output",
   "Measuring bug detection",

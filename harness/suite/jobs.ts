@@ -1,35 +1,39 @@
 import { isDeepStrictEqual } from "node:util";
+import { z } from "zod";
 import { UsageError } from "../core/errors.ts";
 import type { JobMatch, Suite } from "../system/config.ts";
 
-/** A job: one combination of system, topology, workload and faults, independent of the seed. */
-export interface SuiteJob {
+export const jobSchema = z.object({
   /** Stable across suite runs, for example `raft-kv/register/partition/local/5n`. */
-  readonly id: string;
-  readonly system: string;
-  readonly settings: Readonly<Record<string, string>>;
-  readonly workload: string | null;
-  readonly nemesis: string | null;
-  readonly driver: "sim" | "local" | "docker";
-  readonly nodeCount: number;
+  id: z.string(),
+  system: z.string(),
+  settings: z.record(z.string(), z.string()),
+  workload: z.string().nullable(),
+  nemesis: z.string().nullable(),
+  driver: z.enum(["sim", "local", "docker"]),
+  nodeCount: z.number(),
   /** The planted bug that the job must find. */
-  readonly bug: string | null;
+  bug: z.string().nullable(),
   /** If a canary does not find its expected violation, the whole suite run is inconclusive. */
-  readonly isCanary: boolean;
-  readonly timeLimit: number;
-  readonly nemesisInterval: number;
-  readonly rate: number;
-  readonly concurrency: string;
-  readonly keyCount: number;
-  readonly availability?: number | undefined;
-  readonly thresholds: Readonly<Record<string, string>>;
-  readonly testCount: number;
+  isCanary: z.boolean().default(false),
+  timeLimit: z.number(),
+  nemesisInterval: z.number(),
+  rate: z.number(),
+  concurrency: z.string(),
+  keyCount: z.number(),
+  availability: z.number().optional(),
+  // Plans written by earlier versions lack this field.
+  thresholds: z.record(z.string(), z.string()).default({}),
+  testCount: z.number(),
   /** The other options of the suite's `run` that differ from their defaults. */
-  readonly options?: Readonly<Record<string, unknown>> | undefined;
-  readonly weight: number;
+  options: z.record(z.string(), z.unknown()).optional(),
+  weight: z.number(),
   /** The violation that the job is expected to find, or null. */
-  readonly expected: { readonly anomaly: string | null; readonly why: string } | null;
-}
+  expected: z.object({ anomaly: z.string().nullable(), why: z.string() }).nullable(),
+});
+
+/** A job: one combination of system, topology, workload and faults, independent of the seed. */
+export type SuiteJob = Readonly<z.infer<typeof jobSchema>>;
 
 /** Information about built-in systems that a suite's configuration does not repeat. */
 export interface SystemCatalog {

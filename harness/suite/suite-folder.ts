@@ -8,36 +8,13 @@ import { asJson } from "../report/text/as-json.ts";
 import type { Quarantine } from "../system/config.ts";
 import { evaluateSuiteRun, type SuiteRunResult } from "./evaluate-suite-run.ts";
 import { REASONS_TO_RUN } from "./job-result.ts";
+import { jobSchema } from "./jobs.ts";
 import type { Shard, Task } from "./order.ts";
 import { renderSuiteJunit } from "./render-junit.ts";
 import { readResultsLog } from "./results-log.ts";
 import { compareRunNames } from "./suite-run-names.ts";
 import { trendOf } from "./trend.ts";
 import { renderTrendPage } from "./trend-page.tsx";
-
-const jobSchema = z.object({
-  id: z.string(),
-  system: z.string(),
-  settings: z.record(z.string(), z.string()),
-  workload: z.string().nullable(),
-  nemesis: z.string().nullable(),
-  driver: z.enum(["sim", "local", "docker"]),
-  nodeCount: z.number(),
-  bug: z.string().nullable(),
-  isCanary: z.boolean().default(false),
-  timeLimit: z.number(),
-  nemesisInterval: z.number(),
-  rate: z.number(),
-  concurrency: z.string(),
-  keyCount: z.number(),
-  availability: z.number().optional(),
-  // Plans written by earlier versions lack this field.
-  thresholds: z.record(z.string(), z.string()).default({}),
-  testCount: z.number(),
-  options: z.record(z.string(), z.unknown()).optional(),
-  weight: z.number(),
-  expected: z.object({ anomaly: z.string().nullable(), why: z.string() }).nullable(),
-});
 
 const suiteRunPlanSchema = z
   .object({

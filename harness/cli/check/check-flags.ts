@@ -1,20 +1,30 @@
 import { z } from "zod";
 import { UsageError } from "../../core/errors.ts";
-import { IN_PLAIN_ENGLISH } from "../../core/plain-issues.ts";
 import { MOST } from "../../core/plans/limits.ts";
 import type { Json } from "../../core/values/json.ts";
 import { FORMATS } from "../../history/formats/index.ts";
 import { jsonIn } from "../../history/reading/json-entry.ts";
 import { KEY_PLACES } from "../../history/reading/keys.ts";
+import {
+  ANY_NUMBER,
+  BOOLEAN,
+  commaSeparated,
+  type Kind,
+  oneOf,
+  positive,
+  text,
+} from "../../options/kinds.ts";
+import { inGroup, option, toggle, type ValuesOf } from "../../options/option.ts";
+import { JSON_FLAG } from "../../options/run-options.ts";
 import type { HistoryOptions } from "../../run/check/check-options.ts";
 
-export const FORMAT_NAMES: readonly string[] = FORMATS.map(({ name }) => name);
+const FORMAT_NAMES: readonly string[] = FORMATS.map(({ name }) => name);
 
 /** A repeatable flag of the form `NAME=VALUE`. Only the name `listed` may occur twice: its values are joined with commas. */
-function mapping(example: string, listed?: string) {
-  return z.unknown().transform((given, context) => {
+function mapping(example: string, listed?: string): Kind<never, Record<string, string>> {
+  const schema = z.array(z.unknown()).transform((given, context) => {
     const found = new Map<string, string>();
-    for (const text of [given].flat()) {
+    for (const text of given) {
       const [, name, value] = /^([^=]+)=(.+)$/.exec(String(text)) ?? [];
       const earlier = found.get(name ?? "") ?? value;
       if (name === undefined || value === undefined)
@@ -25,40 +35,68 @@ function mapping(example: string, listed?: string) {
     }
     return Object.fromEntries(found);
   });
+  return { expected: example, schema, type: "string", isRepeatable: true };
 }
 
-const checkFlagsSchema = z.object({
-  history: z.string(),
-  checker: z.string().optional(),
-  claims: z.string().optional(),
-  consistencyModels: z.string().optional(),
-  wfrKeys: z.boolean(),
-  sequentialKeys: z.boolean(),
-  linearizableKeys: z.boolean(),
-  allowNegativeBalances: z.boolean().optional(),
-  totalAmount: z.coerce.number().optional(),
-  field: mapping("key=register", "ignore").optional(),
-  op: mapping("increment=add").optional(),
-  model: z.string().optional(),
-  initial: z.coerce.string().optional(),
-  format: z.enum(FORMAT_NAMES).optional(),
-  nilReads: z.enum(["unknown", "value"]).optional(),
-  keyIn: z.enum(KEY_PLACES).optional(),
-  checkerTimeout: z.coerce.number().positive().max(MOST.timeLimitS).optional(),
-  json: z.boolean(),
-});
-export type CheckFlags = z.infer<typeof checkFlagsSchema>;
+const name = text("a name");
+const models = commaSeparated("sequential,causal");
 
-/** @throws UsageError naming each bad flag, its value and what was expected. */
-export function parseCheckFlags(argv: Readonly<Record<string, unknown>>): CheckFlags {
-  const parsed = checkFlagsSchema.safeParse(argv, IN_PLAIN_ENGLISH);
-  if (parsed.success) return parsed.data;
-  const problems = parsed.error.issues.map(({ path: [name], message }) => {
-    const flag = String(name).replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
-    return `--${flag} ${JSON.stringify(argv[String(name)])}: ${message}`;
-  });
-  throw new UsageError(problems.join("\n"), { hint: "faultline check --help lists all flags." });
-}
+export const CHECK_FLAGS = {
+  history: option(
+    text("a path", /^/),
+    "a run folder (results/latest), a Jepsen store folder, a file, or - for stdin",
+    { isPositional: true, isRequired: true },
+  ),
+  ...inGroup("Checking", {
+    checker: option(name, "the checker to use", {
+      defaultText: "chosen from the data; for a run, all its checkers",
+    }),
+    model: option(name, "the data type for the linearizable checker", {
+      defaultText: "chosen from the data",
+    }),
+    claims: option(models, "consistency models that must hold, for ladder, set-full and counter", {
+      defaultText: "the run's claims",
+    }),
+    initial: option(text("JSON"), "the initial value or the initial balances, as JSON", {
+      defaultText: "null",
+    }),
+    nilReads: option(
+      oneOf(["unknown", "value"]),
+      "how to treat a read of null from a register that never holds null: unknown (skip it) or value (check it)",
+      { defaultText: "unknown" },
+    ),
+    checkerTimeout: option(positive(MOST.timeLimitS), "time limit for the checker, in seconds", {
+      defaultText: "the run's limit, or 60",
+    }),
+  }),
+  ...inGroup("Input", {
+    format: option(oneOf(FORMAT_NAMES), FORMAT_NAMES.join(", "), { defaultText: "detected" }),
+    keyIn: option(oneOf(KEY_PLACES), "where the keys are: field, or value for [key value] pairs", {
+      defaultText: "detected",
+    }),
+    field: option(
+      mapping("key=register", "ignore"),
+      "NAME=FIELD: read NAME from a field of the file, as in key=register; ignore=FIELD ignores a field",
+    ),
+    op: option(
+      mapping("increment=add"),
+      "OLD=NEW: rename an operation of the file, as in increment=add",
+    ),
+  }),
+  ...inGroup("Transactions", {
+    consistencyModels: option(models, "transaction models that must hold", {
+      defaultText: "strict-serializable",
+    }),
+    // These three flags have Elle's names.
+    wfrKeys: toggle("rw-register: assume that writes follow reads within a transaction"),
+    sequentialKeys: toggle("rw-register: assume that each key is sequentially consistent"),
+    linearizableKeys: toggle("rw-register: assume that each key is linearizable"),
+    allowNegativeBalances: option(BOOLEAN, "bank: allow overdrawn accounts"),
+    totalAmount: option(ANY_NUMBER, "bank: the sum of all balances"),
+  }),
+  ...JSON_FLAG,
+};
+export type CheckFlags = ValuesOf<typeof CHECK_FLAGS>;
 
 /** The flags as the options of the API's `check`. */
 export function optionsIn(flags: CheckFlags): HistoryOptions {

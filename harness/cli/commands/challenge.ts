@@ -1,14 +1,13 @@
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { findNamed } from "../../core/find-named.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
+import { openRuns } from "../../hunt/run-case.ts";
 import { text } from "../../options/kinds.ts";
 import { inGroup, option, toggle } from "../../options/option.ts";
 import { flagsOf } from "../../options/parse-options.ts";
 import { JSON_FLAG, LOGS, RUN_FLAGS } from "../../options/run-options.ts";
 import { asJson } from "../../report/text/as-json.ts";
-import { caseOf } from "../../run/case.ts";
-import { openDriver } from "../../run/drivers/open-driver.ts";
-import { firstSeed, nodeCountOf, planOf } from "../../run/plan/plan.ts";
+import { firstSeed } from "../../run/plan/plan.ts";
 import { RUN_DEFAULTS } from "../../run/plan/run-defaults.ts";
 import type { RunFlags } from "../../run/plan/run-request.ts";
 import { builtInOrGiven } from "../../system/find-system.ts";
@@ -93,10 +92,8 @@ async function runChallenge(
 
 async function run(flags: RunFlags, limits: Limits): Promise<Result> {
   const system = builtInOrGiven(flags, SYSTEMS);
-  const nodeCount = nodeCountOf(flags, system);
-  const driver = await openDriver(system, { on: flags.on, nodeCount, settings: {}, printStatus });
-  const plan = planOf(flags, firstSeed(flags), new Date(), driver.capabilities, system);
-  const testCase = caseOf(plan, system);
+  const { caseAt, driver } = await openRuns(flags, { system }, printStatus);
+  const testCase = await caseAt(firstSeed(flags));
   const { code, history, verdict } = await runOnce(testCase, driver, flags);
   const lenient = code === 1 ? await checkLeniently(verdict, history, testCase) : null;
   const finalVerdict = lenient?.verdict ?? verdict;

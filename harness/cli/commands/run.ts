@@ -1,17 +1,12 @@
 import type { Argv } from "yargs";
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
-import { UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
-import { assertDeterministic } from "../../hunt/determinism.ts";
-import { simulate } from "../../hunt/simulate.ts";
+import { openRuns } from "../../hunt/run-case.ts";
 import { RUN_FLAGS } from "../../options/run-options.ts";
 import { asJson } from "../../report/text/as-json.ts";
-import { caseOf } from "../../run/case.ts";
 import type { Driver } from "../../run/drivers/driver.ts";
 import type { KubernetesDriver } from "../../run/drivers/kubernetes.ts";
-import { openDriver } from "../../run/drivers/open-driver.ts";
-import { assertCanLogMessages } from "../../run/log-messages.ts";
-import { ALL_CAPABILITIES, firstSeed, nodeCountOf, planOf } from "../../run/plan/plan.ts";
+import { firstSeed } from "../../run/plan/plan.ts";
 import type { RunFlags } from "../../run/plan/run-request.ts";
 import { findSystem } from "../../system/find-system.ts";
 import type { System } from "../../system/system.ts";
@@ -60,30 +55,13 @@ async function runTests(
   flags: RunFlags,
   measure: MeasureFlags | null,
 ): Promise<ExitCode> {
-  assertCanLogMessages(flags);
-  // Validate the flags first, so that a typo is reported before connecting to Docker or building an image.
-  const { driver: on, settings } = planOf(flags, 0, new Date(), ALL_CAPABILITIES, system);
-  if (flags.dryRun && on !== "kubernetes")
-    throw new UsageError("--dry-run applies only to runs on Kubernetes", {
-      hint: "Add --on kubernetes and --context, or remove the flag.",
-    });
-  const driver = await openDriver(system, {
-    settings,
-    on: flags.on,
-    context: flags.context,
-    registry: flags.registry,
-    nodeCount: nodeCountOf(flags, system),
-    printStatus,
-  });
-  if (flags.dryRun)
-    return dryRun(planOf(flags, 0, new Date(), driver.capabilities, system), driver, flags);
+  const { caseAt, driver } = await openRuns(flags, { system }, printStatus);
+  if (flags.dryRun) return dryRun((await caseAt(0)).plan, driver, flags);
   if (measure) return measureDetection(flags, { system, driver }, measure);
   const seed = firstSeed(flags);
   const runs: Run[] = [];
   for (let test = 0; test < flags.testCount; test++) {
-    const plan = planOf(flags, seed + test, new Date(), driver.capabilities, system);
-    if (flags.checkDeterminism) printStatus(await assertDeterministic(plan, simulate, { system }));
-    const run = await runOnce(caseOf(plan, system), driver, flags);
+    const run = await runOnce(await caseAt(seed + test), driver, flags);
     runs.push(run);
     if (run.code === 1 || run.code === 130) break;
   }

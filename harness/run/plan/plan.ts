@@ -118,10 +118,6 @@ function logPatternsOf(flags: RunFlags, system: System): Pick<Plan, "failOnLog" 
   return { ...(failOnLog.length > 0 && { failOnLog }), ...(ignoreLog.length > 0 && { ignoreLog }) };
 }
 
-export function nodeCountOf(flags: RunFlags, system: System): number {
-  return layoutOf(flags, system, flags.settings).nodes.length;
-}
-
 /** For an existing cluster, the driver depends on where the nodes run, not on `--on`. */
 function driverOf({ on }: RunFlags, system: System): Plan["driver"] {
   const existing = traitsOf(system).server?.existing;

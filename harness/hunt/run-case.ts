@@ -1,0 +1,106 @@
+import { UsageError } from "../core/errors.ts";
+import type { RunData } from "../report/run-data.ts";
+import type { Case } from "../run/case.ts";
+import type { Driver } from "../run/drivers/driver.ts";
+import { openDriver } from "../run/drivers/open-driver.ts";
+import { execute } from "../run/execute.ts";
+import { finish } from "../run/finish.ts";
+import { createRunFolder, type RunFolder } from "../run/folder/run-folder.ts";
+import { assertCanLogMessages, logMessages } from "../run/log-messages.ts";
+import { followStderr } from "../run/logs/follow-files.ts";
+import { openTelemetry } from "../run/open-telemetry.ts";
+import { ALL_CAPABILITIES, planOf } from "../run/plan/plan.ts";
+import type { RunFlags } from "../run/plan/run-request.ts";
+import { serverNotes } from "../run/server-notes.ts";
+import { plantedBugDetection } from "./detection/planted-bugs.ts";
+import { assertDeterministic } from "./determinism.ts";
+import { simulate } from "./simulate.ts";
+import { caseFor, type Subject } from "./subject.ts";
+
+/** The driver of a series of runs with the same options. */
+export interface Runs {
+  readonly driver: Driver;
+  /** Plans the run of a seed. With `checkDeterminism`, simulates it twice first. */
+  caseAt(seed: number): Promise<Case>;
+}
+
+/**
+ * @param commandFor the command that repeats a seed. Default: a `faultline run` command.
+ * @throws UsageError for invalid options, before anything starts; HarnessError if the driver is unavailable.
+ */
+export async function openRuns(
+  flags: RunFlags,
+  subject: Subject,
+  printStatus: (message: string) => void,
+  commandFor?: (seed: number) => string,
+): Promise<Runs> {
+  const { system, workload } = subject;
+  assertCanLogMessages(flags);
+  const { driver: on, nodes } = planOf(flags, 0, new Date(), ALL_CAPABILITIES, system, workload);
+  if (flags.dryRun && on !== "kubernetes")
+    throw new UsageError("--dry-run applies only to runs on Kubernetes", {
+      hint: "Add --on kubernetes and --context, or remove the flag.",
+    });
+  const driver = await openDriver(system, { ...flags, nodeCount: nodes.length, printStatus });
+  return {
+    driver,
+    async caseAt(seed) {
+      const planned = planOf(flags, seed, new Date(), driver.capabilities, system, workload);
+      const plan = commandFor ? { ...planned, reproduce: commandFor(seed) } : planned;
+      if (flags.checkDeterminism) printStatus(await assertDeterministic(plan, simulate, subject));
+      return caseFor(plan, subject);
+    },
+  };
+}
+
+type Execution = Parameters<typeof execute>[0];
+
+/** Where the output of a run goes. */
+export interface RunObservers
+  extends Pick<Execution, "interrupt" | "log">,
+    Partial<Pick<Execution, "onOp">> {
+  readonly onPhase?: (phase: Parameters<Execution["onPhase"]>[0] | "checking") => void;
+  /** Receives the logs that the flags ask for. Default: `log`. */
+  readonly show?: (line: string) => void;
+}
+
+/** Executes a planned run on its driver, checks the history, and writes the run folder. */
+export async function runCase(
+  testCase: Case,
+  driver: Driver,
+  flags: Pick<RunFlags, "out"> & Partial<RunFlags>,
+  observers: RunObservers,
+): Promise<{ readonly data: RunData; readonly folder: RunFolder }> {
+  const { interrupt, log, onOp = () => {}, onPhase = () => {}, show = log } = observers;
+  const { plan } = testCase;
+  for (const note of serverNotes(testCase)) log(note);
+  const telemetry = flags.telemetry ? await openTelemetry(plan) : null;
+  if (telemetry) log(`Trace ${telemetry.traceId}`);
+  const folder = createRunFolder(flags.out, plan);
+  const unfollow = flags.logStderr ? followStderr(folder.nodesPath, plan.nodes, show) : null;
+  const messageLog = logMessages(flags, process.stderr, show);
+  const { history, messages, problems } = await execute({
+    testCase,
+    driver,
+    folder,
+    interrupt,
+    onOp,
+    onPhase,
+    log,
+    messageObserver: messageLog?.messageObserver,
+    telemetry,
+  })
+    .finally(() => unfollow?.())
+    .catch((thrown) => {
+      // The run never started (for example, the program does not exist). Other errors leave the logs that explain them.
+      if (thrown instanceof UsageError) folder.discard();
+      throw thrown;
+    });
+  messageLog?.end();
+  onPhase("checking");
+  const rates = plantedBugDetection(folder, testCase);
+  const data = await finish(folder, testCase, history, { problems, messages }, rates);
+  const unsent = await telemetry?.end(data.verdict, history);
+  if (unsent) log(`Could not send telemetry: ${unsent}`);
+  return { data, folder };
+}
