@@ -6,7 +6,7 @@ test("an item that READ COMMITTED oversells", { timeout: TIMEOUT_MS }, async () 
   const store = tutorial("find-a-transaction-race.md", "store");
   const found = await store.find();
   expect(found.shrunk).toMatchObject({
-    fingerprint: "sold-once/oversold",
+    fingerprint: "reservations/oversold",
     faults: 0,
     operations: 2,
   });
