@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import pg from "pg";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { engineNamed, runWithPostgres } from "../testing/run-with-postgres.ts";
 
 const TABLE = `await a.query("create table t (id int primary key, n int); insert into t values (1, 0), (2, 0)");`;
@@ -178,4 +178,25 @@ test("every run starts from what a program outside the simulator wrote, which re
   expect(first).toEqual([expect.stringMatching(/^2025-12-31/)]);
   expect(await printedBy(program, scenario)).toEqual(first);
   expect(await printedBy(program, await setUp())).toEqual(first);
+});
+
+test("the postmaster reloads settings, limits connections and restarts after a backend's crash", async () => {
+  const printed = await printedBy(`${TABLE}
+    await a.query("alter system set work_mem = '7MB'");
+    await a.query("select pg_reload_conf()");
+    await sleep(10);
+    print(await one(b, "show work_mem"));
+    await a.query("create role guest login connection limit 0");
+    print(await new pg.Client({ host: "db1", user: "guest", database: "postgres" }).connect().catch(({ code }) => code));
+    print(await one(a, "copy (select 1) to program 'kill -9 $PPID'") ?? "closed");
+    await sleep(1000);
+    print(await one(await open(), "select count(*)::int from t"));`);
+  expect(printed).toEqual(["7MB", "53300", "closed", 2]);
+});
+
+test("the watchdog stops a statement that never ends, and the next run has a new server", async () => {
+  vi.stubEnv("FAULTLINE_WATCHDOG_SECONDS", "2");
+  const endless = runWithPostgres(`await a.query("do $$ begin loop end loop; end $$");`);
+  await expect(endless.finally(() => vi.unstubAllEnvs())).rejects.toThrow(/busy loop/);
+  expect(await printedBy(`print(await one(a, "select 1"));`)).toEqual([1]);
 });

@@ -1,0 +1,67 @@
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { postgresql } from "../../../../../systems-under-test/servers/postgresql/system.ts";
+import { run } from "../../../../api/run.ts";
+import { defineSystem } from "../../../../system/define-system.ts";
+import { writeProject } from "../../../nodejs/testing/run-programs.ts";
+import { runWithPostgres } from "../testing/run-with-postgres.ts";
+
+/** Correct on a real server. On PGlite, the first connection is evicted, and its unhandled error ends the process. */
+const PROGRAM = `
+import { createServer } from "node:http";
+import pg from "pg";
+const [first, second] = [1, 2].map(() => new pg.Client({ host: "db1", user: "postgres" }));
+await first.connect();
+await second.connect();
+createServer((_, response) => response.end()).listen(3000);
+await first.query("begin");
+await second.query("select 1");`;
+
+/** Loses every write. */
+class SetClient {
+  add() {}
+  read() {
+    return [];
+  }
+}
+
+test("an eviction makes the run inconclusive, whatever follows", { timeout: 120_000 }, async () => {
+  const folder = writeProject({ "main.mjs": PROGRAM });
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const api = {
+    command: ["node", join(folder, "main.mjs")],
+    port: 3000,
+    dependsOn: ["db"],
+    client: SetClient,
+  };
+  const system = defineSystem({
+    name: "app",
+    roles: { db: postgresql.role({ engine: "pglite" }), api },
+  });
+  const { verdict } = await run({
+    system,
+    workload: "set",
+    on: "sim",
+    faults: "none",
+    seed: 1,
+    timeLimit: 2,
+    rate: 10,
+    out: join(folder, "results"),
+  });
+  expect(verdict.incidents.map(({ kind }) => kind).sort()).toEqual(["departure", "exited"]);
+  expect(verdict).toMatchObject({
+    valid: "unknown",
+    reason: expect.stringContaining("PGlite terminated"),
+  });
+  expect(verdict.notTested.map(({ kind }) => kind)).toContain("simulator-limit");
+});
+
+test("a refusal points to the real server", { timeout: 120_000 }, async () => {
+  await expect(
+    runWithPostgres(`await a.query("select pg_sleep(1)");`, { engine: "pglite" }),
+  ).rejects.toMatchObject({
+    message: expect.stringContaining("pg_sleep"),
+    hint: expect.stringContaining("doctor --fix postgresql"),
+  });
+});
