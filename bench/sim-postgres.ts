@@ -1,4 +1,3 @@
-import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import pg from "pg";
 import { freePorts } from "../harness/cluster/server/free-ports.ts";
@@ -9,6 +8,7 @@ import {
   engineNamed,
   runWithPostgres,
 } from "../harness/simulator/servers/postgres/testing/run-with-postgres.ts";
+import { cpuMsOf } from "./support/tree-cpu.ts";
 
 /**
  * Measures PostgreSQL in the simulator, in CPU time of this process and the server together.
@@ -20,7 +20,6 @@ import {
  */
 const SEEDS = Number(process.argv[2] ?? 30);
 const STATEMENT_COUNT = 20_000;
-const MS_PER_TICK = 10;
 const TABLE =
   "create table t as select generate_series(0, 999) as id, 0 as n; alter table t add primary key (id)";
 const STATEMENTS = {
@@ -100,22 +99,5 @@ async function compareEngines(
 function compare(name: string, value: number, baselineName: string, baseline: number): void {
   console.log(
     `${name}: ${value.toFixed(0)}, and ${baseline.toFixed(0)} ${baselineName} (${(value / baseline).toFixed(2)})`,
-  );
-}
-
-async function cpuMsOf(work: () => Promise<unknown>): Promise<number> {
-  const before = ticksOf(process.pid);
-  await work();
-  return MS_PER_TICK * (ticksOf(process.pid) - before);
-}
-
-/** The CPU time of a process and all its descendants, living or dead. */
-function ticksOf(pid: number): number {
-  const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]?.split(" ") ?? [];
-  const children = readdirSync(`/proc/${pid}/task`).flatMap(
-    (task) => readFileSync(`/proc/${pid}/task/${task}/children`, "utf8").match(/\d+/g) ?? [],
-  );
-  return [...fields.slice(11, 15).map(Number), ...children.map((it) => ticksOf(Number(it)))].reduce(
-    (a, b) => a + b,
   );
 }

@@ -5,7 +5,6 @@ import type { Seed } from "../core/random.ts";
 import type { Clock } from "../core/time/clock.ts";
 import { withDeadline } from "../core/time/waiting.ts";
 import type { NotTested } from "../core/verdicts/not-tested.ts";
-import { engineLimits } from "../run/drivers/sim-engines.ts";
 import { lostRun, type RunSummary } from "./run-summary.ts";
 import { Tally } from "./tally.ts";
 
@@ -80,7 +79,7 @@ export async function hunt(options: HuntOptions): Promise<HuntResult> {
   return {
     tally: search.tally,
     finds: search.finds,
-    limits: search.limits,
+    limits: [...search.limits.values()],
     elapsedMs: (clock.now() - startedNs) / NS_PER_MS,
   };
 }
@@ -94,7 +93,8 @@ class Search {
   readonly tally = new Tally();
   /** Set if the system cannot be simulated, or if a seed was not deterministic, which makes all findings unreliable. */
   failure: FaultlineError | null = null;
-  limits: readonly NotTested[] = [];
+  /** By message. */
+  readonly limits = new Map<string, NotTested>();
   readonly #options: HuntOptions;
   readonly #startedNs: number;
   /** The simplest run of each fingerprint. */
@@ -130,8 +130,8 @@ class Search {
   async #takeSeeds(slot: WorkerSlot): Promise<void> {
     for (let seed = this.#nextSeed(); seed !== null; seed = this.#nextSeed()) {
       const plan = this.#options.planOf(seed);
-      this.limits = engineLimits(plan);
       const run = await this.#runIn(slot, plan);
+      for (const limit of run.limits ?? []) this.limits.set(limit.message, limit);
       if (seed % DETERMINISM_CHECK_EVERY === 0)
         this.#compare(plan, run, await this.#runIn(slot, plan));
       this.#add(plan, run);

@@ -20,6 +20,16 @@ export const runSummarySchema = z
     operationCount: z.number(),
     /** Whether the run is unknown only because no operation succeeded while its faults lasted. Default: false. */
     isIdle: z.boolean().exactOptional(),
+    /** What the simulator could not show about the system. Default: nothing. */
+    limits: z
+      .array(
+        z.object({
+          kind: z.literal("simulator-limit"),
+          message: z.string(),
+          hint: z.string().exactOptional(),
+        }),
+      )
+      .exactOptional(),
     /** The number of faults that were injected. */
     faultCount: z.number(),
     /** Coverage counts: node notes by name, and faults as `fault kill`. */

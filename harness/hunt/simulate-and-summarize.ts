@@ -27,6 +27,9 @@ function summarize({ verdict, history, marks, ...run }: SimulatedRun, cpuMs: num
   // A harness error does not change the verdict, so report the run as UNKNOWN to make the error visible.
   const [problem] = verdict.problems;
   const isInconclusive = verdict.valid === true && problem !== undefined;
+  const limits = (verdict.notTested ?? []).flatMap(({ kind, ...limit }) =>
+    kind === "simulator-limit" ? { kind, ...limit } : [],
+  );
   return {
     valid: isInconclusive ? "unknown" : verdict.valid,
     reason: isInconclusive ? `problem: ${problem}` : verdict.reason,
@@ -37,6 +40,7 @@ function summarize({ verdict, history, marks, ...run }: SimulatedRun, cpuMs: num
     cpuMs,
     operationCount: history.columns.count,
     isIdle: isIdle(verdict),
+    ...(limits.length > 0 && { limits }),
     faultCount: faults.reduce((sum, [, { installed }]) => sum + installed, 0),
     marks: {
       ...Object.fromEntries(marks),

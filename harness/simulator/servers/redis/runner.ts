@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { freePorts } from "../../../cluster/server/free-ports.ts";
 import { listens } from "../../../cluster/server/listens.ts";
-import { HarnessError } from "../../../core/errors.ts";
+import { HarnessError, UsageError } from "../../../core/errors.ts";
 import { deriveSeed } from "../../../core/random.ts";
 import { EPOCH_MS } from "../../engine/sim-clock.ts";
 import type { Incarnation } from "../../nodejs/incarnation.ts";
@@ -36,6 +36,7 @@ const OVERRIDES = {
   "io-threads": "1",
   "jemalloc-bg-thread": "no",
 };
+const ESCAPING_SETTING = /^\s*(replicaof|slaveof|loadmodule|cluster-enabled\s+yes).*/im;
 /** Lines of the log that describe the real machine, and differ between runs. */
 const MACHINE_LINE = /^.*(WARNING|Fork CoW|memory usage|open files).*\n/gm;
 const CHILD_PID = /^\d+(?=:C )|(?<=by pid )\d+/gm;
@@ -60,6 +61,11 @@ class SimulatedRedis implements SimulatedServer {
   constructor({ initialData, installation, settings }: EngineOptions, node: Node) {
     for (const name of ["sync-io", "event-loop-steps"] as const) nativeLibrary(name);
     const configuration = node.files()["redis.conf"] ?? "";
+    const [line] = ESCAPING_SETTING.exec(configuration) ?? [];
+    if (line !== undefined)
+      throw new UsageError(`The simulator cannot run ${node.machine.node} with '${line}'`, {
+        hint: "It runs one Redis server on its own. Use --on local.",
+      });
     this.#node = node;
     this.#host = new ServerHost("redis");
     this.#data = join(this.#host.folder, "data");
