@@ -31,6 +31,8 @@ test("a hunt finds nothing in a correct system", async () => {
 });
 
 test("invalid options are rejected with what was expected", async () => {
-  await expect(hunt({ system: "raft-kv", seeds: 0 })).rejects.toThrow(/seeds 0: .*>0/);
+  await expect(hunt({ system: "raft-kv", seeds: 0 })).rejects.toThrow(
+    "seeds 0: the value must be a whole number from 1",
+  );
   await expect(hunt({ system: "raft-vk" })).rejects.toThrow("raft-vk");
 });

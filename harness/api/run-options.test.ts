@@ -58,3 +58,7 @@ test("the earlier names of options still work, but not together with the current
   expect((await requestOf({ system, ...earlier })).flags).toEqual(flags);
   await expect(requestOf({ system, ...current, ...earlier })).rejects.toThrow("are both set");
 });
+
+test("null is not a list of faults", async () => {
+  await expect(requestOf({ system: "raft-kv", faults: null })).rejects.toThrow("Invalid fault");
+});

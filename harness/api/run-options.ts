@@ -92,7 +92,7 @@ export async function definitionsIn(
     workload,
   } = others;
   const found = typeof system === "string" ? await findSystem({ system, config }, SYSTEMS) : system;
-  const listed = listedFaults(faults ?? nemesis);
+  const listed = listedFaults(faults === undefined ? nemesis : faults);
   const builtIn = listed.flatMap(({ custom, text }) => (custom ? [] : text)).join() || "none";
   const named = {
     ...others,

@@ -199,6 +199,7 @@ describe("bad input is rejected with the problem and a hint", () => {
       ["run", "raft-kv", "--bug", "stale-reads"],
       /Unknown bug 'stale-reads'[\s\S]*'stale-read'/,
     ],
+    ["a flag without a value", ["run", "raft-kv", "--rate"], /--rate needs a value/],
     ["an unknown driver", ["run", "raft-kv", "--on", "k8s"], /--on "k8s": /],
     ["a rate that is not a number", ["run", "raft-kv", "--rate", "fast"], /--rate "fast": /],
     [

@@ -127,11 +127,10 @@ async function main(args: readonly string[]): Promise<void> {
     )
     .exitProcess(false)
     .fail((message, error) => {
-      // yargs has an error of its own for a flag without a value.
-      if (error && error.name !== "YError") throw error;
+      if (error) throw error;
       // The types of yargs omit this method.
       const flags = Object.keys(Reflect.get(cli, "getOptions").call(cli).key);
-      throw new UsageError(explainUnknownFlags(message ?? error.message, flags), {
+      throw new UsageError(explainUnknownFlags(message, flags), {
         hint: usageOf(args[0]),
       });
     });
@@ -139,7 +138,13 @@ async function main(args: readonly string[]): Promise<void> {
   cli.middleware(({ help }) => {
     if (!help) cli.wrap(null);
   });
-  await cli.parseAsync();
+  await cli.parseAsync().catch((thrown) => {
+    // yargs throws an error of its own for a flag without a value.
+    if (thrown?.name !== "YError") throw thrown;
+    const flag = thrown.message.match(/^Not enough arguments following: (.+)/)?.[1];
+    const message = flag ? `${flag.length > 1 ? "--" : "-"}${flag} needs a value` : thrown.message;
+    throw new UsageError(message, { hint: usageOf(args[0]) });
+  });
 }
 
 /** A usage hint for the named command, or a general hint if there is no such command. */

@@ -76,7 +76,7 @@ test("finds the bad commit, using separate checkouts and repeated runs", async (
     out: join(cwd, "out"),
   };
   const abort = new AbortController().signal;
-  const found = await bisectJob({ ...flags, cell: "0123456789ab" }, abort, () => {});
+  const found = await bisectJob({ ...flags, job: "0123456789ab" }, abort, () => {});
   expect(found).toMatchObject({ cell: "c", repeats: 5, command: "sh harness.sh run x" });
   // Commit 4 was skipped, so either 4 or 5 could be the first bad commit.
   expect(found.suspects).toEqual(commits.slice(3, 6));
@@ -85,8 +85,8 @@ test("finds the bad commit, using separate checkouts and repeated runs", async (
     execFileSync("git", ["worktree", "list"], { cwd, encoding: "utf8" }).trim().split("\n"),
   ).toHaveLength(1);
 
-  const attempt = (more: object) => bisectJob({ ...flags, cell: "c", ...more }, abort, () => {});
-  await expect(attempt({ cell: "d" })).rejects.toMatchObject({ exitCode: 254 });
+  const attempt = (more: object) => bisectJob({ ...flags, job: "c", ...more }, abort, () => {});
+  await expect(attempt({ job: "d" })).rejects.toMatchObject({ exitCode: 254 });
   await expect(attempt({ good: commits[7], bad: commits[0] })).rejects.toThrow(
     /No commits lead from --good/,
   );
