@@ -51,6 +51,8 @@ export async function checkWithinLimits(
   }
 }
 
+/** The limit of the innermost {@link interruptAfter} that is running. */
+let current: { readonly deadline: Deadline; readonly timeoutMs: number } | null = null;
 let caller: { readonly script: Script; readonly context: { work?: unknown } } | undefined;
 
 /**
@@ -58,17 +60,26 @@ let caller: { readonly script: Script; readonly context: { work?: unknown } } | 
  * no `finally` block, so the work may store only finished results in shared caches.
  */
 export function interruptAfter<T>(timeoutMs: number, history: History, work: () => T): T | null {
-  if (history.lineCount < FEWEST_LINES_TO_INTERRUPT || timeoutMs > LONGEST_TIMEOUT_MS)
-    return work();
-  caller ??= { script: new Script("work()"), context: createContext({}) };
-  caller.context.work = work;
+  const outer = current;
+  current = { deadline: new Deadline(timeoutMs), timeoutMs };
   try {
+    if (history.lineCount < FEWEST_LINES_TO_INTERRUPT || timeoutMs > LONGEST_TIMEOUT_MS)
+      return work();
+    caller ??= { script: new Script("work()"), context: createContext({}) };
+    caller.context.work = work;
     const timeout = Math.max(1, Math.ceil(timeoutMs));
     return caller.script.runInContext(caller.context, { timeout, displayErrors: false }) as T;
   } catch (thrown) {
-    if ((thrown as NodeJS.ErrnoException).code === "ERR_SCRIPT_EXECUTION_TIMEOUT") return null;
+    if ((thrown as NodeJS.ErrnoException | null)?.code === "ERR_SCRIPT_EXECUTION_TIMEOUT")
+      return null;
     throw thrown;
   } finally {
-    caller.context.work = null;
+    current = outer;
+    if (caller !== undefined) caller.context.work = null;
   }
+}
+
+/** Whether optional work, such as minimizing a counterexample, should stop so that the result is not lost to an interrupt. */
+export function isShortOfTime(): boolean {
+  return current !== null && current.deadline.leftMs < current.timeoutMs / 4;
 }

@@ -10,7 +10,7 @@ const USABLE_SHARE = 0.8;
 /** Smaller allocations are not worth a measurement. */
 const NEGLIGIBLE_BYTES = MB;
 
-/** The heap has no room for some work, which was therefore not started. */
+/** The heap has no room for some work, which was therefore not started or not finished. */
 export class HeapShortage extends HarnessError {}
 
 /**
@@ -22,6 +22,20 @@ export function requireHeap(bytes: number, work: string): void {
   if (hasHeapFor(bytes)) return;
   const needs = `needs about ${Math.ceil(bytes / MB)} MB of heap, and ${Math.max(0, Math.floor(freeHeapBytes() / MB))} MB are free`;
   throw new HeapShortage(`${work} ${needs}`, { hint: largerHeapHint(bytes) });
+}
+
+let unmeasuredBytes = 0;
+
+/**
+ * Call this in work whose heap use cannot be estimated in advance, for each thing that it keeps.
+ * @throws HeapShortage if the heap is nearly full.
+ */
+export function watchHeap(bytes: number, work: string): void {
+  unmeasuredBytes += bytes;
+  if (unmeasuredBytes < NEGLIGIBLE_BYTES) return;
+  unmeasuredBytes = 0;
+  if (!hasHeapFor(2 * NEGLIGIBLE_BYTES))
+    throw new HeapShortage(`${work} filled the heap`, { hint: largerHeapHint() });
 }
 
 /** Whether `bytes` more fit into the heap. Collects garbage before it returns false. */

@@ -1,8 +1,12 @@
 import type { Checker } from "../../harness/checkers/checker.ts";
-import { namedReason, verdictOn, withLostWrites } from "../../harness/checkers/findings.ts";
+import {
+  MOST_FINDINGS,
+  namedReason,
+  verdictOn,
+  withLostWrites,
+} from "../../harness/checkers/findings.ts";
 import type { NamedChecker } from "../../harness/checkers/named-checker.ts";
-import { renderFinding } from "../../harness/core/verdicts/render.ts";
-import type { Finding } from "../../harness/core/verdicts/verdict.ts";
+import { type DraftFinding, renderFinding } from "../../harness/core/verdicts/render.ts";
 import { findingsIn, LOG_ANOMALIES } from "./findings.ts";
 import { jepsenLogHistories } from "./jepsen-history.ts";
 import { hasJepsenShape } from "./jepsen-operations.ts";
@@ -26,7 +30,10 @@ export function logChecker(): Checker {
     async check(history) {
       const logs = hasJepsenShape(history) ? jepsenLogHistories(history) : logHistories(history);
       const drafts = [...logs.flatMap(findingsIn), ...readCycles(logs)];
-      const findings = ofEachKindFirst(drafts.map((draft) => renderFinding(draft, history)));
+      // The others are only counted.
+      const findings = ofEachKindFirst(drafts).map((draft, at) =>
+        renderFinding(at < MOST_FINDINGS ? draft : { ...draft, message: "" }, history),
+      );
       const unseen = logs.reduce((sum, log) => sum + unseenCount(log), 0);
       const acknowledged = logs.reduce((sum, log) => sum + acknowledgedIn(log).length, 0);
       const counts = Object.fromEntries(
@@ -53,7 +60,7 @@ function whyInconclusive(acknowledged: number, unseen: number): string | null {
 }
 
 /** Puts the first finding of each anomaly first, so that a frequent anomaly does not hide a rare one. */
-function ofEachKindFirst(findings: readonly Finding[]): readonly Finding[] {
+function ofEachKindFirst(findings: readonly DraftFinding[]): readonly DraftFinding[] {
   const kinds = new Set<string>();
   const isFirst = findings.map(({ anomaly }) => !kinds.has(anomaly) && kinds.add(anomaly) !== null);
   return [...findings.filter((_, at) => isFirst[at]), ...findings.filter((_, at) => !isFirst[at])];

@@ -152,7 +152,8 @@ function checkSubject<State, Input, Output>(
   });
   const nameOf = subject.nameOfPartition ?? nameOfKey;
   const { omittedBytes, proven } = rest;
-  const partitionCount = proven.registerCount + result.partitions.length;
+  const partitionCount =
+    (history.facts.provenKeyCount ?? 0) + proven.registerCount + result.partitions.length;
   const details = detailsOf(partitionCount, {
     ...result.stats,
     operations: proven.operationCount + result.stats.operations,

@@ -32,6 +32,8 @@ export interface RecordFacts {
   readonly hasRealTime: boolean;
   /** The parts of the file that were skipped and are not in `ops`. */
   readonly setAside: readonly SkippedItem[];
+  /** The number of keys that were proven linearizable while the file was read, and are not in `ops`. Default: 0. */
+  readonly provenKeyCount?: number;
 }
 
 const DEFAULT_FACTS: RecordFacts = { file: null, hasTimes: true, hasRealTime: true, setAside: [] };

@@ -1,6 +1,7 @@
+import { watchHeap } from "../heap.ts";
 import { lineOf, type Position, positionText } from "../history/op.ts";
 import { isJsonArray, type Json, type JsonObject } from "../values/json.ts";
-import { type OpReference, StructuredText, type Text } from "./text.ts";
+import { type OpReference, PART_HEAP_BYTES, StructuredText, type Text } from "./text.ts";
 import type { CheckerResult, Finding, MessagePart } from "./verdict.ts";
 
 /** Knows where each operation is in its file. A `History` does, even one that holds only a part of the file. */
@@ -64,6 +65,7 @@ export function withLines(result: CheckerResult, positions: Positions): CheckerR
 }
 
 function renderParts({ parts }: StructuredText, positions: Positions): readonly MessagePart[] {
+  watchHeap(PART_HEAP_BYTES * parts.length, "Describing the anomalies");
   return parts.map((part) =>
     typeof part === "string" ? part : { text: referenceText(part, positions), ops: part.ops },
   );

@@ -1,3 +1,8 @@
+import { watchHeap } from "../heap.ts";
+
+/** About the heap that one part of a text takes until its finding is reported. */
+export const PART_HEAP_BYTES = 200;
+
 /**
  * Text that refers to operations by identity: by `Op.index`, never by a line number.
  *
@@ -23,6 +28,8 @@ export class StructuredText {
   readonly parts: readonly (string | OpReference)[];
 
   constructor(parts: readonly (string | OpReference)[]) {
+    // A broken system can have an anomaly in every operation.
+    watchHeap(PART_HEAP_BYTES * parts.length, "Describing the anomalies");
     this.parts = parts;
   }
 

@@ -6,7 +6,7 @@ import {
 } from "../../checkers/linearizability/register-survey.ts";
 import { whyNothingIsProven } from "../../checkers/nothing-succeeded.ts";
 import { whyRealTimeIsUnknown } from "../../checkers/real-time.ts";
-import type { History } from "../../core/history/history.ts";
+import { History } from "../../core/history/history.ts";
 import type { SkippedItem } from "../../core/history/skipped.ts";
 import type { Json } from "../../core/values/json.ts";
 import { withLines } from "../../core/verdicts/render.ts";
@@ -102,7 +102,8 @@ async function checkUndecidedKeys(
   if (suspectCount === null || 2 * suspectCount > keyCount) return null;
   const undecided = new SomeKeys((key) => survey.isSuspect(key));
   await passThrough(fileBytes(path), name, flags, undecided);
-  const history = undecided.historyOf(name);
+  const { facts, ops } = undecided.historyOf(name);
+  const history = new History(ops, { ...facts, provenKeyCount: keyCount - suspectCount });
   const found = await check(history);
   // These keys may merely lack a successful operation or real-time order. A search that gave up is not repeated.
   if (found.valid === "unknown" && (whyNothingIsProven(history) ?? whyRealTimeIsUnknown(history)))

@@ -72,7 +72,7 @@ export function checkAllModels(
 }
 
 /** The result of some work, or the reason why it did not finish. */
-function limited<T>(source: History, timeoutMs: number, work: () => T): T | string {
+export function limited<T>(source: History, timeoutMs: number, work: () => T): T | string {
   try {
     return interruptAfter(timeoutMs, source, work) ?? `Undecided: ${TIMED_OUT}.`;
   } catch (thrown) {

@@ -18,7 +18,7 @@ import { refutesWhole } from "../register-history/model-result.ts";
 import { isAmbiguous } from "../register-history/register-history.ts";
 import { registerHistoryOf } from "../register-history/register-history-of.ts";
 import { resolvedRows } from "../register-history/resolve.ts";
-import { allUnknown, checkAllModels, checkLinearizableModel } from "./check-models.ts";
+import { allUnknown, checkAllModels, checkLinearizableModel, limited } from "./check-models.ts";
 import { concluded, contradictionsIn, ladderOf, type Results } from "./conclude.ts";
 import { finalStateModels } from "./final-state-models.ts";
 
@@ -83,7 +83,10 @@ function ownResults(
     const last = finalStateModels(history, resolved, settled);
     return new Map([first, ...last].map((result) => [result.model, result]));
   }
-  const registers = registerHistoryOf(history, initial);
+  const registers = limited(history, limit.deadline.leftMs, () =>
+    registerHistoryOf(history, initial),
+  );
+  if (typeof registers === "string") return new Map([...allUnknown(registers), ...begin]);
   if (isAmbiguous(registers)) {
     const { ambiguous, withoutDeletedReads } = registers;
     const partial = withoutDeletedReads

@@ -1,3 +1,4 @@
+import { isShortOfTime } from "../../limits.ts";
 import type { RegisterHistory, RegisterOp } from "./register-history.ts";
 
 /**
@@ -42,7 +43,7 @@ function withWriters({ ops }: RegisterHistory, ids: Iterable<number>): readonly 
 
 /**
  * Shrinks a violating history until removing any one operation removes the violation (delta debugging; Zeller and
- * Hildebrandt 2002).
+ * Hildebrandt 2002), or until the time runs short.
  * @param ids operations that show the violation, together with the writes that they read.
  */
 export function smallestBroken(
@@ -65,7 +66,7 @@ function withoutSome(
   size: number,
   isBroken: (part: RegisterHistory) => boolean,
 ): RegisterHistory | null {
-  for (let end = part.ops.length; end > 0; end -= size) {
+  for (let end = part.ops.length; end > 0 && !isShortOfTime(); end -= size) {
     const ids = part.ops.flatMap(({ id }) => (id >= end - size && id < end ? [] : [id]));
     const smaller = restrict(part, ids);
     if (smaller.ops.length < part.ops.length && isBroken(smaller)) return smaller;

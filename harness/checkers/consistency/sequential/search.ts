@@ -1,3 +1,4 @@
+import { watchHeap } from "../../../core/heap.ts";
 import {
   INITIAL,
   type RegisterHistory,
@@ -48,7 +49,9 @@ export function searchOrder(
         prefix.place(option);
         break;
       }
-      dead.add(prefix.frontierText());
+      const frontier = prefix.frontierText();
+      watchHeap(2 * frontier.length, "The search for a sequential order");
+      dead.add(frontier);
       choices.pop();
     }
   }

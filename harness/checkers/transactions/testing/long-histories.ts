@@ -122,7 +122,7 @@ class Store {
     });
   }
 
-  /** `r x 1` returns the write `w x 1`. A list also has the appends of earlier rounds. */
+  /** `r x 1` returns the write `w x 1`. A list also has the appends before that one. */
   insert({ rounds, sharesKeys }: Insertion): readonly TxnLine[] {
     const [names, values] = [new Map<string, number>(), new Map<string, number>()];
     const keyOf = (name: string) => {
@@ -141,10 +141,11 @@ class Store {
       for (const type of ["invoke", "ok"] as const)
         parsed.forEach((ops, each) => {
           const micros = ops.map(([f, name = "", label]): Micro => {
-            const [key, value] = [keyOf(name), values.get(`${name}${label}`) as number];
+            const [key, value] = [keyOf(name), values.get(`${name}${label}`) ?? -1];
             if (f === "w") return [this.#write, key, value];
             const all = this.#versionsOf(key).map((it) => it.value);
-            const result = this.#write === "w" ? value : all.slice(0, all.indexOf(value) + 1);
+            const list = [...all.slice(0, all.indexOf(value)), value];
+            const result = this.#write === "w" ? value : list;
             return ["r", key, type === "ok" ? result : null];
           });
           lines.push([INSERTED_PROCESS + each, type, micros]);
