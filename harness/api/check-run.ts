@@ -43,13 +43,14 @@ export async function checkRun(
           hint: "Remove the option, or name the checker that it is for, such as --checker linearizable.",
         },
       );
-  const { checkerTimeout, system, workload } = options;
+  const { allowUndecided, checkerTimeout, system, workload } = options;
   const folder = openRunFolder(realpathSync(path));
   const planned = readPlan(folder);
   const plan = {
     ...planned,
     reproduce: updatedReproduceCommand(planned),
     ...(checkerTimeout !== undefined && { checkerTimeoutMs: timeoutMsOf(options) }),
+    ...(allowUndecided && { allowUndecided }),
   };
   const history = await readHistory(folder.file("history.jsonl"), {
     format: "jsonl",

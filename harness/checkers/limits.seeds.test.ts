@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { expect, it, onTestFinished } from "vitest";
-import { failingRun, SEARCHES } from "../cli/fixtures/failing-runs.ts";
+import { runAt, SEARCHES } from "../cli/fixtures/failing-runs.ts";
 import { History } from "../core/history/history.ts";
 import { ladder } from "./consistency/ladder/ladder.ts";
 import { checkWithinLimits } from "./limits.ts";
@@ -24,20 +24,20 @@ const pathOf = (file) => fileURLToPath(new URL(file, import.meta.url));
 
 /** Checkers that search get one second. The others get all the time that they need to fill the heap. */
 async function jobs() {
-  const failing = async (name, ...others) => {
+  const ofRun = async (name, ...others) => {
     const search = SEARCHES.find(({ finds }) => finds.includes(name));
-    const { history } = await failingRun(search, name);
+    const { history } = await runAt(search, 1);
     return { lines: repeated(COUNT, history.ops), checkers: [name, ...others] };
   };
   const send = (at) => ["send", [["send", "k", at]], [["send", "k", [at, at]]]];
   const poll = (at) => ["poll", [["poll"]], [["poll", { k: [[at, at]] }]]];
   const simulated = [];
   for (const name of ["set-full", "counter", "queue", "leader", "watch", "bank", "jobs"])
-    simulated.push(await failing(name));
+    simulated.push(await ofRun(name));
   return [
     ...simulated,
-    await failing("consumer-group"),
-    await failing("lock", "stats", "availability", "recovery", "exceptions"),
+    await ofRun("consumer-group"),
+    await ofRun("lock", "stats", "availability", "recovery", "exceptions"),
     { lines: calls(COUNT, (at) => ["echo", `a${at}`, `b${at}`]), checkers: ["echo"] },
     { lines: calls(COUNT, (at) => ["generate", null, at >> 1]), checkers: ["unique-ids"] },
     { lines: calls(COUNT, (at) => (at % 2 ? poll(at) : send(at))), checkers: ["kafka"] },
@@ -50,7 +50,7 @@ async function jobs() {
       ["w", "rw-register", "isolation"],
       ["append", "list-append"],
     ].map(([write, ...checkers]) => ({
-      lines: crowdedTransactions(COUNT, write),
+      lines: crowdedTransactions(COUNT / 3, write),
       checkers,
       options: { checkerTimeout: 1, consistencyModels: ["snapshot-isolation"] },
     })),

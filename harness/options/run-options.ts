@@ -229,6 +229,9 @@ export const COMMON = {
       "seconds allowed for checking the history of a run",
       { default: 60 },
     ),
+    allowUndecided: toggle(
+      "call transactions valid if no anomaly was found, as Elle does, even if a model is undecided at the checker timeout",
+    ),
   }),
 };
 

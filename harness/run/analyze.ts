@@ -44,6 +44,7 @@ export async function analyze(history: History, testCase: Case): Promise<Verdict
   const checked = await composeCheckers(checkers, history, {
     timeoutMs: plan.checkerTimeoutMs,
     memoryMb: CHECKER_MEMORY_MB,
+    allowUndecided: plan.allowUndecided,
   });
   const departure = notesOf(harnessNotes(history), "incident").find(
     // A run in which the program caught a refusal can be valid, but the refusal may be the cause of any other result.

@@ -67,6 +67,9 @@ export function resultOf(
     ...verdictSentences(requested, decisions),
     ...(found.length > 0 ? [foundSentence(found, models)] : []),
     ...(doubt === null ? unfinishedSentences(unfinished, ruledOut, obstacle) : [doubt]),
+    ...(isDecided || doubt !== null || violated.length > 0
+      ? []
+      : ["To accept a history in which no anomaly was found, use --allow-undecided."]),
   ].join(" ");
   const { setAside } = history;
   return {

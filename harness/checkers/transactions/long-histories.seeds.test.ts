@@ -105,3 +105,21 @@ it.each([
     );
   },
 );
+
+it("rules out the weaker models that the counterexample violates too", async () => {
+  const insertion = { rounds: ANOMALIES["long fork"], at: 0.5, sharesKeys: false };
+  const history = txnHistory(longHistory(1, { transactions: 8_000 }, insertion));
+  const { details } = await rwRegister({ consistencyModels: ["serializable"] }).check(
+    history,
+    BUDGET,
+  );
+  expect(details.not.toSorted()).toEqual(["prefix", "repeatable-read"]);
+});
+
+it("finds an anomaly after a part that is too hard to decide", { timeout: 600_000 }, async () => {
+  const shape = { transactions: 3_000, clients: 300, store: "stale" };
+  const insertion = { rounds: ANOMALIES["long fork"], at: 0.99, sharesKeys: true };
+  const checker = rwRegister({ consistencyModels: ["snapshot-isolation"] });
+  const { valid } = await checker.check(txnHistory(longHistory(1, shape, insertion)), BUDGET);
+  expect(valid).toBe(false);
+});

@@ -87,6 +87,9 @@ export const CHECK_FLAGS = {
     consistencyModels: option(models, "transaction models that must hold", {
       defaultText: "strict-serializable",
     }),
+    allowUndecided: toggle(
+      "call transactions valid if no anomaly was found, as Elle does, even if a model is undecided at the checker timeout",
+    ),
     // These three flags have Elle's names.
     wfrKeys: toggle("rw-register: assume that writes follow reads within a transaction"),
     sequentialKeys: toggle("rw-register: assume that each key is sequentially consistent"),

@@ -136,6 +136,8 @@ export const planSchema = z
     /** The maximum wait between healing and the final operations. */
     recoveryMs: z.number().int().nonnegative(),
     checkerTimeoutMs: z.number().int().positive(),
+    /** Whether transactions without a known anomaly are valid even if a model is undecided. Default: false. */
+    allowUndecided: z.boolean().exactOptional(),
     /** The allowed targets of each fault. Default: all targets. */
     faultTargets: z
       .partialRecord(z.enum(FAULT_NAMES), z.array(z.string()).readonly())

@@ -26,6 +26,8 @@ export interface CheckSettings {
   readonly nilReads?: "unknown" | "value" | undefined;
   /** The time limit of each checker, in seconds. Default: the run's limit, or 60. */
   readonly checkerTimeout?: number | undefined;
+  /** For `list-append` and `rw-register`: valid means that no anomaly was found, even if a model is undecided. Default: false. */
+  readonly allowUndecided?: boolean | undefined;
   /** The format of the file, as for `--format`. Default: detected. */
   readonly format?: string | undefined;
   /** Where the keys are, as for `--key-in`. Default: detected. */

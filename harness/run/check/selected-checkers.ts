@@ -73,7 +73,12 @@ export async function selectCheckers(
   const named = selections.map(({ checker }) => checker);
   const model = selections.find((it) => it.model !== undefined)?.model;
   const chosen = selections.find((it) => it.chosen !== null)?.chosen ?? null;
+  const { allowUndecided } = options;
+  const searchesAnomalies = named.some(({ name }) => ["list-append", "rw-register"].includes(name));
   const warnings = [
+    ...(allowUndecided && !searchesAnomalies
+      ? ["--allow-undecided is ignored: it applies only to list-append and rw-register."]
+      : []),
     ...unusedOptions(named, given, model),
     ...unusedNilReads(selections.some(isOfRegisters), options),
   ];
@@ -83,7 +88,7 @@ export async function selectCheckers(
     : null;
   const choice = choiceOf({ ...given, claims: claims?.models ?? undefined }, model);
   const onlyMeasures = named.every((it) => it.onlyMeasures?.(choice));
-  const budget = { timeoutMs: timeoutMsOf(options), memoryMb: CHECKER_MEMORY_MB };
+  const budget = { timeoutMs: timeoutMsOf(options), memoryMb: CHECKER_MEMORY_MB, allowUndecided };
 
   const resultOf = async (it: Checker | string, read: History): Promise<CheckerResult> => {
     const { setAside } = read.facts;

@@ -105,6 +105,7 @@ export function planOf(
     livenessMs: 0,
     nemesisIntervalMs: Math.round(flags.faultInterval * 1_000),
     checkerTimeoutMs: Math.round(flags.checkerTimeout * 1_000),
+    ...(flags.allowUndecided && { allowUndecided: true }),
     seed,
     startedAt: startedAt.toISOString(),
     reproduce: faultlineCommand(runArguments(flags, seed, system)),

@@ -10,6 +10,8 @@ export type Decision = true | "unknown" | Proven;
 /** The complete check of one history. It assumes that the anomaly search found nothing against the model that it is given. */
 export interface Decider {
   decide(model: TransactionModel, budget: WorkBudget): Decision;
+  /** A counterexample to this model among the transactions of a counterexample to another. */
+  refuteLike(model: TransactionModel, other: Proven, budget: WorkBudget): Proven | "unknown";
   /** Other models to decide first, because that is cheaper and may settle this model. */
   shortcuts(model: TransactionModel): readonly TransactionModel[];
   /** Why a model can remain undecided, where that is not the budget. */
@@ -50,6 +52,12 @@ export class ModelDecisions {
     });
     const survey = budget.atMost(SURVEY_STEPS);
     for (const model of TRANSACTION_MODELS) decide(model, survey);
+    // A long history is beyond the survey, but its counterexample is not.
+    const [first] = this.counterexamples.values();
+    const reuse = budget.atMost(SURVEY_STEPS);
+    for (const model of TRANSACTION_MODELS.toReversed())
+      if (first && !this.#known.has(model))
+        this.#record(model, decider.refuteLike(model, first, reuse));
   }
 
   #record(model: TransactionModel, decision: Decision): void {

@@ -23,8 +23,9 @@ const MOST_CLOCK_STEPS = 1_000_000;
 /** Reads of lists show the order of the appends, so the anomaly search is already complete for serializability. */
 export function listDecider({ orders, reasons: { history } }: ListAnalysis): Decider {
   const reordered = findReorderedAppends(history, orders);
-  const search = searcher(history, () => listDependencies(history, orders));
+  const { refuteLike, search } = searcher(history, () => listDependencies(history, orders));
   return {
+    refuteLike,
     // Serializability costs nothing here and implies all models without process or real-time order.
     shortcuts: () =>
       reordered === null
@@ -49,11 +50,14 @@ const LEVELS: Readonly<Partial<Record<TransactionModel, IsolationLevel>>> = {
 /** Uses the algorithms of the `isolation` checker where it has one, and the general search for the other models. */
 export function registerDecider(analysis: RegisterAnalysis, initial: Json): Decider {
   const { history } = analysis.reasons;
-  const search = searcher(history, () => registerDependencies(history, analysis.reads));
+  const { refuteLike, search } = searcher(history, () =>
+    registerDependencies(history, analysis.reads),
+  );
   const onePass = STEPS_PER_OPERATION * history.opKinds.length;
   const { ambiguous } = analysis.reads;
   let committed: CommittedHistory | undefined;
   const decider: Decider = {
+    refuteLike,
     // A fractured read has a name of its own. The strong models name their anomalies themselves.
     shortcuts: (model) =>
       strongModelOf(model) === undefined && modelsImpliedBy(model).has("read-atomic")
@@ -102,9 +106,19 @@ function strongModelOf(model: TransactionModel) {
 
 function searcher(history: TransactionHistory, create: () => Dependencies) {
   let dependencies: Dependencies | undefined;
-  return (model: TransactionModel, budget: WorkBudget): Decision => {
+  const search = (model: TransactionModel, budget: WorkBudget): Decision => {
     if (!budget.has(STEPS_PER_OPERATION * history.opKinds.length)) return "unknown";
     dependencies ??= create();
     return decideOrder(dependencies, model, budget);
   };
+  const refuteLike: Decider["refuteLike"] = (model, { proof }, budget) => {
+    if (RULES[model] === null) return "unknown";
+    dependencies ??= create();
+    const { committed } = dependencies;
+    const named = proof.nodes.map(({ index }) => history.invokedAt.indexOf(index ?? -1));
+    const among = named.filter((each) => committed[each] === 1).sort((a, b) => a - b);
+    const decision = decideOrder(dependencies, model, budget, among);
+    return decision === true ? "unknown" : decision;
+  };
+  return { refuteLike, search };
 }

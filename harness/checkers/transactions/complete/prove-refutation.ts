@@ -82,8 +82,9 @@ function casesOf({ opKeys }: TransactionHistory, cycles: Refutation): readonly C
     const open = named.filter(([name, { assumes }]) => assumes !== undefined && !proven.has(name));
     return { cycle, supposed: [...new Map(open).values()] };
   };
-  // The cycle without open assumptions ends the argument.
-  const rank = ({ supposed }: Case) => supposed.length || Infinity;
+  // The cycle without open assumptions ends the argument. Cycles with rw edges show the anomaly itself, so they come late.
+  const rank = ({ cycle, supposed }: Case) =>
+    (supposed.length || Infinity) + (cycle.some(({ kind }) => kind === RW) ? 0.5 : 0);
   while (left.size > 0 && cases.length < MOST_CASES) {
     const next = [...left].map(caseOf).reduce((a, b) => (rank(b) < rank(a) ? b : a));
     const [only, another] = next.supposed;

@@ -33,16 +33,18 @@ type Search = (
  * in rounds with growing limits, so that a hard group cannot hide an anomaly in another. A group that is still open after a round
  * is searched for a valid order under the stronger models, which leave fewer choices, and for an anomaly in each short window.
  * The result is unknown only if the budget runs out.
+ * @param among committed transactions in ascending order. If given, only these are searched.
  */
 export function decideOrder(
   dependencies: Dependencies,
   model: TransactionModel,
   budget: WorkBudget,
+  among?: Transactions,
 ): Decision {
   const { history } = dependencies;
   const { firstOps, opKinds, source } = history;
   const rule = RULES[model] as Rule;
-  let isExhausted = !budget.spend(opKinds.length);
+  let isExhausted = !among && !budget.spend(opKinds.length);
   const search: Search = (some, own, limit) => {
     let count = 0;
     for (const each of some) count += (firstOps[each + 1] as number) - (firstOps[each] as number);
@@ -52,7 +54,7 @@ export function decideOrder(
   const stronger = STRONG_MODELS.map((it) => it.model)
     .filter((it) => modelsImpliedBy(it).has(model))
     .filter((it) => source.facts.hasRealTime || !needsRealTime(it));
-  let open = isExhausted ? [] : groupsOf(dependencies, rule);
+  let open = among ? [among] : isExhausted ? [] : groupsOf(dependencies, rule);
   for (let scale = 1; open.length > 0 && !isExhausted; scale *= 4) {
     const attempt = (some: Transactions, own: Rule) => {
       const steps = scale * (FIRST_STEPS + FIRST_STEPS_PER_TRANSACTION * some.length);
