@@ -67,6 +67,7 @@ test.each([
   [CLEAN.replace("ok,read,7,", 'ok,read,7,"1,500"'), "some.csv:5: 1,500 in column"],
   [CLEAN.replace("time", "key"), 'some.csv:1: two columns are named "key"'],
   [CLEAN.slice(0, -2), "some.csv:5: this successful read has no value field"],
+  ["op;value;start;end\nwrite;2,5;990;1.010", "some.csv:2: the point in 1.010"],
   ["1,0,invoke,read,a,", "some.csv:1: no header row found"],
 ])("a damaged table is refused with the cause: %#", (text, message) => {
   expect(() => read(text)).toThrow(message);

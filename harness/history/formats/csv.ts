@@ -68,6 +68,11 @@ function readTable(text: string, sink: EntrySink, names: Names): void {
   const hasLists = rows.some(({ cells }) =>
     cells.some((cell, at) => fields[at] !== undefined && cell.startsWith("[")),
   );
+  const hasDecimalCommas =
+    header.delimiter === ";" &&
+    rows.some(({ cells }) =>
+      cells.some((cell, at) => fields[at] !== "ignore" && hasDecimalComma(cell)),
+    );
   const records = new RecordReader(sink, names, "csv");
   for (const { cells, line } of rows) {
     if (cells.every((cell, at) => cell === heads[at])) continue;
@@ -88,6 +93,11 @@ function readTable(text: string, sink: EntrySink, names: Names): void {
         throw new UsageError(`${file}:${line}: ${cell} in column "${column}" is ${corruption}`, {
           hint: "Use the original file, or format the column as text before the spreadsheet imports it.",
         });
+      if (hasDecimalCommas && TIMES.includes(field) && /^[1-9]\d{0,2}\.\d{3}$/.test(cell))
+        throw new UsageError(
+          `${file}:${line}: the point in ${cell} in column "${column}" may separate thousands, because other cells have a decimal comma`,
+          { hint: "Write times without thousands separators." },
+        );
       const isDecimal = header.delimiter === ";" && TIMES.includes(field) && hasDecimalComma(cell);
       const value = valueOfCell(isDecimal ? cell.replace(",", ".") : cell, file);
       const isValue = field === "value" || field === "input" || field === "output";
