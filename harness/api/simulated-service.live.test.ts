@@ -119,13 +119,22 @@ test("the command line finds a read that skips its write-back, and another proce
     config,
     "--faults",
     "partition,pause,packet",
-    "--seeds",
-    "1",
     "--seed",
-    "2",
+    "20",
     "--no-shrink",
+    "--jobs",
+    "1",
   ];
-  const found = await faultline("hunt", "register", ...flags, "--set", "write-back=no");
+  // The first seed finds it, unless a change of the simulator has moved the bug to a later one.
+  const found = await faultline(
+    "hunt",
+    "register",
+    ...flags,
+    "--seeds",
+    "100",
+    "--set",
+    "write-back=no",
+  );
   expect(found.exitCode, found.stderr).toBe(1);
   const replayed = await faultline("replay", join(out, "latest"), "--json");
   expect(JSON.parse(replayed.stdout)).toMatchObject({
@@ -133,7 +142,7 @@ test("the command line finds a read that skips its write-back, and another proce
     sameHash: true,
     sameFingerprint: true,
   });
-  expect((await faultline("hunt", "register", ...flags)).exitCode).toBe(0);
+  expect((await faultline("hunt", "register", ...flags, "--seeds", "1")).exitCode).toBe(0);
 });
 
 test("an escape ends a hunt with its line", async () => {
