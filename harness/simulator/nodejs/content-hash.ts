@@ -1,14 +1,14 @@
 import { packageRoot } from "../../node/compiled-entry.ts";
 import { wordOf } from "../engine/event-hash.ts";
 import type { World } from "../engine/world.ts";
-import type { Segment } from "./incarnation.ts";
+import type { HashedContent, Segment } from "./incarnation.ts";
 
 /** A stack frame on a line of its own or inside a JSON string. Frames differ between versions of Node.js. */
 const FRAMES = /(?:\n|\\n) +at (?:[^\n\\"]|\\[^n])*/g;
 const UPGRADE = /\r\nupgrade: websocket\r\n/i;
 
 /** Adds what one node sends, writes and prints to the hash of the run, except what depends on where the project is. */
-export class ContentHash {
+export class ContentHash implements HashedContent {
   readonly #world: World;
   /** The folders that can appear in paths: the one that has `node_modules`, the project's, and Faultline's. */
   readonly #folders: RegExp;

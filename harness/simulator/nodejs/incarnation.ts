@@ -1,7 +1,6 @@
 import type { NodeId } from "../../core/ids.ts";
 import type { Seed } from "../../core/random.ts";
 import type { Cancel } from "../../core/time/clock.ts";
-import type { ContentHash } from "./content-hash.ts";
 
 /** What a node keeps across restarts. */
 export interface Machine {
@@ -12,11 +11,18 @@ export interface Machine {
   readonly dataFolder: string;
   readonly observer: ServiceObserver;
   /** Absent for the clients and for third-party servers, whose bytes can depend on earlier runs. */
-  readonly contentHash?: ContentHash | undefined;
+  readonly contentHash?: HashedContent | undefined;
   /** Virtual time since the start of the simulation. */
   nowUs(): number;
   /** The node's wall clock in milliseconds since 1970, including any skew. */
   wallClockMs(): number;
+}
+
+/** Adds the output of a node to the hash of the run. */
+export interface HashedContent {
+  addSent(segment: Segment): void;
+  addWritten(data: Buffer): void;
+  addPrinted(text: string): void;
 }
 
 /** One simulated Node.js process, from its start to its exit. All clients share one more, named `client`. */

@@ -32,7 +32,7 @@ export class ServerHandle {
     this.#closePort = tcpOf(process).listen({
       process,
       address: this.#address,
-      onConnection: (end, causedIn) =>
+      onConnection: (end: End, causedIn) =>
         process.loop.deliver("poll", causedIn, () =>
           this.#context.runInAsyncScope(this.#accept, this, end),
         ),

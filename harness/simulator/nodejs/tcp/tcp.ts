@@ -3,7 +3,6 @@ import type { World } from "../../engine/world.ts";
 import type { ServiceObserver } from "../incarnation.ts";
 import { CLIENT, type SimProcess } from "../sim-process.ts";
 import { CHUNKINGS, type Chunking } from "./chunks.ts";
-import type { End } from "./end.ts";
 import { type Link, Links, type LinksOptions } from "./links.ts";
 
 const FIRST_EPHEMERAL_PORT = 32_768;
@@ -21,11 +20,20 @@ export interface Address {
   readonly port: Port;
 }
 
+/** What the kernel needs of an `End`. */
+export interface Connected {
+  readonly connection: number;
+  readonly link: Link;
+  readonly keepAlive: { watch(): void };
+  flush(): void;
+  abort(): void;
+}
+
 export interface Listener {
   readonly process: SimProcess;
   readonly address: Address;
   /** Receives each new connection, outside any process. */
-  onConnection(end: End, causedIn: number): void;
+  onConnection(end: Connected, causedIn: number): void;
 }
 
 export interface TcpOptions extends LinksOptions {
@@ -43,9 +51,9 @@ export class Tcp {
   readonly chunking: Chunking;
   /** The nodes whose connections to other nodes are reset. */
   readonly resetting = new Set<string>();
-  readonly open = new Set<End>();
+  readonly open = new Set<Connected>();
   /** The ends that were written to in this event. */
-  readonly unflushed: End[] = [];
+  readonly unflushed: Connected[] = [];
   /** Each `host port` on which a process has tried to listen. */
   readonly usedPorts = new Set<string>();
   connectionCount = 0;
