@@ -137,11 +137,13 @@ function whyUnknown(
 function duplicate(task: Task, history: History): DraftFinding {
   const { effects, id, submission } = task;
   const lines = [...new Set(effects.map(({ index }) => index))];
-  // A list of ids does not say when each effect happened.
-  const from = lines.length > 1 ? (lines[0] ?? 0) : submission.invoke.index;
-  const faults = faultsBetween(task, history, from, lines.at(-1) ?? 0);
+  const since = (from: number) => faultsBetween(task, history, from, lines.at(-1) ?? 0);
+  // A list of ids does not say when each effect happened, and an earlier fault can have queued the task twice.
+  const between = lines.length > 1 ? since(lines[0] ?? 0) : [];
+  const faults = between.length > 0 ? between : since(submission.invoke.index);
+  const when = between.length > 0 ? "Between the effects" : "After the submission";
   const where = lines.length > 1 ? text`at ${opRefs(lines)}` : text`as listed at ${opRefs(lines)}`;
-  const message = text`Task ${id} had its effect ${effects.length} times, ${where}. It was submitted at ${opRef(submission.invoke.index)}. ${faultsText(faults, "In between")}`;
+  const message = text`Task ${id} had its effect ${effects.length} times, ${where}. It was submitted at ${opRef(submission.invoke.index)}. ${faultsText(faults, when)}`;
   return { anomaly: "duplicate-effect", message, ops: linesOf(submission, faults, lines) };
 }
 
