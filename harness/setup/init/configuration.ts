@@ -1,7 +1,8 @@
 import { assertNever } from "../../core/assert.ts";
 import type { Registry } from "../../system/registry.ts";
+import { envFunction, roleLines } from "./application-roles.ts";
 import type { ComposeRole } from "./compose-roles.ts";
-import type { DetectedProject } from "./detect-project.ts";
+import type { ComposeProject, DetectedProject } from "./detect-project.ts";
 
 /** The heading of the one part of the file that the user has to write. */
 export const MARK = "YOUR REQUESTS";
@@ -20,6 +21,8 @@ export function configurationFor(
   switch (found.kind) {
     case "project":
       return ofProject(found, registry);
+    case "application":
+      return ofApplication(found, registry);
     case "program":
       return ofProgram([
         `// From ${found.from}. Each node is a separate process that gets its port in the PORT variable.`,
@@ -60,15 +63,68 @@ const STORE = \`
   }).listen(process.env.PORT);\`;
 `;
 
-function ofProject(
-  found: Extract<DetectedProject, { readonly kind: "project" }>,
+function ofApplication(
+  found: Extract<DetectedProject, { readonly kind: "application" }>,
   registry: Registry,
 ): Configuration {
-  const { file, jobs, project, roles } = found;
-  const name = project.replaceAll("_", "-");
-  const system = registry.some((it) => it.name === name) ? `my-${name}` : name;
-  const isHttp = roles.some(({ client }) => client === "http");
+  const { compose, hasBuild, hasPostgres, hasRedis } = found;
+  const system = unusedName(found.name.replaceAll(/[^\w.-]+/g, "-") || "app", registry);
+  const servers = [...(hasPostgres ? ["postgresql"] : []), ...(hasRedis ? ["redis"] : [])];
   const options = [
+    ...(hasBuild ? ["// Faultline does not build your project. Run `npm run build` first."] : []),
+    "// restartOnExit acts as your supervisor. Remove it to make every crash a failure.",
+    "roles: {",
+    ...roleLines(found).map((line) => `  ${line}`),
+    "},",
+    "workloads: [workload],",
+  ];
+  const definitions = {
+    system: [system, options],
+    ...(compose && { containers: [`${system}-compose`, composeOptions(compose)] as const }),
+  } as const;
+  return {
+    system,
+    text: `import { defineConfig, defineSystem, defineWorkload, httpClient, type ServerNode } from "faultline";
+${servers.length > 0 ? `import { ${servers.join(", ")} } from "faultline/servers";\n` : ""}
+${marked(APPLICATION_CLIENT)}
+${envFunction(found)}
+${definitionsOf(definitions)}`,
+  };
+}
+
+const APPLICATION_CLIENT = `const Client = httpClient({
+  // Replace this with a request that changes something. Each call gets a new id.
+  submit: (id) => ({ method: "POST", path: "/orders", json: { id } }),
+  responds: () => ({ path: "/", outcome: ({ status }) => (status < 500 ? "ok" : "fail") }),
+});
+
+// This workload checks only that the application serves requests again after the faults. To find lost or repeated
+// work and races, use tasks(...) or reservations(...) instead. See docs/applications.md.
+const workload = defineWorkload({
+  name: "recovery",
+  requests: { submit: (_random, count) => count + 1 },
+  finalCheck: { request: "responds", check: () => true },
+});
+`;
+
+function unusedName(name: string, registry: Registry): string {
+  return registry.some((it) => it.name === name) ? `my-${name}` : name;
+}
+
+function ofProject(found: ComposeProject, registry: Registry): Configuration {
+  const system = unusedName(found.project.replaceAll("_", "-"), registry);
+  const isHttp = found.roles.some(({ client }) => client === "http");
+  return {
+    system,
+    text: `${isHttp ? "" : TCP_IMPORTS}import { defineConfig, defineSystem, defineWorkload, type ServerEndpoint } from "faultline";
+
+${marked(placeholder(isHttp ? HTTP_PING : TCP_PING))}
+${definitionsOf({ system: [system, composeOptions(found)] })}`,
+  };
+}
+
+function composeOptions({ file, jobs, project, roles }: ComposeProject): readonly string[] {
+  return [
     `// The services of ${file}. Start them first with: docker compose up -d`,
     "// Faultline partitions, kills and pauses the containers. It never removes them, and restores them afterward.",
     `existing: { project: ${text(project)} },`,
@@ -81,13 +137,6 @@ function ofProject(
     "},",
     "workloads: [workload],",
   ];
-  return {
-    system,
-    text: `${isHttp ? "" : TCP_IMPORTS}import { defineConfig, defineSystem, defineWorkload, type ServerEndpoint } from "faultline";
-
-${marked(placeholder(isHttp ? HTTP_PING : TCP_PING))}
-${definition(system, options)}`,
-  };
 }
 
 function lineOf({ client, count, dependsOn, name, port, service }: ComposeRole): string {
@@ -109,7 +158,7 @@ function ofProgram(options: readonly string[], before = ""): Configuration {
     text: `import { defineConfig, defineSystem, type ServerEndpoint } from "faultline";
 ${before}
 ${marked(STORE_CLIENT)}
-${definition(system, [...options, "client: Client,"])}`,
+${definitionsOf({ system: [system, [...options, "client: Client,"]] })}`,
   };
 }
 
@@ -118,13 +167,18 @@ function marked(code: string): string {
   return `${rule(MARK)}\n${code}${rule("end of your requests")}\n`;
 }
 
-function definition(system: string, options: readonly string[]): string {
-  return `const system = defineSystem({
-  name: ${text(system)},
+/** @param systems the name and the options of each system, by the name of its variable. */
+function definitionsOf(
+  systems: Readonly<Record<string, readonly [string, readonly string[]]>>,
+): string {
+  const definitions = Object.entries(systems).map(
+    ([variable, [name, options]]) => `const ${variable} = defineSystem({
+  name: ${text(name)},
 ${options.map((line) => `  ${line}\n`).join("")}});
 
-export default defineConfig({ systems: [system] });
-`;
+`,
+  );
+  return `${definitions.join("")}export default defineConfig({ systems: [${Object.keys(systems).join(", ")}] });\n`;
 }
 
 const TCP_IMPORTS = 'import { once } from "node:events";\nimport { connect } from "node:net";\n';

@@ -6,6 +6,7 @@ import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { defineSystem } from "../../system/define-system.ts";
+import { envFunction } from "./application-roles.ts";
 import { configurationFor } from "./configuration.ts";
 import { detectProject as lookAroundIn } from "./detect-project.ts";
 
@@ -113,6 +114,51 @@ test.each([
   [{ "package.json": "{}", "app.py": "import http.server" }, ["python3", "app.py"]],
 ])("programs are started as people start them %#", (files, command) => {
   expect(lookAround(folderWith(files))).toMatchObject({ kind: "program", command });
+});
+
+test("an application gets roles for its API, workers, migrations and servers", () => {
+  const scripts = {
+    start: "node api.js",
+    "start:worker": "tsx worker.ts",
+    "db:migrate": "knex migrate:latest",
+  };
+  const found = lookAround(
+    folderWith({
+      "package.json": JSON.stringify({ scripts, dependencies: { pg: "8" } }),
+      "compose.yaml": "services: { cache: { image: 'redis:7' } }",
+      ".env.example": "PG_URL=postgres://me:x@localhost/shop\nREDIS_HOST=localhost\nLEVEL=info",
+    }),
+  );
+  expect(found).toMatchObject({
+    kind: "application",
+    api: ["node", "api.js"],
+    workers: { worker: ["npm", "run", "--silent", "start:worker"] },
+    migration: ["npm", "run", "--silent", "db:migrate"],
+    compose: null,
+  });
+  const env = new Function(
+    `${envFunction(found).replace(/: ServerNode<.*>\)/, ")")} return env;`,
+  )();
+  const roles = { db: [{ host: "db1", port: 5 }], redis: [{ host: "redis1", port: 6 }] };
+  expect(env({ port: 1, roles })).toEqual({
+    PG_URL: "postgres://postgres@db1:5/postgres",
+    REDIS_HOST: "redis1",
+    LEVEL: "info",
+    PORT: "1",
+  });
+});
+
+test("a Procfile names the processes", () => {
+  const files = {
+    Procfile: "web: flask run --port $PORT\r\nworker: celery -A tasks worker\r\n",
+    "requirements.txt": "celery\nredis>=4",
+  };
+  expect(lookAround(folderWith(files))).toMatchObject({
+    api: ["sh", "-c", "flask run --port $PORT"],
+    workers: { worker: ["celery", "-A", "tasks", "worker"] },
+    hasRedis: true,
+    hasPostgres: false,
+  });
 });
 
 test("detects a Maelstrom program and an empty folder", () => {

@@ -1,12 +1,25 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { messageOf, UsageError } from "../../core/errors.ts";
+import { basename, join, resolve } from "node:path";
+import { type Application, applicationIn } from "./application.ts";
+import { serversOf } from "./application-roles.ts";
 import { composeProjectIn, type Shell } from "./compose-project.ts";
 import { type ComposeRoles, rolesOfServices } from "./compose-roles.ts";
 
+export type ComposeProject = {
+  readonly kind: "project";
+  readonly file: string;
+  readonly project: string;
+} & ComposeRoles;
+
 /** The testable system that was detected in a folder. */
 export type DetectedProject =
-  | ({ readonly kind: "project"; readonly file: string; readonly project: string } & ComposeRoles)
+  | ComposeProject
+  /** `compose` is set if a Compose project also runs the application. */
+  | ({
+      readonly kind: "application";
+      readonly name: string;
+      readonly compose: ComposeProject | null;
+    } & Application)
   | { readonly kind: "program"; readonly from: string; readonly command: readonly string[] }
   /** A program that uses the Maelstrom protocol and needs no configuration. */
   | { readonly kind: "maelstrom"; readonly file: string }
@@ -20,38 +33,28 @@ const INTERPRETERS: Readonly<Record<string, string>> = {
 };
 const PROGRAM = /^(?:server|main|app|index|node)\.(js|mjs|py|rb)$/;
 
-/** Looks for a Compose project, then a start script in package.json, then a program with a common name. */
+/** Looks for an application with servers or workers, a Compose project, a start script, or a program with a common name. */
 export function detectProject(folder: string, shell: Shell): DetectedProject {
-  return projectIn(folder, shell) ?? startOf(folder) ?? programIn(folder) ?? { kind: "nothing" };
+  const files = composeProjectIn(folder, shell);
+  const project = files && projectOf(files, shell);
+  const application = applicationIn(folder, files?.services ?? {}, shell.warn);
+  if (application === null) return project ?? programIn(folder) ?? { kind: "nothing" };
+  if (serversOf(application).length + Object.keys(application.workers).length === 0) {
+    const from = existsSync(join(folder, "Procfile")) ? "Procfile" : "package.json";
+    return project ?? { kind: "program", from, command: application.api };
+  }
+  const compose = project?.roles.some(({ client }) => client === "http") ? project : null;
+  return { kind: "application", name: basename(resolve(folder)), compose, ...application };
 }
 
-function projectIn(folder: string, shell: Shell): DetectedProject | null {
-  const project = composeProjectIn(folder, shell);
-  if (project === null) return null;
-  const { file, name, services } = project;
+function projectOf(
+  { file, name, services }: NonNullable<ReturnType<typeof composeProjectIn>>,
+  shell: Shell,
+): ComposeProject | null {
   const found = rolesOfServices(services, (message) => shell.warn(`${file}: ${message}`));
   if (found.roles.length > 0) return { kind: "project", file, project: name, ...found };
   shell.warn(`${file} has no service that starts by default, so it is skipped.`);
   return null;
-}
-
-function startScriptIn(file: string): unknown {
-  try {
-    return JSON.parse(readFileSync(file, "utf8").replace(/^\uFEFF/, ""))?.scripts?.start;
-  } catch (cause) {
-    throw new UsageError(`${file} cannot be read: ${messageOf(cause)}`, { cause });
-  }
-}
-
-function startOf(folder: string): DetectedProject | null {
-  const file = join(folder, "package.json");
-  if (!existsSync(file)) return null;
-  const start = startScriptIn(file);
-  if (typeof start !== "string") return null;
-  // A command that needs no shell is started without npm, so that a kill takes effect immediately.
-  const isPlain = /^(?:node|bun|deno|tsx) [\w./ =-]+$/.test(start);
-  const command = isPlain ? start.split(" ") : ["npm", "start", "--silent"];
-  return { kind: "program", from: "package.json", command };
 }
 
 const MAELSTROM = /\binit_ok\b|\bmaelstrom\b/i;

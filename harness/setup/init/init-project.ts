@@ -4,6 +4,7 @@ import { writeWhole } from "../../history/files.ts";
 import { shellWord } from "../../options/command-line.ts";
 import { CONFIG_FILE } from "../../system/load-config.ts";
 import type { Registry } from "../../system/registry.ts";
+import { roleLines } from "./application-roles.ts";
 import { configurationFor, MARK } from "./configuration.ts";
 import { type DetectedProject, detectProject } from "./detect-project.ts";
 
@@ -25,7 +26,9 @@ export function initProject(registry: Registry, warn: (text: string) => void): s
   const commands =
     found.kind === "project"
       ? ["docker compose up -d", `npx faultline run ${system}`]
-      : [`npx faultline run ${system} -w sessions`];
+      : found.kind === "application"
+        ? [`npx faultline ${isNode(found.api) ? "hunt" : "run"} ${system}`]
+        : [`npx faultline run ${system} -w sessions`];
   return `${CONFIG_FILE}: ${nextSteps(found)}\n${commands.map((it) => `    ${it}\n`).join("")}`;
 }
 
@@ -34,6 +37,10 @@ function nextSteps(found: Exclude<DetectedProject, { readonly kind: "maelstrom" 
     return "created with a buggy example, because no program was found. To see it fail, run:";
   if (found.kind === "program")
     return `created for your program. Adapt the client under "${MARK}" to its API, and run:`;
+  if (found.kind === "application") {
+    const names = roleLines(found).map((line) => line.split(": ")[0]);
+    return `created with these roles: ${names.join(", ")}.\nFill in one request under "${MARK}", and run:`;
+  }
   const roles = found.roles.map(
     ({ client, count, name }) =>
       `${name}${count > 1 ? ` (${count} nodes)` : ""}${client ? " with a client" : ""}`,
@@ -43,4 +50,9 @@ function nextSteps(found: Exclude<DetectedProject, { readonly kind: "maelstrom" 
     `Write your own requests under "${MARK}". Until then, a run shows only whether the services recover from faults.`,
     "To run it:",
   ].join("\n");
+}
+
+/** Only Node.js programs run in the simulator. */
+function isNode([program = ""]: readonly string[]): boolean {
+  return ["node", "npm", "npx", "pnpm", "yarn"].includes(program);
 }
