@@ -42,15 +42,15 @@ async function runWith(worker, args) {
   };
 }
 
-test("docs/test-an-application.md needs at most 40 lines of Faultline code", () => {
-  expect(OUTBOX_FILES["faultline.config.ts"].trimEnd().split("\n").length).toBeLessThanOrEqual(40);
+test("docs/test-an-application.md needs at most 25 lines of Faultline code", () => {
+  expect(OUTBOX_FILES["faultline.config.ts"].trimEnd().split("\n").length).toBeLessThanOrEqual(25);
 });
 
 test("a kill of the worker causes a double charge", async () => {
   const { all, verdict } = await runWith(OUTBOX_FILES["worker.mjs"], findBug);
   expect(verdict.valid, all).toBe(false);
-  expect(verdict.reason).toMatch(/Order \d+ was charged \d times/);
-  expect(verdict.reason).not.toContain("charged 0 times");
+  expect(verdict.reason).toMatch(/Task \d+ had its effect \d times/);
+  expect(verdict.checkers.tasks.findings.map((it) => it.anomaly)).not.toContain("lost-task");
 });
 
 test("the fixed worker is valid, even when the database is partitioned", async () => {

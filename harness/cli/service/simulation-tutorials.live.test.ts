@@ -34,7 +34,7 @@ test("the double charge of the outbox, on PGlite", { timeout: TIMEOUT_MS }, asyn
   expect(missing.all).toContain("npm install -D @electric-sql/pglite");
   addPackage("@electric-sql/pglite");
   const found = await shop.find();
-  expect(found.shrunk.reason).toMatch(/charged 2 times/);
+  expect(found.shrunk.reason).toMatch(/had its effect 2 times/);
   await expectShrunkAndReplayed(shop, found);
   await shop.expectFixed();
 });
