@@ -22,7 +22,7 @@ import {
 import type { Body } from "../harness/node/message.ts";
 import { awaitFinalState, type FinalCheck, finalChecker } from "./final-check.ts";
 import { millisecondsOf, runningTest } from "./waiting.ts";
-import type { Workload } from "./workload.ts";
+import type { Workload, WorkloadCalling } from "./workload.ts";
 
 /** One type of request that clients send. */
 export interface Request extends OldRequestOptions {
@@ -39,15 +39,16 @@ export interface Request extends OldRequestOptions {
 }
 
 /** A workload defined by the requests that its clients send. */
-export interface WorkloadOfRequests extends OldWorkloadOptions {
+export interface WorkloadOfRequests<Method extends string = string, Final extends string = string>
+  extends OldWorkloadOptions {
   readonly name: string;
   readonly summary?: string;
   /** By message type, which is also the method name of a server's client. A function is short for `{ argument }`. */
-  readonly requests: Readonly<Record<string, Request | NonNullable<Request["argument"]>>>;
+  readonly requests: Readonly<Record<Method, Request | NonNullable<Request["argument"]>>>;
   /** Requests that each client sends in order after all faults are healed. Each is retried until it succeeds. */
   readonly finalRequests?: readonly string[];
   /** Reads the system's state at the end, and checks it. */
-  readonly finalCheck?: FinalCheck;
+  readonly finalCheck?: FinalCheck & { readonly request: Final };
   /** The checkers to run on the history. A run with neither checkers nor a final check is inconclusive. */
   readonly checkers?: readonly Checker[] | Workload["checkers"];
 }
@@ -58,9 +59,11 @@ const FINAL_OPTIONS = ["request", "within", "check"];
 /**
  * Builds a workload from its requests. A full {@link Workload}, with its own generator and client, is returned as is.
  */
-export function defineWorkload(given: Workload | WorkloadOfRequests): Workload {
+export function defineWorkload<Method extends string = string, Final extends string = never>(
+  given: Workload | WorkloadOfRequests<Method, Final>,
+): WorkloadCalling<NoInfer<Method | Final>> {
   if ("openClient" in given) return given;
-  const definition = withCurrentNames(given, "finalRequests");
+  const definition: WorkloadOfRequests = withCurrentNames(given, "finalRequests");
   assertValid(definition);
   const { checkers = [], finalCheck, name, summary = "custom workload" } = definition;
   const finalRequest = finalCheck ? [finalCheck.request] : [];

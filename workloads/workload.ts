@@ -106,3 +106,11 @@ export interface Workload extends OldWorkloadMembers<RequiredOperations> {
   /** Informational checkers for a single run. They never make it invalid. Default: none. */
   remarks?(claimed: readonly ClaimedModel[] | null): readonly Checker[];
 }
+
+/** A workload whose type names the client methods that it calls, so that the compiler can check a system's client. */
+export type WorkloadCalling<Method extends string, Effects extends string = never> = Workload & {
+  /** Never set. */
+  readonly clientMethod?: string extends Method ? never : Method;
+  /** Never set. */
+  readonly effectsAt?: string extends Effects ? never : Effects;
+};

@@ -15,8 +15,11 @@ import { testCommand } from "./run-result.ts";
  * The options of a hunt. Each matches a flag of `faultline hunt` and has the same default; [Options](options.md) lists
  * them. Definitions that are values run in this process, whatever `jobs` is.
  */
-export interface HuntOptions
-  extends CodeOptions,
+export interface HuntOptions<
+  Roles extends string = string,
+  Key extends string = string,
+  Target extends string = string,
+> extends CodeOptions<Roles, Key, Target>,
     Omit<InputOf<typeof HUNT_OPTIONS>, keyof CodeOptions> {
   /** @deprecated Use `budget`. */
   readonly timeLimit?: number;
@@ -48,7 +51,12 @@ export interface HuntFinding {
  * Runs one seed after another in the deterministic simulator until a run fails, and then shrinks that run.
  * @throws UsageError for an unknown name or an invalid option.
  */
-export async function hunt(options: HuntOptions): Promise<HuntResult> {
+export async function hunt<
+  Roles extends string = string,
+  Key extends string = string,
+  Target extends string = string,
+>(given: HuntOptions<Roles, Key, Target>): Promise<HuntResult> {
+  const options = given as unknown as HuntOptions;
   const { log = () => {}, signal } = options;
   const { named, ...subject } = await definitionsIn(options);
   const flags = huntFlagsOf(parseOptions(HUNT_OPTIONS, named), subject);

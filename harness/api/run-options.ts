@@ -9,29 +9,44 @@ import { assertKnown, type Given } from "../options/parse-options.ts";
 import { RUN_OPTIONS } from "../options/run-options.ts";
 import { SEED_VARIABLE } from "../run/case.ts";
 import { type RunFlags, runFlagsOf } from "../run/plan/run-request.ts";
+import type { TargetName } from "../system/checked-names.ts";
+import type { DefinedSystem } from "../system/define-system.ts";
+import type { SettingValue } from "../system/definition.ts";
 import { findSystem } from "../system/find-system.ts";
 import type { System } from "../system/system.ts";
 import type { AcceptedFaultName, OldOptions } from "./compat/old-names.ts";
 import { trackEndpoints } from "./track-endpoints.ts";
 
-type FaultList =
+type FaultList<Target extends string = string> =
   | "none"
   | "all"
   | AcceptedFaultName
   | `${AcceptedFaultName}${"," | ":"}${string}`
-  | readonly (AcceptedFaultName | CustomFault | AimedFault<AcceptedFaultName | CustomFault>)[];
+  | readonly (
+      | AcceptedFaultName
+      | CustomFault
+      | AimedFault<AcceptedFaultName | CustomFault, Target>
+    )[];
 
 /** The options of `run` and `hunt` that take values which a command line cannot have. */
-export interface CodeOptions extends OldOptions<FaultList> {
+export interface CodeOptions<
+  Roles extends string = string,
+  Key extends string = string,
+  Target extends string = string,
+> extends OldOptions<FaultList<TargetName<Target, NoInfer<Roles>>>> {
   /** The result of `defineSystem`, or the name of a system that is built in or defined in faultline.config.ts. */
-  readonly system: System | string;
+  readonly system: (System & Pick<DefinedSystem<Roles, Key>, "names">) | string;
+  /** Values for the system's settings, as with `--set`. */
+  readonly settings?: string extends Key
+    ? NonNullable<InputOf<typeof RUN_OPTIONS>["settings"]>
+    : Partial<Record<NoInfer<Key>, SettingValue>>;
   /** The result of `defineWorkload`, or a built-in workload's name. Default: the first that fits the system. */
   readonly workload?: Workload | string;
   /**
    * Fault names, results of `defineFault`, and either of them with a target or a trigger: `{ fault: "kill", target: "worker" }`.
    * A string is read as `--faults` is.
    */
-  readonly faults?: FaultList;
+  readonly faults?: FaultList<TargetName<Target, NoInfer<Roles>>>;
   /** Stops gracefully: faults are healed, and the history so far is checked. */
   readonly signal?: AbortSignal;
   /** Receives progress messages. Default: they are discarded. */
@@ -42,8 +57,11 @@ export interface CodeOptions extends OldOptions<FaultList> {
  * The options of a run. Each matches a flag of `faultline run` and has the same default; [Options](options.md) lists
  * them. The default seed is that of the FAULTLINE_SEED variable, if it is set.
  */
-export interface RunOptions
-  extends CodeOptions,
+export interface RunOptions<
+  Roles extends string = string,
+  Key extends string = string,
+  Target extends string = string,
+> extends CodeOptions<Roles, Key, Target>,
     Omit<InputOf<typeof RUN_OPTIONS>, keyof CodeOptions> {}
 
 /** Flags that are not options, and what to use instead. */

@@ -9,7 +9,12 @@ import { type RunResult, resultOf, testCommand } from "./run-result.ts";
  * @returns with `testCount`, the first invalid run, or else the first inconclusive one, or else the last one.
  * @throws UsageError for invalid options, or HarnessError if the nodes fail to start.
  */
-export async function run(options: RunOptions): Promise<RunResult> {
+export async function run<
+  Roles extends string = string,
+  Key extends string = string,
+  Target extends string = string,
+>(given: RunOptions<Roles, Key, Target>): Promise<RunResult> {
+  const options = given as unknown as RunOptions;
   const { flags, ...subject } = await requestOf(options);
   const observers = observersOf(options);
   const commandFor =

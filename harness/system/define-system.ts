@@ -2,14 +2,20 @@ import { z } from "zod";
 import { WORKLOADS } from "../../workloads/registry.ts";
 import { rolesOf } from "../cluster/server/roles.ts";
 import type { Role, Server } from "../cluster/server/server.ts";
-import { requestsOf } from "../cluster/server/server-requests.ts";
+import { evidentRequestsOf, requestsOf } from "../cluster/server/server-requests.ts";
 import { assert } from "../core/assert.ts";
 import { UsageError } from "../core/errors.ts";
 import { FAULT_NAMES } from "../core/faults/faults.ts";
 import { installedVersion, versionProblem } from "../core/optional-packages.ts";
 import { unknownName } from "../core/unknown-name.ts";
 import { callingFile } from "./calling-file.ts";
-import type { RoleDefinition, SettingValue, SystemDefinition } from "./definition.ts";
+import type { SettingNames } from "./checked-names.ts";
+import type {
+  DeclaredSettings,
+  RoleDefinition,
+  SettingValue,
+  SystemDefinition,
+} from "./definition.ts";
 import { definitionSchema, inDependencyOrder, type ParsedDefinition } from "./definition-schema.ts";
 import { NODE_FIELDS, type ParsedRole, roleFrom, roleSchema } from "./role-schema.ts";
 import { anyText, defineSettings } from "./settings.ts";
@@ -18,7 +24,10 @@ import type { Claim, Settings, System } from "./system.ts";
 import { faultsSchema, modelsSchema, parseDefinition } from "./system-fields.ts";
 
 /** A system that works in `defineConfig`, `run`, `hunt` and `withCluster`. */
-export interface DefinedSystem extends System {
+export interface DefinedSystem<Roles extends string = string, Key extends string = string>
+  extends System {
+  /** Never set. It lets the compiler check the names in the options of a run. */
+  readonly names?: { readonly role: Roles; readonly setting: Key };
   readonly nodes: Server;
   /** The options that the system was defined with. */
   readonly definition: SystemDefinition;
@@ -33,16 +42,21 @@ export interface DefinedSystem extends System {
    */
   role<Name extends string = never>(
     options?: RoleDefinition<Name> | Readonly<Record<string, SettingValue | readonly Name[]>>,
-  ): RoleDefinition<Name>;
+  ): Omit<RoleDefinition<Name>, "client">;
 }
 
 /**
  * Defines a system to test: its roles, how to start their nodes, and how clients talk to them.
  * @throws UsageError listing the invalid options.
  */
-export function defineSystem<Methods extends object, Name extends string = string>(
-  given: SystemDefinition<Methods, Name>,
-): DefinedSystem {
+export function defineSystem<
+  Methods extends object,
+  Name extends string = string,
+  Declared extends DeclaredSettings = DeclaredSettings,
+  const Workloads extends string = string,
+>(
+  given: SystemDefinition<Methods, Name, Declared, Workloads>,
+): DefinedSystem<Name, SettingNames<Declared>> {
   const system = systemOf(parseDefinition(definitionSchema, given));
   // The role names only serve to check the caller's functions.
   const definition = given as unknown as SystemDefinition;
@@ -170,13 +184,15 @@ function nodeFieldsOf<Definition extends object>(
   return Object.fromEntries(fields) as Definition;
 }
 
-/** The workloads whose requests all clients support. */
+/** The workloads whose requests all clients support. Those that the clients evidently support come first. */
 function suitableWorkloads(server: Server): readonly string[] {
-  const clients = rolesOf(server).flatMap(({ client }) => (client ? [requestsOf(client)] : []));
+  const clients = rolesOf(server).flatMap(({ client }) => client ?? []);
   if (clients.length === 0) return [];
-  return WORKLOADS.filter(({ requests }) =>
-    clients.every((methods) => requests.every((request) => methods.includes(request))),
-  ).map(({ name }) => name);
+  const fitting = (methodsOf: typeof requestsOf): readonly string[] =>
+    WORKLOADS.filter(({ requests }) =>
+      clients.every((client) => requests.every((request) => methodsOf(client).includes(request))),
+    ).map(({ name }) => name);
+  return [...new Set([...fitting(evidentRequestsOf), ...fitting(requestsOf)])];
 }
 
 const claimSchema = strictOptions({

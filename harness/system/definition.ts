@@ -1,4 +1,3 @@
-import type { Workload } from "../../workloads/workload.ts";
 import type { AcceptedFaultName, OldConfigurationOptions } from "../api/compat/old-names.ts";
 import type {
   KubernetesWorkloads,
@@ -10,6 +9,7 @@ import type {
   ServerNode,
 } from "../cluster/server/server.ts";
 import type { ClaimedModel } from "../core/verdicts/consistency.ts";
+import type { MethodsOf, SettingNames, WorkloadFor, WorkloadName } from "./checked-names.ts";
 import type { Configuration, PlantedBug, Setting, Settings, System } from "./system.ts";
 
 /**
@@ -17,18 +17,23 @@ import type { Configuration, PlantedBug, Setting, Settings, System } from "./sys
  * ServerClient}. Your own workloads can call others.
  */
 export type ClientOf<Methods> = Methods & {
-  readonly [Name in keyof Methods & keyof ServerClient]: ServerClient[Name];
+  readonly [Name in keyof Methods & keyof ServerClient]?: ServerClient[Name];
 };
 
+type Awaitable<Value> = Value | Promise<Value>;
 type Strings = Readonly<Record<string, string>>;
 type Ports = Readonly<Record<string, number>>;
 
 /** Describes one kind of node: how to start it, and how clients talk to it. Times are in seconds. */
-export interface NodeDefinition<Methods extends object = object, Name extends string = string> {
+export interface NodeDefinition<
+  Methods extends object = object,
+  Name extends string = string,
+  Key extends string = string,
+> {
   /** The number of nodes. Default: 1 for a role. Without roles, the default is 5, and `--node-count` overrides it. */
   readonly count?: number;
   /** The program and its arguments, started in the folder of the configuration file or the working directory. */
-  readonly command?: readonly string[] | ((node: ServerNode<Name>) => readonly string[]);
+  readonly command?: readonly string[] | ((node: ServerNode<Name, Key>) => readonly string[]);
   /** For the docker driver: an image that the Docker daemon already has. It runs with its own command. */
   readonly image?: string;
   /** Run `command` in the container, instead of the image's own command. */
@@ -52,9 +57,9 @@ export interface NodeDefinition<Methods extends object = object, Name extends st
   /** Named ports, if a node has several. The first is the client port. */
   readonly ports?: Ports | ((index: number) => Ports);
   /** Environment variables. Default: PORT, and NODE with the node's name. An object adds to those two. */
-  readonly env?: Strings | ((node: ServerNode<Name>) => Strings);
+  readonly env?: Strings | ((node: ServerNode<Name, Key>) => Strings);
   /** Files to create before the first start: their contents, keyed by path relative to the data folder. */
-  readonly files?: Strings | ((node: ServerNode<Name>) => Strings);
+  readonly files?: Strings | ((node: ServerNode<Name, Key>) => Strings);
   /** The container path of data that must survive a kill. Default: no data is kept. */
   readonly dataFolder?: string;
   /** The size of a node's disk in containers. Default: 64. */
@@ -64,13 +69,15 @@ export interface NodeDefinition<Methods extends object = object, Name extends st
   /** Start a node again when it exits, as a supervisor would. Default: a run in which a node exits is not valid. */
   readonly restartOnExit?: boolean;
   /** Polled until it returns true, which means that the node is up. Default: its port, if it has one, is open. */
-  readonly ready?: (endpoint: ServerEndpoint<Name> & { readonly signal: AbortSignal }) => unknown;
+  readonly ready?: (
+    endpoint: ServerEndpoint<Name, Key> & { readonly signal: AbortSignal },
+  ) => unknown;
   /** Maximum time for a node to become ready. Default: 10. */
   readonly readyTimeout?: number;
   /** Whether the node is the leader, so that faults can target leaders. */
-  readonly isLeader?: (endpoint: ServerEndpoint<Name>) => boolean | Promise<boolean>;
+  readonly isLeader?: (endpoint: ServerEndpoint<Name, Key>) => boolean | Promise<boolean>;
   /** @deprecated Use `isLeader`. */
-  readonly leads?: (endpoint: ServerEndpoint<Name>) => boolean | Promise<boolean>;
+  readonly leads?: (endpoint: ServerEndpoint<Name, Key>) => boolean | Promise<boolean>;
   readonly administration?: ServerAdministration & {
     /** @deprecated Use `transferLeadership`. */
     readonly handOver?: ServerAdministration["transferLeadership"];
@@ -82,18 +89,31 @@ export interface NodeDefinition<Methods extends object = object, Name extends st
   /** Instantiated once per client. If a method throws anything but a `DefiniteFailure`, the outcome is unknown. */
   readonly client?:
     | (new (
-        endpoint: ServerEndpoint<Name>,
+        endpoint: ServerEndpoint<Name, Key>,
       ) => ClientOf<Methods>)
-    | { readonly open: (endpoint: ServerEndpoint<Name>) => ServerClient | Promise<ServerClient> };
+    | {
+        readonly open: (
+          endpoint: ServerEndpoint<Name, Key>,
+        ) => Awaitable<(Methods & ServerClient) | ServerClient>;
+      };
   /** Called once, when all nodes are ready and before any client starts. Use it to form a cluster or load a schema. */
-  readonly setup?: (cluster: ServerCluster<Name>) => unknown;
+  readonly setup?: (cluster: ServerCluster<Name, Key>) => unknown;
   /** What an operator would do if the system does not serve clients after all faults are healed. */
-  readonly recover?: (cluster: ServerCluster<Name>) => unknown;
+  readonly recover?: (cluster: ServerCluster<Name, Key>) => unknown;
 }
 
 /** One role of a system, such as its API, its worker or its database. */
-export interface RoleDefinition<Name extends string = string>
-  extends Omit<NodeDefinition<object, Name>, "count"> {
+export interface RoleDefinition<
+  Name extends string = string,
+  Key extends string = string,
+  Methods extends object = object,
+> extends Omit<NodeDefinition<object, Name, Key>, "count" | "client"> {
+  /** Instantiated once per client. Roles can have different clients. */
+  readonly client?:
+    | NonNullable<NodeDefinition<Methods, Name, Key>["client"]>
+    | (new (
+        endpoint: ServerEndpoint<Name, Key>,
+      ) => object);
   /** The number of nodes. Default: 1. */
   readonly count?: number | ((settings: Settings) => number);
   /** The roles that must be ready before this role starts. */
@@ -123,6 +143,10 @@ export interface SettingDefinition {
   readonly summary?: string;
 }
 
+export type DeclaredSettings =
+  | Readonly<Record<string, SettingValue | SettingDefinition>>
+  | readonly Setting[];
+
 /** A guarantee: the consistency models that hold, the faults under which they hold, and a note for the reader. */
 export interface ClaimDefinition {
   /** Null: the workload's default model. */
@@ -148,13 +172,19 @@ export interface OverloadDefinition {
 }
 
 /** Describes a system. Without `roles`, the fields of {@link NodeDefinition} describe all its nodes. */
-export interface SystemDefinition<Methods extends object = object, Name extends string = string>
-  extends NodeDefinition<Methods, NoInfer<Name>> {
+export interface SystemDefinition<
+  Methods extends object = object,
+  Name extends string = string,
+  Declared extends DeclaredSettings = DeclaredSettings,
+  Workloads extends string = string,
+> extends NodeDefinition<Methods, NoInfer<Name>, NoInfer<SettingNames<Declared>>> {
   readonly name: string;
   /** The description in `faultline list systems`. */
   readonly summary?: string;
   /** The kinds of nodes. Nodes are named after their role: `db1`, `api1`, `api2`. */
-  readonly roles?: { readonly [Key in Name]: RoleDefinition<NoInfer<Name>> };
+  readonly roles?: {
+    readonly [Key in Name]: RoleDefinition<NoInfer<Name>, NoInfer<SettingNames<Declared>>, Methods>;
+  };
   /**
    * Nodes that are already running, and that Faultline does not remove. Services of a Docker Compose project can be
    * partitioned, killed and paused. Kubernetes pods can get network faults and be deleted.
@@ -172,16 +202,19 @@ export interface SystemDefinition<Methods extends object = object, Name extends 
   /** Keep local processes on this machine's network, which rules out network faults. */
   readonly sharesNetwork?: boolean;
   /** The keys of `--set`, each with its default. If you declare settings, other keys are errors. */
-  readonly settings?:
-    | Readonly<Record<string, SettingValue | SettingDefinition>>
-    | readonly Setting[];
+  readonly settings?: Declared;
   /** Throws if the settings that the user gave are invalid. */
   readonly checkSettings?: (given: Settings, version?: string) => unknown;
   /**
    * The workloads that the system supports, default first: names of built-in workloads, and results of `defineWorkload`.
    * Default: all built-in workloads that the client's methods allow.
    */
-  readonly workloads?: readonly (string | Workload)[] | ((settings: Settings) => readonly string[]);
+  readonly workloads?:
+    | readonly (
+        | WorkloadName<Workloads, NoInfer<MethodsOf<Methods>>>
+        | WorkloadFor<NoInfer<MethodsOf<Methods>>, NoInfer<Name>>
+      )[]
+    | ((settings: Settings) => readonly string[]);
   /** The consistency models that the system guarantees, such as `linearizable`. Default: the workload's model. */
   readonly claims?:
     | readonly ClaimedModel[]

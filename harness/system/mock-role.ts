@@ -4,7 +4,6 @@ import type { Mock, MockResponse } from "../cluster/server/server.ts";
 import { UsageError } from "../core/errors.ts";
 import type { MockRequest } from "../core/history/mock-calls.ts";
 import { MOCK_FAULTS, type MockFault } from "../core/history/notes.ts";
-import type { RoleDefinition } from "./definition.ts";
 import { func, strictOptions } from "./strict-options.ts";
 
 /** The options of {@link mockService}. */
@@ -41,9 +40,11 @@ const optionsSchema = strictOptions({
  * Like a real provider, it sometimes refuses a call, is slow, or performs the call and loses the response.
  * @throws UsageError for an invalid option.
  */
-export function mockService(
-  options: MockServiceOptions = {},
-): RoleDefinition<never> & { readonly mock: Mock } {
+export function mockService(options: MockServiceOptions = {}): {
+  readonly command: readonly string[];
+  readonly port: number;
+  readonly mock: Mock;
+} {
   const parsed = optionsSchema.safeParse(options);
   if (!parsed.success) {
     const problems = parsed.error.issues.map(

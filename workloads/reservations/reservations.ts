@@ -5,7 +5,7 @@ import { groupBy, type History, type Operation } from "../../harness/core/histor
 import { unknownName } from "../../harness/core/unknown-name.ts";
 import { opRefs, text } from "../../harness/core/verdicts/text.ts";
 import { clients, emitEach } from "../../harness/generator/index.ts";
-import type { Workload } from "../workload.ts";
+import type { WorkloadCalling } from "../workload.ts";
 import { openReservationsClient } from "./client.ts";
 
 /** The options of {@link reservations}. */
@@ -27,7 +27,7 @@ const FIRST_LIVENESS_ITEM = 1_000_000_000;
  * If the client has `stock(item, capacity)`, that is called first for each item.
  * @throws UsageError for an invalid option.
  */
-export function reservations(options: ReservationsOptions): Workload {
+export function reservations(options: ReservationsOptions): WorkloadCalling<"reserve"> {
   const unknown = Object.keys(Object(options)).find((option) => !OPTIONS.includes(option));
   if (unknown !== undefined) throw unknownName("option of reservations", unknown, OPTIONS);
   const { capacity, name = "reservations" } = options ?? {};

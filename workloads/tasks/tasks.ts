@@ -3,7 +3,7 @@ import type { MockRequest } from "../../harness/core/history/mock-calls.ts";
 import { unknownName } from "../../harness/core/unknown-name.ts";
 import { clients, emit, emitEach } from "../../harness/generator/index.ts";
 import { type Duration, millisecondsOf } from "../waiting.ts";
-import type { Workload } from "../workload.ts";
+import type { WorkloadCalling } from "../workload.ts";
 import { DELIVERIES, type Delivery, SETTLE, tasksChecker } from "./checker.ts";
 import { openTasksClient } from "./client.ts";
 
@@ -35,7 +35,9 @@ const FIRST_LIVENESS_ID = 1_000_000_000;
  * A workload that calls `submit(id)` with unique numbers, and checks that every accepted task has its effect.
  * @throws UsageError for an invalid option.
  */
-export function tasks<const Effects extends string>(options: TasksOptions<Effects>): Workload {
+export function tasks<const Effects extends string>(
+  options: TasksOptions<Effects>,
+): WorkloadCalling<"submit", Effects> {
   assertValid(options);
   const { deadLetters, delivery = "at-least-once", effects, idOf, name = "tasks" } = options;
   const msOf = (option: "within" | "watchFor"): number | undefined =>

@@ -42,6 +42,19 @@ export function requestsOf(clients: ServerClients | undefined): readonly string[
   return names.filter((name) => !NO_REQUESTS.includes(name));
 }
 
+/**
+ * Like {@link requestsOf}, but reads the methods of an `open` function from its source, because calling it would connect
+ * to a node. The result only chooses the default workload.
+ */
+export function evidentRequestsOf(clients: ServerClients | undefined): readonly string[] {
+  if (clients === undefined || !("open" in clients)) return requestsOf(clients);
+  const source = String(clients.open);
+  const named = REQUEST_NAMES.filter((name) =>
+    new RegExp(`[{,]\\s*(async\\s+)?${name}\\s*[(:,}]`).test(source),
+  );
+  return named.includes("cas") || /[{,]\s*\.\.\./.test(source) ? requestsOf(clients) : named;
+}
+
 /** Calls the client method for a request and turns its result into a reply. @throws whatever the client throws. */
 export async function callClient(client: ServerClient, body: Body): Promise<Body> {
   const key = String(body.key);

@@ -20,14 +20,15 @@ export interface ServerAddress {
 export type ByRole<Name extends string, Node> = Readonly<Record<Name, readonly [Node, ...Node[]]>>;
 
 /** The information needed to start a node. Its addresses are the ones that nodes use to reach each other. */
-export interface ServerNode<RoleName extends string = string> extends ServerAddress {
+export interface ServerNode<RoleName extends string = string, Setting extends string = string>
+  extends ServerAddress {
   /** The nodes of this node's role, including this node. Without roles: all nodes. */
   readonly nodes: readonly ServerAddress[];
   readonly roles: ByRole<RoleName, ServerAddress>;
   /** A folder whose contents survive a restart. */
   readonly dataFolder: string;
   /** The settings from `--set key=value`, and the defaults of the others. */
-  readonly settings: Readonly<Record<string, string>>;
+  readonly settings: Readonly<Record<Setting, string>>;
   /** The names of the planted bugs that `--bug` enabled. */
   readonly bugs: readonly string[];
 }
@@ -47,11 +48,12 @@ export interface ReachedNode {
 }
 
 /** Passed to clients and probes: the node to connect to, plus the addresses of the other nodes. */
-export interface ServerEndpoint<RoleName extends string = string> extends ReachedNode {
+export interface ServerEndpoint<RoleName extends string = string, Setting extends string = string>
+  extends ReachedNode {
   /** The nodes of this node's role, including this node. Without roles: all nodes. */
   readonly nodes: readonly ReachedNode[];
   readonly roles: ByRole<RoleName, ReachedNode>;
-  readonly settings: ServerNode["settings"];
+  readonly settings: Readonly<Record<Setting, string>>;
   /** The name of the run's workload. Only clients receive it. */
   readonly workload?: string;
   /** In containers: whether the node itself accepts connections. Docker accepts them on a published port regardless. */
@@ -62,11 +64,11 @@ export interface ServerEndpoint<RoleName extends string = string> extends Reache
 export type PlacedEndpoint = Omit<ServerEndpoint, "roles">;
 
 /** What the `setup` and `recover` hooks receive. */
-export interface ServerCluster<RoleName extends string = string> {
+export interface ServerCluster<RoleName extends string = string, Setting extends string = string> {
   /** All nodes. In the hook of a role: the nodes of that role. */
   readonly nodes: readonly ServerEndpoint<RoleName>[];
   readonly roles: ByRole<RoleName, ServerEndpoint<RoleName>>;
-  readonly settings: ServerNode["settings"];
+  readonly settings: Readonly<Record<Setting, string>>;
   /** Aborted when the hook times out or the run ends. */
   readonly signal: AbortSignal;
   /**

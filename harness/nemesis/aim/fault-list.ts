@@ -11,15 +11,15 @@ import { durationMs } from "../../core/plans/thresholds.ts";
 import { meant } from "../../core/unknown-name.ts";
 
 /** A fault with a target, a duration or a trigger. On the command line: `partition:target=db:duration=3s`. */
-export interface AimedFault<Fault = AcceptedFaultName> {
+export interface AimedFault<Fault = AcceptedFaultName, Target extends string = string> {
   readonly fault: Fault;
   /**
    * A role (all of its nodes), a node, a selector (`one`, `minority`, `majority`, `all`, `leader`, `followers`), or a
    * selector within a role (`db.leader`). A partition isolates its target. Default: Faultline varies the target.
    */
-  readonly target?: string;
+  readonly target?: Target;
   /** For a partition, instead of `target`: the roles or nodes to separate. Other nodes can still reach all of them. */
-  readonly between?: readonly string[];
+  readonly between?: readonly Target[];
   /** How long each injection lasts, such as `"500ms"` or `"3s"`. Default: random; for a leader, until a failover. */
   readonly duration?: string;
   /**
