@@ -1,5 +1,5 @@
 import type { Session } from "../client/client.ts";
-import type { Injection, ProcessInjection } from "../core/faults/fault-types.ts";
+import type { Injection, InjectionOf, ProcessInjection } from "../core/faults/fault-types.ts";
 import type { FaultName } from "../core/faults/faults.ts";
 import type { NodeId } from "../core/ids.ts";
 import type { Json } from "../core/values/json.ts";
@@ -127,21 +127,8 @@ export interface Clog {
   readonly forMs?: number;
 }
 
-export interface LinkConditions {
-  readonly latency: Latency;
-  /** Parts per million. */
-  readonly lossPpm: number;
-  readonly duplicatePpm: number;
-  /** Parts per million of messages that get an extra delay, so that later messages can overtake them. */
-  readonly reorderPpm: number;
-}
-
-/** One-way delay of a message between nodes. Client connections have no delay. */
-export type Latency =
-  | { readonly kind: "none" }
-  | { readonly kind: "constant"; readonly meanMs: number }
-  | { readonly kind: "uniform"; readonly meanMs: number }
-  | { readonly kind: "exponential"; readonly meanMs: number };
+export type LinkConditions = InjectionOf<"packet">["conditions"];
+export type Latency = LinkConditions["latency"];
 
 export const PERFECT_LINKS: LinkConditions = {
   latency: { kind: "none" },

@@ -35,13 +35,8 @@ export interface MemberSpec extends ContainerNodeOptions, Pick<DockerNodeOptions
 
 /** Connects a node to its pod, its disk and its clock. */
 export function createMember(options: DockerClusterOptions, spec: MemberSpec): DockerMember {
-  const {
-    daemon: { docker },
-    image,
-    linkConditions = PERFECT_LINKS,
-    partitionPorts = [],
-    server,
-  } = options;
+  const { image, linkConditions = PERFECT_LINKS, partitionPorts = [], server } = options;
+  const { docker } = options.daemon;
   const { byzantine, id, name, peerPort, pod, resources } = spec;
   const { address, agent, client } = pod;
   const peers = [...resources.pods.values()].flatMap((it) => (it === pod ? [] : it.address));
@@ -104,11 +99,8 @@ function containerSpec(
   incarnation: number,
 ): NodeContainerSpec {
   const { daemon, image, entry, server, upgraded } = options;
-  const {
-    labels,
-    disks,
-    network: { addresses },
-  } = resources;
+  const { disks, labels } = resources;
+  const { addresses } = resources.network;
   const { mount } = disks.of(id);
   const own = settingsOf(incarnation);
   const common = {

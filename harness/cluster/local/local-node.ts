@@ -6,6 +6,7 @@ import type { JsonObject } from "../../core/values/json.ts";
 import type { Message } from "../../node/message.ts";
 import { NOT_JSON, parseMessage, WITHOUT_NEWLINE } from "../../node/parse-message.ts";
 import type { ProcessState, Verification } from "../cluster.ts";
+import { DOWN_ALREADY, NOT_RUNNING } from "../common/process-faults.ts";
 import { processExists, processState, waitUntil } from "../common/process-state.ts";
 import { restartAndVerify, SerialQueue } from "../common/serial-queue.ts";
 import { within } from "../common/within.ts";
@@ -135,7 +136,7 @@ export class LocalNode implements Inlet {
     return this.#queue.take(async () => {
       this.#endedBy = null;
       const process = this.#process;
-      if (!process) return { holds: true, evidence: { state: "down", already: true } };
+      if (!process) return DOWN_ALREADY;
       const gone = await process.terminate();
       const evidence = { signal: "SIGTERM", end: process.end, ...stateEvidence(process.pid) };
       return { holds: gone, evidence };
@@ -155,7 +156,7 @@ export class LocalNode implements Inlet {
   pause(): Promise<Verification> {
     return this.#queue.take(async () => {
       const process = this.#process;
-      if (!process) return { holds: false, evidence: { state: "down" } };
+      if (!process) return NOT_RUNNING;
       process.signal("SIGSTOP");
       await waitUntil(SIGNAL_TIMEOUT_MS, () => isStopped(process.pid) || this.#process !== process);
       const holds = this.#process === process && isStopped(process.pid);
@@ -167,7 +168,7 @@ export class LocalNode implements Inlet {
   resume(): Promise<Verification> {
     return this.#queue.take(async () => {
       const process = this.#process;
-      if (!process) return { holds: true, evidence: { state: "down", already: true } };
+      if (!process) return DOWN_ALREADY;
       process.signal("SIGCONT");
       const holds = await waitUntil(SIGNAL_TIMEOUT_MS, () => !isStopped(process.pid));
       if (holds) this.#paused = false;

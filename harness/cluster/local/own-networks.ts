@@ -61,20 +61,14 @@ export class OwnNetworks {
   }
 
   #create(id: NodeId): Partitionable {
-    const { blockedPorts, linkConditions, peerPort, stateOf } = this.#options;
+    const { stateOf } = this.#options;
     const own = this.#namespaces.all.get(id);
     assert(own !== undefined, () => `${id} has a namespace`);
     const { address, agent } = own;
     const peers = [...this.#namespaces.all.values()]
       .filter((other) => other !== own)
       .map((peer) => peer.address);
-    const traffic = new Traffic({
-      agent,
-      blockedPorts,
-      peerPort,
-      peers,
-      linkConditions,
-    });
+    const traffic = new Traffic({ ...this.#options, agent, peers });
     return {
       id,
       address,

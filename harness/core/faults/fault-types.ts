@@ -30,6 +30,7 @@ export const FAULT_NAMES = [
 ] as const;
 export type FaultName = (typeof FAULT_NAMES)[number];
 
+/** One-way delay of a message between nodes. Client connections have no delay. */
 const latencySchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("none") }),
   z.object({
@@ -38,6 +39,7 @@ const latencySchema = z.discriminatedUnion("kind", [
   }),
 ]);
 
+/** Parts per million. */
 const ppmSchema = z.number().int().min(0).max(1_000_000);
 
 export const FAILING_CALLS = ["fsync", "write"] as const;
@@ -51,6 +53,7 @@ export const nodeFaultSchema = z.discriminatedUnion("kind", [
       latency: latencySchema,
       lossPpm: ppmSchema,
       duplicatePpm: ppmSchema,
+      // These messages get an extra delay, so that later ones can overtake them.
       reorderPpm: ppmSchema,
     }),
   }),

@@ -3,24 +3,7 @@ import { messageOf } from "../../../core/errors.ts";
 import type { Verification } from "../../cluster.ts";
 import { dockerRequest, statusOf } from "../docker-request.ts";
 
-/** The resource limits of one container. They survive a restart and can be set while it is stopped. */
-export interface Limits {
-  /**
-   * Limits CPU time to a percentage of one core, or to less than the container's average use if that is lower, because
-   * a limit above its use would have no effect. Verified by reading the quota back.
-   */
-  limitCpu(percent: number): Promise<Verification>;
-  /** Idempotent. */
-  removeCpuLimit(): Promise<Verification>;
-  /**
-   * Makes the kernel kill the container if it exceeds the limit. A container already above the limit is killed
-   * immediately, unless the kernel refuses the limit (cgroup v1). In that case the lowest accepted limit is used, and
-   * the evidence shows both values. Verified by reading the limit back.
-   */
-  limitMemory(megabytes: number): Promise<Verification>;
-  /** Idempotent. */
-  removeMemoryLimit(): Promise<Verification>;
-}
+export type Limits = ReturnType<typeof limitsOf>;
 
 const PERIOD_US = 100_000;
 const SHARE_OF_USE = 0.75;
@@ -32,9 +15,14 @@ const MEBIBYTE = 1024 * 1024;
 const MARGIN_BYTES = MEBIBYTE;
 const TRIES = 20;
 
-export function limitsOf(docker: Dockerode, container: Dockerode.Container): Limits {
+/** The resource limits of one container. They survive a restart and can be set while it is stopped. Removal is idempotent. */
+export function limitsOf(docker: Dockerode, container: Dockerode.Container) {
   return {
-    async limitCpu(percent) {
+    /**
+     * Limits CPU time to a percentage of one core, or to less than the container's average use if that is lower, because
+     * a limit above its use would have no effect. Verified by reading the quota back.
+     */
+    async limitCpu(percent: number): Promise<Verification> {
       const usedPercent = await averageCpuPercent(container);
       const belowUse = Math.max(LOWEST_CHOSEN_PERCENT, (usedPercent ?? Infinity) * SHARE_OF_USE);
       const limitPercent = Math.max(1, Math.round(Math.min(percent, belowUse)));
@@ -43,12 +31,17 @@ export function limitsOf(docker: Dockerode, container: Dockerode.Container): Lim
       const evidence = { ...cpuEvidence(hostConfig), usedPercent, limitPercent };
       return { holds: hostConfig.CpuQuota === quotaUs, evidence };
     },
-    async removeCpuLimit() {
+    async removeCpuLimit(): Promise<Verification> {
       const hostConfig = await setCpu(container, UNLIMITED);
       return { holds: (hostConfig.CpuQuota ?? 0) <= 0, evidence: cpuEvidence(hostConfig) };
     },
-    limitMemory: (megabytes) => squeeze(container, megabytes * MEBIBYTE),
-    async removeMemoryLimit() {
+    /**
+     * Makes the kernel kill the container if it exceeds the limit. A container already above the limit is killed
+     * immediately, unless the kernel refuses the limit (cgroup v1). In that case the lowest accepted limit is used, and
+     * the evidence shows both values. Verified by reading the limit back.
+     */
+    limitMemory: (megabytes: number) => squeeze(container, megabytes * MEBIBYTE),
+    async removeMemoryLimit(): Promise<Verification> {
       // Not every daemon accepts "unlimited" for memory or swap. The machine's total memory is equivalent.
       const { MemTotal: total } = await dockerRequest("report its total memory", docker.info());
       await setMemory(container, total, total);

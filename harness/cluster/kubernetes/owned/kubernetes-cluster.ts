@@ -35,12 +35,8 @@ export class KubernetesCluster extends ContainerCluster<
   readonly #network: PodNetwork;
 
   constructor(options: KubernetesClusterOptions) {
-    const {
-      linkConditions = PERFECT_LINKS,
-      nodes,
-      partitionPorts = [],
-      runs: { server },
-    } = options;
+    const { linkConditions = PERFECT_LINKS, nodes, partitionPorts = [] } = options;
+    const { server } = options.runs;
     super({ ...options, ...(server && { server }) });
     this.#pods = new RunPods(options);
     this.#ports = new ClientPorts((node) => ({
