@@ -1,5 +1,5 @@
-import type { Server as HttpServer } from "node:http";
 import { connect, type Socket } from "node:net";
+import type { MockServer } from "./server.ts";
 
 const GREETING = "FAULTLINE MOCK\n";
 
@@ -26,7 +26,7 @@ export const RELAY_COMMAND: readonly string[] = [
 
 /** Keeps one spare connection to the relay, and gives it to `server` when a caller arrives, until `signal` aborts. */
 export function serveThroughRelay(
-  server: HttpServer,
+  server: MockServer,
   { host, port }: { readonly host: string; readonly port: number },
   signal: AbortSignal,
 ): void {

@@ -5,7 +5,7 @@ import type { MockRequest } from "../../core/history/mock-calls.ts";
 import type { HarnessNote, MockFault } from "../../core/history/notes.ts";
 import { random, type Seed } from "../../core/random.ts";
 import { jsonIn } from "./http-client.ts";
-import type { Mock, MockResponse } from "./server.ts";
+import type { Mock, MockResponse, MockServer } from "./server.ts";
 
 /** Connects the mocks of a run to its history and its workload. */
 export interface MockObserver {
@@ -41,7 +41,7 @@ export class MockService {
   }
 
   /** Creates an HTTP server for the mock. It is not listening yet. */
-  createServer(): http.Server {
+  createServer(): MockServer {
     // A server that closes idle connections would lose calls beyond the mock's own faults.
     return http.createServer({ keepAliveTimeout: 0 }, (incoming, outgoing) => {
       textOf(incoming).then(

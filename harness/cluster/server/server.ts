@@ -1,4 +1,3 @@
-import type { Server as HttpServer } from "node:http";
 import type { MockRequest } from "../../core/history/mock-calls.ts";
 import type { MockFault } from "../../core/history/notes.ts";
 import type { NodeId } from "../../core/ids.ts";
@@ -288,7 +287,13 @@ export interface Mock {
   readonly faults: readonly MockFault[];
   readonly maxFaultsPerTask: number;
   /** Creates the HTTP server of the current run. Set when the system is opened on a driver. */
-  readonly createServer?: () => HttpServer;
+  readonly createServer?: () => MockServer;
+}
+
+/** The part of an HTTP server that drivers use. The public types must compile without Node.js's own. */
+export interface MockServer {
+  listen(port: number): unknown;
+  emit(event: "connection", socket: object): unknown;
 }
 
 /** Throw this from a client when the operation definitely had no effect. */
