@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
-import { basename, delimiter, dirname, join } from "node:path";
-import { condaFolderOf } from "../../../cluster/server/versions.ts";
+import { homedir } from "node:os";
+import { delimiter, join } from "node:path";
 import type { Engine, Installation } from "../server.ts";
 
 export const REDIS_ENGINES: readonly Engine[] = [
@@ -28,12 +28,11 @@ function engine(name: "redis" | "valkey", installHint: string): Engine {
 
 /** The folders of PATH, and then those that `doctor --fix` has installed from conda-forge. */
 function searchPath(condaPackage: string): readonly string[] {
-  const prefix = condaFolderOf(condaPackage, "");
-  const cache = dirname(prefix);
+  const cache = join(homedir(), ".cache", "faultline");
   const names = existsSync(cache) ? readdirSync(cache).sort().reverse() : [];
   return [
     ...(process.env.PATH ?? "").split(delimiter),
-    ...names.filter((it) => it.startsWith(basename(prefix))).map((it) => join(cache, it, "bin")),
+    ...names.filter((it) => it.startsWith(`${condaPackage}-`)).map((it) => join(cache, it, "bin")),
   ];
 }
 

@@ -1,20 +1,15 @@
 import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
-import { freePorts } from "../../../cluster/server/free-ports.ts";
-import { listens } from "../../../cluster/server/listens.ts";
-import { HarnessError, UsageError } from "../../../core/errors.ts";
+import { UsageError } from "../../../core/errors.ts";
 import { deriveSeed } from "../../../core/random.ts";
-import { EPOCH_MS } from "../../engine/sim-clock.ts";
 import type { Incarnation } from "../../nodejs/incarnation.ts";
 import { acceptConnections } from "../connections.ts";
 import { nativeLibrary } from "../lockstep/native-libraries.ts";
-import { isRunning, ServerHost } from "../lockstep/server-host.ts";
+import { ServerHost } from "../lockstep/server-host.ts";
 import type {
   EngineOptions,
   EngineRunner,
   ServerHost as Node,
-  SetupServer,
   SimulatedServer,
   StopKind,
 } from "../server.ts";
@@ -22,9 +17,8 @@ import { RedisClients } from "./clients.ts";
 import { appendOnlyFile, loseUnsynced, lossByKill } from "./persistence.ts";
 import { RedisProcess, type Synced } from "./redis-process.ts";
 import { TIMED_SETTING } from "./requests.ts";
+import { serveForSetup } from "./setup-server.ts";
 
-const LOOPBACK = "127.0.0.1";
-const POLL_MS = 5;
 /** These follow the role's own configuration, and override it. Threads would make the server's work overlap. */
 const OVERRIDES = {
   port: "0",
@@ -135,33 +129,4 @@ class SimulatedRedis implements SimulatedServer {
     const stable = text.replace(MACHINE_LINE, "").replace(CHILD_PID, "0");
     observer.onOutput?.(node, "stdout", stable.replaceAll(this.#host.folder, ""));
   }
-}
-
-/** The server's clock stands at the start of simulated time, so that expiry times are right for every run. */
-async function serveForSetup(
-  { installation, settings: { appendonly = "no" } }: EngineOptions,
-  folder: string,
-): Promise<SetupServer> {
-  const [port = 0] = await freePorts(1);
-  const host = new ServerHost("redis");
-  host.setTime(EPOCH_MS * 1_000);
-  const options = { bind: LOOPBACK, port, dir: folder, appendonly, "jemalloc-bg-thread": "no" };
-  const flags = Object.entries(options).flatMap(([name, value]) => [`--${name}`, `${value}`]);
-  const pid = host.start([installation.path, ...flags]);
-  while (!(await listens({ host: LOOPBACK, port }))) {
-    if (!isRunning(pid)) throw new HarnessError(`Redis did not start:\n${host.readLog()}`);
-    await sleep(POLL_MS);
-  }
-  return {
-    port,
-    async close() {
-      if (isRunning(pid)) process.kill(pid, "SIGTERM");
-      // The server saves and exits at its next timer, which needs time to pass.
-      for (let ms = EPOCH_MS; isRunning(pid); ms += 100) {
-        host.setTime(ms * 1_000);
-        await sleep(POLL_MS);
-      }
-      host.dispose();
-    },
-  };
 }
