@@ -45,6 +45,8 @@ test.each([
 
 test.each([
   ["python3 server.py", "'python3' is not Node.js"],
+  ["npx", "it names no program"],
+  ["./apps", "'./apps' is not Node.js"],
   ["npm run absent", "has no script 'absent'"],
   ["npm run built", "'tsc' builds the project"],
   ["npm run piped", "needs a real shell"],

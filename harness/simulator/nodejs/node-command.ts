@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { UsageError } from "../../core/errors.ts";
 import { type NodeOptions, parseNodeOptions } from "./node-options.ts";
@@ -34,7 +34,8 @@ export function nodeCommands(words: Words, at: Surroundings, depth = 0): readonl
   if (depth > MAX_DEPTH) throw unsupported("its scripts call each other in a loop");
   const next = (rest: Words, changed = at): readonly NodeCommand[] =>
     nodeCommands(rest, changed, depth + 1);
-  const [first = "", ...rest] = words;
+  const [first, ...rest] = words;
+  if (!first) throw unsupported("it names no program, and the simulator cannot run an image");
   const program = basename(first).replace(/\.(exe|cmd)$/, "");
   const [, name, value = ""] = ASSIGNMENT.exec(first) ?? [];
   if (name !== undefined) return next(rest, { ...at, env: { ...at.env, [name]: value } });
@@ -189,7 +190,10 @@ function programFile(name: string, cwd: string): string {
   const file = name.includes("/")
     ? resolve(cwd, name)
     : foundAbove(cwd, `node_modules/.bin/${bare}`);
-  const text = file !== null && existsSync(file) ? readFileSync(file, "latin1") : "";
+  const text =
+    file !== null && statSync(file, { throwIfNoEntry: false })?.isFile()
+      ? readFileSync(file, "latin1")
+      : "";
   if (file !== null && /^#!.*\b(node|tsx|ts-node)\b/.test(text)) return realpathSync(file);
   // pnpm installs shell scripts in place of links.
   const target = /"\$basedir\/(\.\.\/[^"]+)" +"\$@"/.exec(text)?.[1];

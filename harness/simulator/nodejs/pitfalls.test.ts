@@ -176,6 +176,15 @@ test("other clocks and facts about the machine are simulated", async () => {
   ]);
 });
 
+test("measurements that tracers report are the same in every run", async () => {
+  const program = `
+    import os from "node:os";
+    import v8 from "node:v8";
+    const measured = [process.availableMemory(), process.memoryUsage(), process.resourceUsage(), os.freemem()];
+    console.log(JSON.stringify([measured, v8.getHeapStatistics(), performance.eventLoopUtilization()]));`;
+  expect(await linesOf(program)).toEqual(await linesOf(program));
+});
+
 test("AsyncLocalStorage keeps its store across timers, sockets and awaits", async () => {
   const lines = await linesOf(`
     import { AsyncLocalStorage } from "node:async_hooks";

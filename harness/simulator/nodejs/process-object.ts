@@ -72,6 +72,9 @@ export function processObject(owner: SimProcess): NodeJS.Process {
     resourceUsage: () =>
       Object.fromEntries(Object.keys(realProcess.resourceUsage()).map((it) => [it, 0])),
     cpuUsage: () => ({ user: 0, system: 0 }),
+    threadCpuUsage: () => ({ user: 0, system: 0 }),
+    availableMemory: () => os.freemem(),
+    constrainedMemory: () => 0,
     memoryUsage: Object.assign(() => memoryUsage(), { rss: () => MEMORY_BYTES }),
   };
   const emitter = Object.getOwnPropertyDescriptors(new EventEmitter());
@@ -217,6 +220,8 @@ const MACHINE: Readonly<Record<string, (owner: SimProcess) => unknown>> = {
     shell: null,
     homedir: machine.dataFolder,
   }),
+  release: () => "6.1.0",
+  version: () => "#1 SMP",
   availableParallelism: () => 1,
   cpus: () => [CPU],
   loadavg: () => [0, 0, 0],

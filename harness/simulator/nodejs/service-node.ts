@@ -152,7 +152,7 @@ export class ServiceNode {
     } catch (thrown) {
       if (!(thrown instanceof UsageError)) throw thrown;
       throw new UsageError(`The simulator cannot run ${this.name}: ${thrown.message}`, {
-        hint: `${thrown.hint} The command is: ${command.join(" ")}`,
+        hint: `${thrown.hint} The command is: ${command.join(" ") || "none"}`,
       });
     }
   }
