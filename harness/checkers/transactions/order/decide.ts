@@ -19,19 +19,18 @@ const HEAP_BYTES_PER_OPERATION = 200;
 const [FIRST_STEPS, FIRST_STEPS_PER_TRANSACTION] = [100_000, 500];
 /** The number of consecutive transactions that are searched on their own when a longer search is stuck. */
 const WINDOW = 500;
+/** Inference gets this many times the steps of a search: it needs more, and they are cheaper. */
+const INFERENCE_FACTOR = 8;
 const STEPS_TO_SHRINK = 5_000_000;
 
 type Transactions = readonly number[];
-type Search = (
-  some: Transactions,
-  rule: Rule,
-  budget: WorkBudget,
-) => ReturnType<typeof searchOrder>;
+type Result = ReturnType<typeof searchOrder>;
 
 /**
  * Decides whether some order of the writes satisfies a model. Groups of transactions that share no keys are searched separately,
  * in rounds with growing limits, so that a hard group cannot hide an anomaly in another. A group that is still open after a round
- * is searched for a valid order under the stronger models, which leave fewer choices, and for an anomaly in each short window.
+ * is searched for a valid order under the stronger models, which leave fewer choices, for an anomaly in each short window,
+ * and finally without relying on the recorded order.
  * The result is unknown only if the budget runs out.
  * @param among committed transactions in ascending order. If given, only these are searched.
  */
@@ -45,20 +44,21 @@ export function decideOrder(
   const { firstOps, opKinds, source } = history;
   const rule = RULES[model] as Rule;
   let isExhausted = !among && !budget.spend(opKinds.length);
-  const search: Search = (some, own, limit) => {
+  const search = (some: Transactions, own: Rule, limit: WorkBudget, guide?: "inferred"): Result => {
     let count = 0;
     for (const each of some) count += (firstOps[each + 1] as number) - (firstOps[each] as number);
     const canStart = limit.spend(STEPS_PER_OPERATION * count, HEAP_BYTES_PER_OPERATION * count);
-    return canStart ? searchOrder(partOf(dependencies, some), own, limit) : "unknown";
+    return canStart ? searchOrder(partOf(dependencies, some), own, limit, guide) : "unknown";
   };
   const stronger = STRONG_MODELS.map((it) => it.model)
     .filter((it) => modelsImpliedBy(it).has(model))
     .filter((it) => source.facts.hasRealTime || !needsRealTime(it));
   let open = among ? [among] : isExhausted ? [] : groupsOf(dependencies, rule);
   for (let scale = 1; open.length > 0 && !isExhausted; scale *= 4) {
-    const attempt = (some: Transactions, own: Rule) => {
-      const steps = scale * (FIRST_STEPS + FIRST_STEPS_PER_TRANSACTION * some.length);
-      const result = search(some, own, budget.atMost(steps));
+    const attempt = (some: Transactions, own: Rule, guide?: "inferred"): Result => {
+      const factor = guide === undefined ? scale : INFERENCE_FACTOR * scale;
+      const steps = factor * (FIRST_STEPS + FIRST_STEPS_PER_TRANSACTION * some.length);
+      const result = search(some, own, budget.atMost(steps), guide);
       // A budget that cannot pay for this attempt again will not pay for a longer one.
       isExhausted ||= result === "unknown" && !budget.has(steps);
       return result;
@@ -73,6 +73,7 @@ export function decideOrder(
         const found = result === "unknown" && !isExhausted && attempt(window, rule);
         if (typeof found === "object") result = found;
       }
+      if (result === "unknown" && !isExhausted) result = attempt(group, rule, "inferred");
       if (result === "unknown") undecided.push(group);
       else if (result !== true) {
         const limit = budget.atMost(STEPS_TO_SHRINK);
@@ -127,7 +128,7 @@ function* windowsOf(group: Transactions): Iterable<Transactions> {
 function shrunk(
   { readFrom }: Dependencies,
   original: Refutation,
-  search: (some: Transactions) => ReturnType<typeof searchOrder>,
+  search: (some: Transactions) => Result,
 ): { readonly cycles: Refutation; readonly isSmallest: boolean } {
   if (original.length === 1) return { cycles: original, isSmallest: true };
   const named = original.flat().flatMap(({ from, op, to }) => [from, to, readFrom[op] ?? NO_READ]);

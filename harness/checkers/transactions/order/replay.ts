@@ -70,8 +70,8 @@ export class Replay {
 
   #rewind(): void {
     const { firstChanged } = this.#order;
-    if (firstChanged > this.#position) return;
     this.#order.firstChanged = Infinity;
+    if (firstChanged >= this.#position) return;
     this.#position = firstChanged;
     while (this.#written.length > (this.#writtenBefore[firstChanged] as number))
       this.#chainOf(this.#written.pop() as number).pop();

@@ -1,9 +1,11 @@
+import { assert } from "../../../core/assert.ts";
 import type { Dependency } from "../complete/dependencies.ts";
 import type { Rule } from "../complete/rules.ts";
 import type { WorkBudget } from "../complete/work-budget.ts";
 import { type Clause, Clauses } from "./clauses.ts";
 import { type AddEdge, Constraints, type Step } from "./constraints.ts";
 import { CERTAIN, GrowingOrder, type LabeledEdge } from "./growing-order.ts";
+import { type Guide, infer } from "./infer.ts";
 import { forEachReader, isKnownOrder, type Part } from "./part.ts";
 import { recordedOrder, type Times, timesOf } from "./recorded-order.ts";
 import { Replay, type Violation } from "./replay.ts";
@@ -19,18 +21,28 @@ const STEPS_PER_CONFLICT = 100;
  * the replay fails: which of two writes of a key came first. The edges that follow from the choice repair the order nearby, so the
  * time is linear if the recorded order is nearly right. Cycles are the conflicts of a clause-learning search, as in MonoSAT
  * (Bayless et al., AAAI 2015). Undoing a choice leaves the order as it is, so backtracking loses no progress.
+ * @param guide where the first order and the preferred choices come from.
  */
 export function searchOrder(
   part: Part,
   rule: Rule,
   budget: WorkBudget,
+  guide: "recorded" | "inferred" = "recorded",
 ): true | "unknown" | Refutation {
-  return new Search(new Constraints(part, rule)).run(budget);
+  const constraints = new Constraints(part, rule);
+  if (guide === "recorded")
+    return new Search(constraints, { times: timesOf(part), forced: [] }).run(budget, false);
+  const inferred = infer(constraints, budget);
+  if (inferred === null) return "unknown";
+  // Proving the forced orders costs more than the search, and only a counterexample needs their cycles.
+  const result = new Search(constraints, inferred).run(budget, true);
+  return typeof result === "object" ? new Search(constraints, inferred).run(budget, false) : result;
 }
 
 class Search {
   readonly #constraints: Constraints;
   readonly #times: Times;
+  readonly #forced: readonly number[];
   readonly #order: GrowingOrder;
   readonly #clauses = new Clauses();
   /** By literal: the version that it puts first. The negated literal has the other version. */
@@ -40,17 +52,18 @@ class Search {
   /** By trail index: the edge count before that literal. Its length is the number of propagated literals. */
   readonly #edgesBefore: number[] = [];
 
-  constructor(constraints: Constraints) {
+  constructor(constraints: Constraints, { forced, times }: Guide) {
+    this.#forced = forced;
     this.#constraints = constraints;
-    this.#times = timesOf(constraints.part);
+    this.#times = times;
     this.#order = new GrowingOrder(recordedOrder(constraints, this.#times));
   }
 
-  run(budget: WorkBudget): true | "unknown" | Refutation {
+  run(budget: WorkBudget, trustsForced: boolean): true | "unknown" | Refutation {
     const order = this.#order;
     const replay = new Replay(this.#constraints, order);
     let conflict = this.#addAll(CERTAIN, (add) => this.#constraints.known(add));
-    while (budget.spend(order.work)) {
+    for (let probed = 0; budget.spend(order.work); ) {
       order.work = 0;
       conflict ??= this.#propagate();
       if (conflict !== null) {
@@ -58,11 +71,27 @@ class Search {
         conflict = null;
         continue;
       }
+      if (probed < this.#forced.length) {
+        const [first, second] = [
+          this.#forced[probed++] as number,
+          this.#forced[probed++] as number,
+        ];
+        const isKnown = trustsForced || first >= this.#constraints.part.accessCount;
+        conflict = isKnown ? this.#addKnown(first, second) : this.#probe(first, second);
+        continue;
+      }
       const found = replay.advance();
       if (found === false) return true;
       if (found !== true) conflict = this.#repair(found);
     }
     return "unknown";
+  }
+
+  /** Tries the opposite of an order that should be forced. The conflict then proves that order. */
+  #probe(first: number, second: number): null {
+    const literal = this.#literalOf(second, first);
+    if (this.#isOpen(literal)) this.#clauses.decide(literal);
+    return null;
   }
 
   /** Makes a choice about a violation, or returns the conflict if there is none left to make. */
@@ -79,9 +108,9 @@ class Search {
       return null;
     }
     const [first, second] = violation.versions;
-    if (isKnownOrder(this.#constraints.part, first, second))
-      return this.#addAll(CERTAIN, (add) => this.#constraints.order(first, second, add));
+    if (isKnownOrder(this.#constraints.part, first, second)) return this.#addKnown(first, second);
     const literal = this.#literalOf(first, second);
+    assert(this.#isOpen(literal), "the order follows every choice that was made");
     this.#clauses.decide(this.#doubt(literal) <= 0 ? literal : literal ^ 1);
     return null;
   }
@@ -119,6 +148,10 @@ class Search {
     return 2 * choice + (first === low ? 0 : 1);
   }
 
+  #isOpen(literal: number): boolean {
+    return !this.#clauses.isTrue(literal) && !this.#clauses.isTrue(literal ^ 1);
+  }
+
   #versionsOf(literal: number): readonly [number, number] {
     return [this.#firsts[literal] as number, this.#firsts[literal ^ 1] as number];
   }
@@ -135,6 +168,10 @@ class Search {
       if (conflict !== null) return conflict;
     }
     return null;
+  }
+
+  #addKnown(first: number, second: number): Clause | null {
+    return this.#addAll(CERTAIN, (add) => this.#constraints.order(first, second, add));
   }
 
   /** Adds edges up to the first that closes a cycle. */
