@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { defineSystem, hunt, run } from "../../api/index.ts";
+import { defineSystem, run } from "../../api/index.ts";
 import { runPrograms, writeProject } from "./testing/run-programs.ts";
 
 // This comes after Faultline, which must load before a package saves the functions of node:crypto.
@@ -117,15 +117,10 @@ test.each(["route-loader", "pid-file", "tracer"])(
   "the service %s is valid in 100 seeds",
   async (name) => {
     const system = systemOf(name);
-    const { valid, seeds, summary } = await hunt({
-      system,
-      nemesis: ["kill"],
-      seed: 1,
-      seeds: 100,
-      runTime: 1,
-      out,
-    });
-    expect({ valid, seeds }, summary).toEqual({ valid: true, seeds: 100 });
+    for (let seed = 1; seed <= 100; seed++) {
+      const { reason, valid } = await run({ ...SHORT, system, seed });
+      expect(valid, `seed ${seed}: ${reason}`).toBe(true);
+    }
   },
 );
 
