@@ -43,7 +43,7 @@ export function corruptRecordFiles(
   return {
     holds: isDone && (isDetected || bound === "none"),
     isDetected,
-    evidence: { kind, ...draft.evidence, detected },
+    evidence: { kind, ...draft.evidence, foundOut: detected },
   };
 }
 

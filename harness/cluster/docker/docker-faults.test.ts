@@ -62,5 +62,5 @@ test("restarts a node whose disk-full crash is reported only after the disk was 
     node.state = "down";
     node.endedBy = causeOf(member, { oomKilled: false }, "ENOSPC");
   });
-  expect((await heal(member)).evidence).toEqual({ healed: "proven", restart: "proven" });
+  expect((await heal(member)).evidence).toEqual({ lifted: "proven", restart: "proven" });
 });

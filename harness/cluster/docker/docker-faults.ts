@@ -156,6 +156,6 @@ async function restartIfCrashed(
 ): Promise<Verification> {
   if (node.state !== "down" || node.endedBy !== fault) return healed;
   const restart = await node.restart();
-  const evidence = { healed: healed.evidence, restart: restart.evidence };
+  const evidence = { lifted: healed.evidence, restart: restart.evidence };
   return { holds: healed.holds && restart.holds, evidence };
 }

@@ -132,7 +132,7 @@ it.each([
   });
   expect(await ask("sync/text")).toBe(response);
   const { evidence, holds } = await heal("n1", nodeFault.kind);
-  expect([holds, (evidence.healed ?? evidence).calls >= 2]).toEqual([true, true]);
+  expect([holds, (evidence.lifted ?? evidence).calls >= 2]).toEqual([true, true]);
   expect("restart" in evidence).toBe(response === "EIO");
   expect([await ask("traced"), await ask("sync/text")]).toEqual(["false", "ok"]);
 });

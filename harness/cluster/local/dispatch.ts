@@ -8,7 +8,7 @@ import type { OutputDiagnosis } from "./output-diagnosis.ts";
 import type { Inlet, Router } from "./router.ts";
 
 export interface LocalMessageCounts extends MessageCounts {
-  readonly droppedByPartition: number;
+  readonly droppedByCut: number;
   readonly droppedByLoss: number;
   /** The receiver was down or its input buffer was full. */
   readonly refused: number;
@@ -66,7 +66,7 @@ export class Dispatch {
       delivered: delivered + this.#toClientsCount,
       dropped: droppedByPartition + lost + refused + this.#unknownDestinationCount,
       betweenServers,
-      droppedByPartition,
+      droppedByCut: droppedByPartition,
       droppedByLoss: lost,
       refused,
       unmatchedReplies: sessions.unmatchedCount,

@@ -126,7 +126,7 @@ export class ServerDisk {
     });
     if (!isSuspect) return healed;
     const restart = await node.restart();
-    const evidence = { healed: healed.evidence, restart: restart.evidence };
+    const evidence = { lifted: healed.evidence, restart: restart.evidence };
     return { holds: healed.holds && restart.holds, evidence };
   }
 
