@@ -15,6 +15,8 @@ export { defineChecker } from "../checkers/define-checker.ts";
 export { isRead } from "../checkers/final-reads.ts";
 export {
   /** @internal */
+  MOST_FINDINGS,
+  /** @internal */
   namedReason,
   /** @internal */
   takeMost,
@@ -39,6 +41,10 @@ export {
   modelsImpliedBy,
 } from "../checkers/transactions/models.ts";
 export { rwRegister } from "../checkers/transactions/rw-register.ts";
+export {
+  /** @internal */
+  STRONG_MODELS,
+} from "../checkers/transactions/serial/strong-models.ts";
 export type { Client, Session } from "../client/client.ts";
 export {
   directRoute,
@@ -85,7 +91,11 @@ export { DEFAULT_TRANSACTION_SHAPE } from "../core/plans/plan.ts";
 export { durationMs } from "../core/plans/thresholds.ts";
 export { random } from "../core/random.ts";
 export { sleep as sleepOn } from "../core/time/waiting.ts";
-export { unknownName } from "../core/unknown-name.ts";
+export {
+  /** @internal */
+  meant,
+  unknownName,
+} from "../core/unknown-name.ts";
 export {
   /** @internal */
   countBelow,

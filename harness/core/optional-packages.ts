@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { UsageError } from "./errors.ts";
+import { isAtLeast } from "./values/version-order.ts";
 
 /**
  * The oldest version of each optional package that Faultline works with. package.json accepts any version, because a
@@ -65,7 +66,7 @@ export async function isMissingPackage(name: string): Promise<boolean> {
 export function versionProblem(name: string, version = installedVersion(name)): string | null {
   const [oldest, before] = VERSIONS[name] ?? [];
   if (oldest === undefined || version === null) return null;
-  const isBefore = (other: string) => version.localeCompare(other, "en", { numeric: true }) < 0;
+  const isBefore = (other: string) => !isAtLeast(version.replace(/[-+].*/, ""), other);
   if (!isBefore(oldest) && (before === undefined || isBefore(before))) return null;
   const range = `${oldest} or newer${before === undefined ? "" : `, and older than ${before}`}`;
   return `needs ${name} ${range}, but ${name} ${version} is installed`;

@@ -182,9 +182,10 @@ function coverageOf(testCase: Case): CoverageOptions {
 }
 
 /** The simulator runs a server as one node, which cannot fail over. */
-function hasOnlySimulatedLeaders({ plan: { engines }, system: { name, nodes } }: Case): boolean {
-  if (engines === undefined || nodes.kind !== "server") return false;
-  return Object.entries(nodes.roles ?? { [name]: nodes }).every(
+function hasOnlySimulatedLeaders({ plan: { engines }, system }: Case): boolean {
+  const { server } = traitsOf(system);
+  if (engines === undefined || server === null) return false;
+  return Object.entries(server.roles ?? { [system.name]: server }).every(
     ([role, { isLeader }]) => isLeader === undefined || role in engines,
   );
 }

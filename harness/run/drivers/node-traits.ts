@@ -14,6 +14,8 @@ export interface NodeTraits {
   readonly server: Server | null;
   /** The `--bin` program, for which Maelstrom's defaults, node names and flags apply. Otherwise null. */
   readonly binary: Plan["binary"];
+  /** The compiled file that runs a node of a built-in program. Otherwise null. */
+  readonly entry: string | null;
   /** Whether the nodes have their own connections and files, which Faultline sees only from the outside. */
   readonly isOpaque: boolean;
   /** Whether `System.servesWhenWhole` is reliable, because Faultline knows where the nodes keep their data. */
@@ -46,6 +48,7 @@ export function traitsOf(
   const unknown: NodeTraits = {
     server: null,
     binary: null,
+    entry: null,
     isOpaque: false,
     hasKnownPlacement: false,
     hasLinksAlone: false,
@@ -63,6 +66,7 @@ export function traitsOf(
     case "program":
       return {
         ...unknown,
+        entry: nodes.entry,
         hasKnownPlacement: true,
         hasLinksAlone: true,
         asserts: true,

@@ -5,6 +5,7 @@ import { freemem, platform, release } from "node:os";
 import { join } from "node:path";
 import { messageOf } from "../../core/errors.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
+import { traitsOf } from "../../run/drivers/node-traits.ts";
 import type { Registry } from "../../system/registry.ts";
 import type { Finding } from "./finding.ts";
 
@@ -39,9 +40,10 @@ function system(): Finding {
 }
 
 function build(registry: Registry): Finding {
-  const missing = registry.filter(
-    ({ nodes }) => nodes.kind === "program" && !isCompiled(nodes.entry),
-  );
+  const missing = registry.filter((system) => {
+    const { entry } = traitsOf(system);
+    return entry !== null && !isCompiled(entry);
+  });
   if (missing.length === 0)
     return { name: "build", state: "ok", message: "all systems are compiled" };
   const message = `not compiled: ${missing.map(({ name }) => name).join(", ")}`;
