@@ -14,9 +14,9 @@ const MAX_TIMEOUT_MS = 2 ** 40;
 const MAYBE_FULL_BYTES = 4_096;
 const PUSH = ">".charCodeAt(0);
 const ESCAPE_HINT = "The simulator runs one Redis server on its own. Use --on local.";
-/** The fields of INFO that describe the real machine, or depend on its speed. */
+/** The fields of INFO that describe the real machine, or depend on its speed or on the length of earlier replies to INFO. */
 const MACHINE_FIELDS =
-  /^(\w*(?:cpu|_rss|rss_|allocator|frag|cow_|used_memory|system_memory)\w*|mem_\w+|os|executable|config_file|io_thread_\d+|eventloop\w*):.*$/gm;
+  /^(\w*(?:cpu|_rss|rss_|allocator|frag|cow_|used_memory|system_memory|_net_|kbps|recent_max)\w*|mem_\w+|os|executable|config_file|io_thread_\d+|eventloop\w*):.*$/gm;
 
 interface Client {
   readonly connection: Connection;
