@@ -22,7 +22,7 @@ const BUGS: readonly PlantedBug[] = [
   },
   {
     name: "ignore-failed-delete",
-    found: { seed: 5, as: "stale-read" },
+    found: { seed: 1, as: "stale-read" },
     summary: "A write is acknowledged although the cached price could not be deleted.",
     settings: { "ttl-ms": "5000", capacity: "8" },
     faults: ["partition"],

@@ -8,7 +8,7 @@ export const BUGS: readonly PlantedBug[] = [
     summary:
       "The store checks the expected version and appends in two steps, so two concurrent appends both pass the check.",
     seenAs: "version-conflict",
-    found: { seed: 18, as: "version-conflict" },
+    found: { seed: 1, as: "version-conflict" },
     runTimeMs: 1_000,
   },
   {

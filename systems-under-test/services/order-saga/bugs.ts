@@ -29,7 +29,7 @@ export const BUGS: readonly PlantedBug[] = [
     settings: { "timeout-ms": "200" },
     latency: { kind: "none", meanMs: 0 },
     faults: ["kill"],
-    found: { seed: 2, as: "missing-compensation" },
+    found: { seed: 1, as: "missing-compensation" },
     runTimeMs: 1_000,
   },
   {
@@ -38,7 +38,7 @@ export const BUGS: readonly PlantedBug[] = [
     summary:
       "A compensation is not idempotent, so a redelivery refunds a payment or releases stock again.",
     faults: ["kill"],
-    found: { seed: 13, as: "duplicate-compensation" },
+    found: { seed: 1, as: "duplicate-compensation" },
     runTimeMs: 1_000,
   },
   {
