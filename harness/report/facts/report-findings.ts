@@ -1,4 +1,5 @@
 import { faultBands } from "../../core/faults/fault-bands.ts";
+import { faultRecord } from "../../core/faults/faults.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
 import type { Operation } from "../../core/history/history.ts";
 import type { Op } from "../../core/history/op.ts";
@@ -75,8 +76,12 @@ export function reportFindingsOf({ verdict, history }: RunData): readonly Report
     const what = began === undefined ? "The violation was detected" : "The last operation started";
     // A final read comes after every fault, so its time points to none of them.
     const isFinal = (operations.at(-1)?.invoke.index ?? -1) > finalPhaseIndex(history);
+    // A finding about background work names the faults that came after its operation.
+    const namesLaterFault = nemesisOps.some(
+      (op) => op.time > (began ?? Infinity) && faultRecord(op),
+    );
     const timing =
-      atNs === null || windows.length === 0 || isFinal
+      atNs === null || windows.length === 0 || isFinal || namesLaterFault
         ? null
         : `${what} ${timingText(atNs, windows)}`;
     return {
