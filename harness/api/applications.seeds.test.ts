@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { isIdle } from "../hunt/run-summary.ts";
 import { defineWorkload, hunt, reservations, run, tasks } from "./index.ts";
 import { shop } from "./testing/shop.ts";
 
@@ -96,6 +97,10 @@ describe("reservations", () => {
     expect(finds).toMatchObject([{ fingerprint: "reservations/oversold" }]);
     const plan = JSON.parse(readFileSync(join(finds[0].folder, "plan.json"), "utf8"));
     expect(plan.schedule.operations).toHaveLength(2);
+  });
+
+  test("a run in which no item could be oversold is inconclusive, and idle in a hunt", async () => {
+    expect(isIdle(await verdictOf(shop(reservations({ capacity: 1_000 }))))).toBe(true);
   });
 
   test("an atomic reservation is valid", async () => {

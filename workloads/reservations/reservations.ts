@@ -74,7 +74,7 @@ function reservationsChecker(capacity: number): Checker {
     async check(history, budget) {
       const result = await checker.check(history, budget);
       const reason = result.valid === true ? whyUntested(requestsByItem(history), capacity) : null;
-      return reason === null ? result : { valid: "unknown", reason };
+      return reason === null ? result : { valid: "unknown", reason, details: { isIdle: true } };
     },
   };
 }

@@ -73,6 +73,7 @@ export function tasksChecker(source: string, delivery: Delivery): Checker {
         withoutEffect: missing.length,
         repeated: repeated.length,
         deadLetters: deadLetters.size,
+        isIdle: accepted.length === 0,
       };
       const findings = drafts.map((draft) => renderFinding(draft, history));
       return verdictOn(findings, mismatch ?? whyUnknown(settle, accepted, source), { details });
