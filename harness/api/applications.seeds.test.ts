@@ -66,6 +66,12 @@ describe("tasks", () => {
     expect(verdict.ops.total.fail).toBe(0);
   });
 
+  test("clock faults extend the deadline by their offsets", async () => {
+    const system = shop(charges({ within: 5 }), { bug: "gives-up" });
+    const { history } = await simulate(system, "clock");
+    expect(history.operations.at(-1).completion.value.gaveUpAfterMs).toBeGreaterThan(5_000);
+  });
+
   test("an idOf that matches no task is inconclusive", async () => {
     const { checkers } = await verdictOf(
       shop(charges({ idOf: ({ form }) => form.order, within: 5 })),

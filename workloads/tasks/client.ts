@@ -1,6 +1,7 @@
 import type { Client, Session } from "../../harness/client/client.ts";
 import { directRoute, perform, type Route } from "../../harness/client/exchange.ts";
-import { faultWindows } from "../../harness/core/faults/faults.ts";
+import { faultRecords, faultWindows } from "../../harness/core/faults/faults.ts";
+import type { History } from "../../harness/core/history/history.ts";
 import { mockCalls } from "../../harness/core/history/mock-calls.ts";
 import { type Completion, errorName } from "../../harness/core/history/op.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
@@ -90,9 +91,20 @@ function limitsOf(
     faultWindows(history).length > 0 || mockCalls(history).some(({ call }) => call.fault);
   const watchMs = settings.watchMs ?? (hadFaults ? defaults.watchMs : WATCH_WITHOUT_FAULTS_MS);
   return {
-    withinMs: settings.withinMs ?? defaults.withinMs,
+    withinMs: (settings.withinMs ?? defaults.withinMs) + clockSpreadMs(history),
     watchMs: settings.delivery === "exactly-once" ? watchMs : 0,
   };
+}
+
+/** A lock or a delay that was set under a wrong clock ends later by up to the distance between the run's clocks. */
+function clockSpreadMs(history: History): number {
+  const offsets = faultRecords(history)
+    .filter(({ record }) => record.fault === "clock")
+    .flatMap(({ record }) =>
+      Object.values<{ offsetMs?: number }>(Object(record.effect).disturbances ?? {}),
+    )
+    .map(({ offsetMs = 0 }) => offsetMs);
+  return Math.ceil(Math.max(0, ...offsets) - Math.min(0, ...offsets));
 }
 
 /** The ids that have had an effect or were given up, or the failure of the request that lists them. */
