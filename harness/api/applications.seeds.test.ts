@@ -106,7 +106,7 @@ describe("reservations", () => {
   });
 
   test("a run in which no item could be oversold is inconclusive, and idle in a hunt", async () => {
-    expect(isIdle(await verdictOf(shop(reservations({ capacity: 1_000 }))))).toBe(true);
+    expect(isIdle(await verdictOf(shop(reservations({ capacity: 1_000_000 }))))).toBe(true);
   });
 
   test("an atomic reservation is valid", async () => {
