@@ -18,15 +18,15 @@ defineConfig({ suites: {
   current: { budget: 9, axes: { ...axes, faults: ["kill"] }, run: { faultInterval: 1, latency: 5 } },
   earlier: { budget: 9, axes: { ...axes, nemesis: ["kill"] }, run: { nemesisInterval: 1, concurrency: "4" } },
 } });
-// @ts-expect-error
+// @ts-expect-error: a misspelled fault
 run({ system, faults: ["kil"] });
-// @ts-expect-error
+// @ts-expect-error: an unknown distribution
 run({ system, keyDist: "normal" });
-// @ts-expect-error
+// @ts-expect-error: a rate must be a number
 run({ system, rate: "fast" });
-// @ts-expect-error
+// @ts-expect-error: a hunt has no testCount
 hunt({ system, testCount: 2 });
-// @ts-expect-error
+// @ts-expect-error: a suite chooses its own seeds
 defineConfig({ suites: { a: { budget: 9, axes, run: { seed: 1 } } } });
 `;
 
