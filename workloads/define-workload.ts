@@ -54,6 +54,7 @@ export interface WorkloadOfRequests<Method extends string = string, Final extend
 }
 
 const OPTIONS = ["name", "summary", "requests", "finalRequests", "finalCheck", "checkers"];
+const MAX_KEY_CHOICES = 1_000;
 const FINAL_OPTIONS = ["request", "within", "check"];
 
 /**
@@ -96,11 +97,14 @@ export function defineWorkload<Method extends string = string, Final extends str
     aliases: [],
     summary,
     requests: [...new Set([...requests.keys(), ...finalRequests])],
-    generator: ({ seed }) =>
+    generator: ({ burstSize = 1, seed }) =>
       clients(
         emitEach((count) => {
           const stream = random(seed, "request", count);
-          return draw(weightedNames[stream.below(weightedNames.length)] as string, stream, count);
+          const f = stream.pick(weightedNames);
+          if (burstSize === 1) return draw(f, stream, count);
+          const ofBurst = random(seed, "burst", Math.floor(count / burstSize));
+          return draw(f, withFirstChoiceFrom(ofBurst, stream), count);
         }),
       ),
     finalGenerator: ({ seed }) =>
@@ -130,6 +134,26 @@ export function defineWorkload<Method extends string = string, Final extends str
   };
   // The earlier name is not enumerable, so that a copy can replace the member under either name.
   return Object.defineProperty(workload, "demands", { value: workload.requiredOperations });
+}
+
+/**
+ * The first choice of an argument is usually its key, so all requests of a burst take that choice from one stream. A
+ * choice among many values may be meant to be unique, and stays independent.
+ */
+function withFirstChoiceFrom(shared: Random, own: Random): Random {
+  let isFirst = true;
+  const among = (valueCount: number): Random => {
+    if (!isFirst || valueCount > MAX_KEY_CHOICES) return own;
+    isFirst = false;
+    return shared;
+  };
+  return {
+    below: (limit) => among(limit).below(limit),
+    between: (low, high) => among(high - low + 1).between(low, high),
+    pick: (list) => among(list.length).pick(list),
+    chance: (numerator, denominator) => own.chance(numerator, denominator),
+    shuffle: (list) => own.shuffle(list),
+  };
 }
 
 function assertValid(definition: WorkloadOfRequests): void {

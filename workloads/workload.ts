@@ -38,6 +38,8 @@ export interface WorkloadOptions {
   readonly callTimeoutMs: number;
   /** Whether every second client only reads, if the workload has reads. Default: false. */
   readonly readers?: boolean;
+  /** The run starts operations in groups of this many, which should contend for one key. Default: 1. */
+  readonly burstSize?: number;
   /** Whether writes rotate through groups of keys, if the workload supports that. Default: false. */
   readonly turns?: boolean;
   /** Whether clients must make progress at the end while some nodes are still down. Default: false. */

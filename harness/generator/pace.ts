@@ -13,13 +13,13 @@ const TOLERATED_LAG_NS = 20 * NS_PER_MS;
 /**
  * Spaces the operations of `g` at random intervals, uniform between 0 and twice `meanMs`, across all threads. It does
  * not catch up on time that was lost while all threads were busy.
- * @param speedAt multiplies the rate at a time of the run. Default: the rate is constant.
+ * @param speedAt multiplies the rate at a time of the run, after operation number `count`. Default: the rate is constant.
  */
 export function stagger(
   seed: Seed,
   meanMs: number,
   g: Generator,
-  speedAt?: (timeMs: number) => number,
+  speedAt?: Staggering["speedAt"],
 ): Generator {
   const spread = 2 * durationNs("stagger", meanMs);
   if (spread === 0) return g;
@@ -37,7 +37,7 @@ export function delay(intervalMs: number, g: Generator): Generator {
 interface Staggering {
   readonly seed: Seed;
   readonly spread: TimeNs;
-  readonly speedAt: ((timeMs: number) => number) | undefined;
+  readonly speedAt: ((timeMs: number, count: number) => number) | undefined;
 }
 
 class Staggered extends WrappingGenerator {
@@ -64,7 +64,8 @@ class Staggered extends WrappingGenerator {
     const time = Math.max(planned, op.time);
     const base = time - planned <= TOLERATED_LAG_NS ? planned : time;
     const interval = drawBelow(seed, this.#count, spread);
-    const nextDue = base + (speedAt ? Math.round(interval / speedAt(base / NS_PER_MS)) : interval);
+    const nextDue =
+      base + (speedAt ? Math.round(interval / speedAt(base / NS_PER_MS, this.#count)) : interval);
     const following = new Staggered(this.#staggering, nextDue, this.#count + 1, rest);
     return { kind: "op", op: opAt(op, time), rest: following };
   }

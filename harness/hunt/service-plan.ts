@@ -15,6 +15,9 @@ const RATES = [20, 50, 50, 100, 200] as const;
 const MAX_OPERATIONS = 300;
 const CLIENTS = [2, 3, 4, 6, 9] as const;
 const KEY_COUNTS = [1, 1, 2, 3] as const;
+const BURST_SIZES = [1, 1, 1, 2, 4, 9] as const;
+/** Races between file operations need calls that take as long as the gaps between requests. */
+const DISK_LATENCIES_MS = [0, 0, 5, 20, 50] as const;
 const RECOVERY_MS = 1_000;
 
 /**
@@ -42,6 +45,8 @@ export function servicePlan(
     rate: Math.min(stream.pick(RATES), affordable),
     concurrency: Math.max(stream.pick(CLIENTS), traitsOf(system).clientNodes(nodes).length),
     keyCount: stream.pick(KEY_COUNTS),
+    burstSize: random(seed, "bursts").pick(BURST_SIZES),
+    diskLatencyMs: base.overload ? 0 : random(seed, "disk latency").pick(DISK_LATENCIES_MS),
     timeLimitMs,
     recoveryMs,
     livenessMs: 0,

@@ -10,7 +10,7 @@ import type { History } from "../core/history/history.ts";
 import type { Op } from "../core/history/op.ts";
 import type { Trace } from "../core/history/trace.ts";
 import { NEMESIS, type Process, type ProcessId } from "../core/ids.ts";
-import { DEFAULT_TRANSACTION_SHAPE, type Plan } from "../core/plans/plan.ts";
+import { burstSizeOf, DEFAULT_TRANSACTION_SHAPE, type Plan } from "../core/plans/plan.ts";
 import { deriveSeed } from "../core/random.ts";
 import { createRealClock } from "../core/time/real-clock.ts";
 import { HistoryWriter } from "../history/history-writer.ts";
@@ -276,6 +276,7 @@ function workloadOptionsOf(plan: Plan): WorkloadOptions {
     callTimeoutMs,
     settings,
     readers,
+    burstSize: burstSizeOf(plan),
     turns: usesScenarios,
     nodesStayAway: plan.livenessMs > 0,
     transactions,

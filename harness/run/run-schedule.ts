@@ -6,7 +6,7 @@ import type { Schedule } from "../core/faults/schedule.ts";
 import type { LogFeed } from "../core/history/log-lines.ts";
 import { NS_PER_MS, type TimeNs } from "../core/ids.ts";
 import type { Overload } from "../core/plans/overload.ts";
-import type { Plan } from "../core/plans/plan.ts";
+import { burstSizeOf, type Plan } from "../core/plans/plan.ts";
 import { deriveSeed } from "../core/random.ts";
 import type { Clock } from "../core/time/clock.ts";
 import type { Generator } from "../generator/generator.ts";
@@ -34,6 +34,9 @@ import { wantsAllNodes } from "./wants-all-nodes.ts";
  * retry too: without backoff, three quarters of a hunt's operations were rejections.
  */
 const BACKOFF_MS = 100;
+
+/** How much closer together operations are inside a burst. Their gaps still vary, so that they overlap in many ways. */
+const BURST_SPEED = 64;
 
 /** A system that does not serve every operation type by this long after the time limit did not recover. */
 const RECOVERY_WAIT_MS = 15_000;
@@ -233,9 +236,15 @@ function speedWith({ durationMs, factor, windowMs }: Overload): (timeMs: number)
   return (timeMs) => (windowMs <= timeMs && timeMs < windowMs + durationMs ? factor : 1);
 }
 
+/** The pause after a burst makes up for the short gaps inside it. */
+function speedInBursts(size: number): (timeMs: number, count: number) => number {
+  const afterBurst = 1 / (size - (size - 1) / BURST_SPEED);
+  return (_, count) => ((count + 1) % size === 0 ? afterBurst : BURST_SPEED);
+}
+
 function atRate(plan: Plan, generator: Generator): Generator {
   if (plan.rate === 0) return clients(sleep(plan.timeLimitMs));
-  const speedAt = plan.overload && speedWith(plan.overload);
+  const speedAt = plan.overload ? speedWith(plan.overload) : speedInBursts(burstSizeOf(plan));
   const staggered = stagger(deriveSeed(plan.seed, "rate"), 1_000 / plan.rate, generator, speedAt);
   return restAfter(wasNotServed, BACKOFF_MS, staggered);
 }

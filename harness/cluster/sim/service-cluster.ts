@@ -73,6 +73,8 @@ export interface ServiceClusterOptions {
   readonly folder: string;
   readonly seed: Seed;
   readonly linkConditions: LinkConditions;
+  /** As in the plan. Default: 0. */
+  readonly diskLatencyMs?: number | undefined;
   readonly observer: ServiceObserver;
 }
 
@@ -315,6 +317,7 @@ export class ServiceCluster extends BaseCluster<Member> {
               )),
         seed,
         folder,
+        diskLatencyMs: this.#options.diskLatencyMs,
         observer,
         launch: () => {
           const launch = outside(() => launchOf(server, placed));

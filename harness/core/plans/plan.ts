@@ -89,6 +89,8 @@ export const planSchema = z
       .exactOptional(),
     /** Operations per second over all workers. 0 means no operations. */
     rate: z.number().nonnegative(),
+    /** Operations start in groups of this many, at the same average rate. Default: 1. */
+    burstSize: z.number().int().positive().exactOptional(),
     concurrency: z.number().int().positive(),
     timeLimitMs: z.number().int().nonnegative(),
     callTimeoutMs: z.number().int().positive(),
@@ -102,6 +104,8 @@ export const planSchema = z
     lossPpm: z.number().int().nonnegative(),
     duplicatePpm: z.number().int().nonnegative(),
     reorderPpm: z.number().int().nonnegative(),
+    /** Simulated Node.js programs only: the most that a file system call takes beyond the usual 220 µs. Default: 0. */
+    diskLatencyMs: z.number().int().nonnegative().exactOptional(),
     faults: z.array(z.enum(FAULT_NAMES)).readonly(),
     /**
      * The subset of `faults` that came with the defaults or with `all`. The run can be VALID although some of them had
@@ -180,6 +184,14 @@ export const planSchema = z
   .readonly();
 
 export type Plan = z.infer<typeof planSchema>;
+
+/** Bursts start at least this often per second, so that the short recovery period of a hunt always has requests. */
+const MIN_BURST_RATE = 5;
+
+/** The number of operations that start together. */
+export function burstSizeOf({ burstSize = 1, overload, rate }: Plan): number {
+  return overload ? 1 : Math.max(1, Math.min(burstSize, Math.floor(rate / MIN_BURST_RATE)));
+}
 
 /** The nodes that faults can hit. Mocks have their own faults, and belong to no role of the plan. */
 export function faultableNodes({ nodes, roles }: Pick<Plan, "nodes" | "roles">): Plan["nodes"] {

@@ -204,7 +204,13 @@ export function otherNoise(noiseSeed: number, attempt: number): number {
 /** Covers every plan field that the search can change, except for the noise seed. */
 function digestOf(plan: Plan): string {
   const { nodes, concurrency, livenessMs, timeLimitMs, schedule } = plan;
-  const noise = [plan.latency, plan.lossPpm, plan.duplicatePpm, plan.reorderPpm];
+  const noise = [
+    plan.latency,
+    plan.lossPpm,
+    plan.duplicatePpm,
+    plan.reorderPpm,
+    plan.diskLatencyMs,
+  ];
   const text = JSON.stringify([nodes, concurrency, livenessMs, timeLimitMs, noise, schedule]);
   return createHash("sha256").update(text).digest("base64");
 }

@@ -9,9 +9,10 @@ const QUIET: readonly Partial<Plan>[] = [
   { lossPpm: 0 },
   { duplicatePpm: 0 },
   { reorderPpm: 0 },
+  { diskLatencyMs: 0 },
 ];
 
-/** Removes the background network noise, one kind at a time. */
+/** Removes the background noise of the network and the disks, one kind at a time. */
 export async function quietNoise(search: Search): Promise<void> {
   for (const quiet of QUIET) await search.try(quiet);
 }

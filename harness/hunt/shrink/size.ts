@@ -40,8 +40,14 @@ export function isSmaller(size: readonly number[], other: readonly number[]): bo
   return at >= 0 && (size[at] ?? 0) < (other[at] ?? 0);
 }
 
-function noiseKinds({ latency, lossPpm, duplicatePpm, reorderPpm }: Plan): number {
-  const kinds = [latency.kind !== "none", lossPpm > 0, duplicatePpm > 0, reorderPpm > 0];
+function noiseKinds({ diskLatencyMs, latency, lossPpm, duplicatePpm, reorderPpm }: Plan): number {
+  const kinds = [
+    latency.kind !== "none",
+    lossPpm > 0,
+    duplicatePpm > 0,
+    reorderPpm > 0,
+    diskLatencyMs,
+  ];
   return kinds.filter(Boolean).length;
 }
 

@@ -39,6 +39,7 @@ export function setUpServices(
     folder: server.folder ?? process.cwd(),
     seed: deriveSeed(plan.noiseSeed, "cluster"),
     linkConditions: { latency, lossPpm, duplicatePpm, reorderPpm },
+    diskLatencyMs: plan.diskLatencyMs,
   });
   const stops: (() => void)[] = [];
   let realSetup: RealSetup | null = null;

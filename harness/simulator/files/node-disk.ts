@@ -7,11 +7,17 @@ import { Volume } from "./volume.ts";
 
 /** The time of a system call on cached data. It varies, so that concurrent operations complete in any order. */
 const IO_US = { least: 20, spread: 200 } as const;
+/** A call's extra latency is halved up to this many times, so that one slow call can be overtaken by several others. */
+const MAX_HALVINGS = 7;
 const REFUSAL_HINT =
   "docs/simulation.md lists the supported file operations. Otherwise use --on local.";
 
-/** Creates a node's disk. @param projectFolder stays readable even if it is in the temporary folder. */
-export function createDisk(machine: Machine, projectFolder: string): NodeDisk {
+/**
+ * Creates a node's disk.
+ * @param projectFolder stays readable even if it is in the temporary folder.
+ * @param latencyMs the most that a call takes in addition to the usual time.
+ */
+export function createDisk(machine: Machine, projectFolder: string, latencyMs = 0): NodeDisk {
   const volume = new Volume({
     visible: [projectFolder],
     folders: [machine.dataFolder],
@@ -22,23 +28,28 @@ export function createDisk(machine: Machine, projectFolder: string): NodeDisk {
     substitutes(incarnation: Incarnation) {
       syncTimes.restart(deriveSeed(incarnation.seed, "syncs"));
       let fs: ReturnType<typeof createFs> | undefined;
-      const module = () => (fs ??= createFs(volume, hostOf(incarnation, syncTimes)));
+      const module = () => (fs ??= createFs(volume, hostOf(incarnation, syncTimes, latencyMs)));
       return { fs: module, "fs/promises": () => module().promises };
     },
   });
 }
 
-function hostOf(incarnation: Incarnation, syncTimes: SyncTimes): FileHost {
+function hostOf(incarnation: Incarnation, syncTimes: SyncTimes, latencyMs: number): FileHost {
   const { machine } = incarnation;
   const seed = deriveSeed(incarnation.seed, "io");
+  const slowSeed = deriveSeed(seed, "latency");
   let count = 0;
+  const extraUs = (): number =>
+    drawBelow(slowSeed, 2 * count, 1_000 * latencyMs + 1) >>
+    drawBelow(slowSeed, 2 * count + 1, MAX_HALVINGS + 1);
   return {
     cwd: () => incarnation.cwd,
     nowMs: () => machine.wallClockMs(),
     isAlive: () => incarnation.isAlive,
     later(wait, run) {
       if (wait === "io") {
-        incarnation.schedule(IO_US.least + drawBelow(seed, count++, IO_US.spread), "io", run);
+        const usualUs = IO_US.least + drawBelow(seed, count++, IO_US.spread);
+        incarnation.schedule(usualUs + extraUs(), "io", run);
         return;
       }
       incarnation.schedule(syncTimes.nextUs(), "fsync", () => {

@@ -41,6 +41,7 @@ export interface ServiceNodeOptions {
   readonly seed: Seed;
   /** The working directory, from which relative paths in the command start. */
   readonly folder: string;
+  readonly diskLatencyMs: number | undefined;
   /** Called for each start, because the environment can change between starts. */
   readonly launch: () => Launch;
   readonly observer: ServiceObserver;
@@ -98,7 +99,7 @@ export class ServiceNode {
       nowUs: () => simulation.world.nowUs,
       wallClockMs: () => this.clock.realtime(),
     };
-    this.disk = createDisk(this.machine, options.folder);
+    this.disk = createDisk(this.machine, options.folder, options.diskLatencyMs);
   }
 
   get state(): ProcessState {
