@@ -47,9 +47,31 @@ export interface Cluster {
    * Absent if the driver cannot tell.
    */
   settledForMs?(): number;
+  /** Reports each I/O event just before it happens. Call this before `start`. Absent if the driver cannot see them. */
+  watchIo?(listener: IoListener): void;
   /** Message counts by outcome. Null if the driver cannot observe messages. */
   messageCounts(): MessageCounts | null;
 }
+
+/** A write to a socket or a change of a file by a Node.js program. */
+export interface IoEvent {
+  readonly node: NodeId;
+  /** Equal for the events of one site in the program: `db: DELETE FROM outbox WHERE id = *`. */
+  readonly name: string;
+  /** The receiver of a socket write. Null for a file. */
+  readonly peer: string | null;
+}
+
+/** Stops at an I/O event. For a socket, `after` is when the peer has read the write. */
+export interface IoTrap {
+  readonly when: "before" | "after";
+  /** Ends the process on the spot, as this fault does. The fault must then be injected in `onReached`. */
+  readonly halt: "kill" | "power-loss" | null;
+  onReached(): void;
+}
+
+/** It runs inside the program's call, so it must not start anything. */
+export type IoListener = (event: IoEvent) => IoTrap | null;
 
 /** An unplanned failure of a node. */
 export interface Incident {

@@ -1,7 +1,7 @@
 import { UsageError } from "../core/errors.ts";
 import { MOST } from "../core/plans/limits.ts";
 import type { Plan } from "../core/plans/plan.ts";
-import type { Seed } from "../core/random.ts";
+import { random, type Seed } from "../core/random.ts";
 import { argumentsOf, faultlineCommand } from "../options/command-line.ts";
 import { HUNT_FLAGS } from "../options/hunt-options.ts";
 import { mapOptions } from "../options/option.ts";
@@ -59,7 +59,8 @@ export function huntPlans(flags: HuntFlags, startedAt: Date): (seed: Seed) => Pl
   return (seed) => {
     const plan = { ...withinClaim(drawn(seed), system), ...(latency && { latency }), ...ending };
     const reproduce = reproduceCommand({ ...flags, run, runTimeMs }, seed, defaultMs);
-    return { ...withFixedOptions(plan, usual, flags), reproduce };
+    const ioFaults = isService && flags.ioFaults && random(seed, "io-faults").chance(1, 2);
+    return { ...withFixedOptions(plan, usual, flags), ...(ioFaults && { ioFaults }), reproduce };
   };
 }
 
@@ -129,10 +130,10 @@ function settingsSampler(
 }
 
 function reproduceCommand(flags: HuntFlags, seed: Seed, defaultMs: number): string {
-  const { commandFor, fixed, run, runTimeMs } = flags;
+  const { commandFor, fixed, ioFaults, run, runTimeMs } = flags;
   if (commandFor) return commandFor(seed);
   const runTime = runTimeMs === null || runTimeMs === defaultMs ? undefined : runTimeMs / 1_000;
-  const values = repeatedOf({ ...run, ...fixed, runTime });
+  const values = repeatedOf({ ...run, ...fixed, ioFaults, runTime });
   const changed = argumentsOf(
     HUNT_FLAGS,
     values,

@@ -32,6 +32,8 @@ export interface HuntFlags {
   readonly everyBug: boolean;
   /** One hunt for each configuration that the system defines. */
   readonly everyConfiguration: boolean;
+  /** Whether some seeds of a Node.js service inject faults at its I/O events. */
+  readonly ioFaults: boolean;
   readonly keepGoing: boolean;
   readonly shrink: boolean;
   readonly firstSeed: number;
@@ -53,6 +55,7 @@ export function huntFlagsOf(
     budget,
     everyBug = false,
     everyConfiguration = false,
+    ioFaults,
     jobs = availableParallelism(),
     keepGoing,
     redis,
@@ -65,6 +68,7 @@ export function huntFlagsOf(
   return {
     everyBug,
     everyConfiguration,
+    ioFaults,
     jobs,
     keepGoing,
     redis,

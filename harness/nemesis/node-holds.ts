@@ -19,6 +19,10 @@ export class NodeHolds {
     );
   }
 
+  isHeldBy(node: NodeId, fault: FaultName): boolean {
+    return this.#holds.get(node)?.has(fault) === true;
+  }
+
   take(node: NodeId, fault: FaultName): void {
     this.#set(node, fault, "taken");
   }

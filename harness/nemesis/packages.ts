@@ -12,7 +12,7 @@ import { FAULTS, TURNS } from "./faults/registry.ts";
 import { NodeHolds } from "./node-holds.ts";
 import type { Nemesis, NemesisPackage } from "./package.ts";
 import { faultsNamed } from "./parse-faults.ts";
-import { aimed } from "./policies/aimed.ts";
+import { aimed, atChosenIo } from "./policies/aimed.ts";
 import { adminOperations, flipFlop } from "./policies/random.ts";
 import { withRareLogs } from "./policies/rare-logs.ts";
 import { replay } from "./policies/replay.ts";
@@ -25,6 +25,7 @@ import type { Policy } from "./scheduler/policy.ts";
 import type { RejoinGate } from "./scheduler/rejoin.ts";
 import { faultScheduler, finalHeal } from "./scheduler/scheduler.ts";
 import { needsLeader } from "./targets.ts";
+import { atIoEvents, IO_FAULTS } from "./triggers/io-triggers.ts";
 import type { Triggers } from "./triggers/triggers.ts";
 
 export type { Administered } from "./admin-requests.ts";
@@ -42,6 +43,8 @@ export interface FaultSetting extends Omit<NemesisContext, "endangered" | "holds
   readonly failovers?: Failovers | null;
   /** Default: no fault waits for a trigger. */
   readonly triggers?: Triggers | null;
+  /** Whether faults wait for I/O events. Naming the events takes time. Default: false. */
+  readonly ioFaults?: boolean;
 }
 
 export interface NemesisOptions
@@ -126,7 +129,8 @@ export function createScheduledPackages(
   setting: FaultSetting,
   endMs?: number,
 ): readonly NemesisPackage[] {
-  const context = { ...setting, holds: new NodeHolds() };
+  const ioFaults = faults.some(({ at }) => at !== undefined);
+  const context = { ...setting, holds: new NodeHolds(), ioFaults };
   return FAULTS.flatMap((kind) => {
     const own = faults.filter(({ fault }) => fault === kind.name);
     return own.length === 0
@@ -137,7 +141,9 @@ export function createScheduledPackages(
 
 /** Creates the fault's nemesis, which also accepts roles and nodes as targets, and records failovers. */
 export function nemesisOf(fault: Fault<string>, context: NemesisContext & FaultSetting): Nemesis {
-  const nemesis = aiming(fault, fault.create(context), layoutOf(context));
+  const own = fault.create(context);
+  const waiting = context.ioFaults ? atIoEvents(fault, own, context) : own;
+  const nemesis = aiming(fault, waiting, layoutOf(context));
   const watched = context.failovers?.watch(fault, nemesis) ?? nemesis;
   const guarded = context.rejoin?.guard(fault, watched) ?? watched;
   return context.triggers?.watch(fault, guarded) ?? guarded;
@@ -170,6 +176,7 @@ function policyOf(
   if (triggers && aims.some(({ after }) => after !== undefined))
     return triggered(fault, aims, { ...options, triggers });
   if (aims.some(isAimed)) return aimed(fault, aims, options);
+  if (options.ioFaults && IO_FAULTS.includes(lane)) return atChosenIo(fault, options);
   if (options.flipFlops) return inRounds(fault, options, (n) => flipFlop(lane, options, n));
   const isBrief = isCrash && options.quickRestarts === true;
   const plan = {

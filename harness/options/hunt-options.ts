@@ -24,6 +24,10 @@ export const SEARCH = inGroup("Search", {
     short: "j",
     defaultText: "one per core",
   }),
+  ioFaults: toggle(
+    "in some seeds, inject faults just before or after a Node.js service's socket writes and file changes",
+    { default: true },
+  ),
   keepGoing: toggle("collect all distinct violations instead of stopping at the first"),
   shrink: toggle("reduce a failing run to the smallest run with the same violation", {
     default: true,

@@ -152,6 +152,7 @@ function generated(
         endNs: () => (faultsMs + extensionMs()) * NS_PER_MS,
         targets,
         quickRestarts,
+        ioFaults: plan.ioFaults === true,
         usesScenarios,
         usesRareLogs: usesRareLogs(testCase, setting.cluster),
         flipFlops,

@@ -9,14 +9,21 @@ import type { World } from "../../simulator/engine/world.ts";
 import { EventLoop } from "../../simulator/nodejs/event-loop.ts";
 import { useNetwork } from "../../simulator/nodejs/hosts.ts";
 import type { ServiceObserver } from "../../simulator/nodejs/incarnation.ts";
+import { IoEvents } from "../../simulator/nodejs/io-events.ts";
 import { DATA_FOLDER, ServiceNode } from "../../simulator/nodejs/service-node.ts";
-import { CLIENT, type Ending, outside, SimProcess } from "../../simulator/nodejs/sim-process.ts";
+import {
+  CLIENT,
+  type Ending,
+  outside,
+  running,
+  SimProcess,
+} from "../../simulator/nodejs/sim-process.ts";
 import { destroySockets } from "../../simulator/nodejs/sockets/socket-patches.ts";
 import { Tcp } from "../../simulator/nodejs/tcp/tcp.ts";
 import { untilWriting } from "../../simulator/programs/until-writing.ts";
 import type { Engine, EngineOptions, SimulatedServer } from "../../simulator/servers/server.ts";
 import { hasDatabases, SQLITE_LIMIT } from "../../simulator/servers/sqlite/database-files.ts";
-import type { LinkConditions, MessageCounts } from "../cluster.ts";
+import type { IoListener, LinkConditions, MessageCounts } from "../cluster.ts";
 import { BaseCluster } from "../common/base-cluster.ts";
 import { type FaultControls, faultControls } from "../fault-table.ts";
 import { onceFailure, onceTimeoutMsOf } from "../server/once-roles.ts";
@@ -37,7 +44,7 @@ import {
   type Server,
 } from "../server/server.ts";
 import { ServerAdapter } from "../server/server-adapter.ts";
-import { restart, SERVICE_FAULTS, type ServiceTarget } from "./service-faults.ts";
+import { ENDINGS, restart, SERVICE_FAULTS, type ServiceTarget } from "./service-faults.ts";
 import { verifiedLinks } from "./shared-faults.ts";
 
 /** How the simulator runs a role that is a third-party server. */
@@ -103,6 +110,14 @@ export class ServiceCluster extends BaseCluster<Member> {
   readonly #loop: EventLoop;
   readonly #tcp: Tcp;
   readonly #client: SimProcess;
+  readonly #io = new IoEvents({
+    isWatched: (name) => {
+      const member = this.members.get(name);
+      return member?.isReady === true && member.node.usesDisk;
+    },
+    halt: (name, how) => this.member(name).node.end(ENDINGS[how]),
+    notify: (run) => void this.#client.schedule(0, "trap", run),
+  });
   #play: PlayOptions = {};
   #isStopped = false;
 
@@ -127,6 +142,7 @@ export class ServiceCluster extends BaseCluster<Member> {
       conditions,
       observer,
       hosts,
+      io: this.#io,
     });
     useNetwork(this.#loop, this.#tcp);
     this.#client = this.#createClient();
@@ -209,6 +225,10 @@ export class ServiceCluster extends BaseCluster<Member> {
       : [];
   }
 
+  watchIo(listener: IoListener): void {
+    this.#io.listeners.push(listener);
+  }
+
   settledForMs(): number {
     return this.#tcp.settledForUs / 1_000;
   }
@@ -269,7 +289,8 @@ export class ServiceCluster extends BaseCluster<Member> {
       onEnded(ending);
       if (isUnplanned && isReady) this.incidentLog.exited(node.name, ending.how, output, cause);
     };
-    if (ending.by === "itself") this.#client.schedule(0, "exit", notify);
+    if (ending.by === "itself" || running?.isClient === false)
+      this.#client.schedule(0, "exit", notify);
     else notify();
   }
 
@@ -319,6 +340,7 @@ export class ServiceCluster extends BaseCluster<Member> {
         folder,
         diskLatencyMs: this.#options.diskLatencyMs,
         observer,
+        io: this.#io,
         launch: () => {
           const launch = outside(() => launchOf(server, placed));
           return { ...launch, command: launch.command ?? [] };

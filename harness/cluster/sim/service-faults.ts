@@ -13,6 +13,8 @@ import { isIn, SHARED_SIM_FAULTS, type SimTarget } from "./shared-faults.ts";
 /** The time between SIGTERM and SIGKILL. */
 const GRACE_MS = 3_000;
 const KILLED: Ending = { by: "signal", how: "was killed" };
+/** How each crash ends a process. */
+export const ENDINGS = { kill: KILLED, "power-loss": { by: "power", how: "lost power" } } as const;
 
 export interface ServiceTarget extends SimTarget {
   readonly node: ServiceNode;
@@ -49,7 +51,7 @@ export const SERVICE_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
     inject(target) {
       const { disk, incarnation, machine, name } = target.node;
       const loss = target.node.beforeStop("power-loss");
-      const { holds } = end(target, { by: "power", how: "lost power" });
+      const { holds } = end(target, ENDINGS["power-loss"]);
       const { lost, kept } = disk.losePower(deriveSeed(machine.seed, "power", incarnation));
       machine.observer.onPowerLost?.(name, lost, kept);
       return { holds, evidence: { state: "down", lostWrites: lost, keptWrites: kept, ...loss } };

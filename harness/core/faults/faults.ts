@@ -78,6 +78,14 @@ export interface FaultRecord {
     readonly node: NodeId;
     readonly line: string | null;
   };
+  /** Present in the start record of a fault that waited for an I/O event. */
+  readonly at?: {
+    readonly node: NodeId;
+    readonly when: "before" | "after";
+    readonly event: string;
+  };
+  /** With `at`: a schedule that starts to wait this much earlier finds the same event. */
+  readonly waitedUs?: number;
 }
 
 /** A period during which a fault was verified to be active. */

@@ -18,6 +18,16 @@ const operationSchema = z
   })
   .readonly();
 
+/** The moment just before or after a simulated Node.js program writes to a socket or changes a file. */
+export const ioMomentSchema = z
+  .object({
+    node: z.string(),
+    when: z.enum(["before", "after"]),
+    /** The peer and the content without its values: `db: DELETE FROM outbox WHERE id = *`, `disk: rename data.json`. */
+    event: z.string(),
+  })
+  .readonly();
+
 const faultSchema = z
   .object({
     fault: z.enum(FAULT_NAMES),
@@ -25,6 +35,8 @@ const faultSchema = z
     stopAtMs: z.number().nonnegative(),
     /** The value of the nemesis start operation, with all random choices resolved. */
     value: jsonSchema,
+    /** The fault waits from `startAtMs` for this moment, and stops that much later. Default: it does not wait. */
+    at: ioMomentSchema.exactOptional(),
   })
   .readonly();
 
@@ -41,3 +53,4 @@ export const scheduleSchema = z
 export type Schedule = z.infer<typeof scheduleSchema>;
 export type ScheduledOperation = z.infer<typeof operationSchema>;
 export type ScheduledFault = z.infer<typeof faultSchema>;
+export type IoMoment = z.infer<typeof ioMomentSchema>;

@@ -154,6 +154,8 @@ export const planSchema = z
     scenes: z.boolean().exactOptional(),
     /** Whether each fault starts and stops at independent random times, as in Jepsen. Default: `scenes` decides. */
     flipFlops: z.boolean().exactOptional(),
+    /** Whether kills, power losses and resets wait for I/O events of simulated Node.js programs. Default: false. */
+    ioFaults: z.boolean().exactOptional(),
     /** Whether every second crashed node restarts within milliseconds. Default: false. */
     quickRestarts: z.boolean().exactOptional(),
     /**

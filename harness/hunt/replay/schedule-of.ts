@@ -66,7 +66,7 @@ function operationOf(
   return { atMs: atNs / NS_PER_MS, thread, ...keyed, value };
 }
 
-type StartedFault = Omit<ScheduledFault, "stopAtMs">;
+type StartedFault = Omit<ScheduledFault, "stopAtMs"> & { readonly waitedNs: TimeNs };
 
 /**
  * Lanes interleave in the history, so an invocation is paired with its completion by `f`, and a start with its stop by
@@ -82,7 +82,8 @@ function faultsOf(history: History, driver: Plan["driver"]): readonly ScheduledF
     const open = started.get(fault);
     if (!open) return;
     started.delete(fault);
-    faults.push({ ...open, stopAtMs: atNs / NS_PER_MS });
+    const { waitedNs, ...scheduled } = open;
+    faults.push({ ...scheduled, stopAtMs: (atNs - waitedNs) / NS_PER_MS });
   };
   for (const op of history.nemesisOps) {
     const record = faultRecord(op);
@@ -124,6 +125,9 @@ function stalledNs({ effect }: FaultRecord): TimeNs {
   return (explicitNodesSchema.safeParse(effect).data?.stalledMs ?? 0) * NS_PER_MS;
 }
 
-function startedFaultOf({ fault, effect = null }: FaultRecord, atNs: TimeNs): StartedFault {
-  return { fault: fault as ScheduledFault["fault"], startAtMs: atNs / NS_PER_MS, value: effect };
+function startedFaultOf(record: FaultRecord, atNs: TimeNs): StartedFault {
+  const { at, effect: value = null, waitedUs = 0 } = record;
+  const fault = record.fault as ScheduledFault["fault"];
+  const waitedNs = waitedUs * TICK_NS;
+  return { fault, startAtMs: (atNs - waitedNs) / NS_PER_MS, value, ...(at && { at }), waitedNs };
 }

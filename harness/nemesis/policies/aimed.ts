@@ -50,6 +50,22 @@ export function aimed(
   return from(0);
 }
 
+/** Repeats a brief fault, each time at an I/O event that its trigger chooses. */
+export function atChosenIo(fault: Fault<string>, options: PolicyOptions): Policy {
+  const from = (n: number): Policy => ({
+    next(nowNs) {
+      const stream = random(options.seed, fault.name, "io", n);
+      const { gapNs, lastsNs } = timesOf({ ...fault, isCrash: true }, {}, stream, options);
+      const atNs = nowNs + gapNs;
+      const withinMs = Math.floor((options.endNs() - atNs) / NS_PER_MS);
+      if (withinMs <= 0) return { kind: "done" };
+      const healAt = (_: TimeNs, completedNs: TimeNs): TimeNs => completedNs + lastsNs;
+      return inject({ fault, value: { withinMs }, atNs, healAt }, from(n + 1));
+    },
+  });
+  return from(0);
+}
+
 /** Samples the pause before an injection, and its duration. */
 export function timesOf(
   { isCrash }: Fault<string>,

@@ -2,6 +2,9 @@ import type { ScheduledFault } from "../../core/faults/schedule.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import { inject, type Lane, type Policy } from "../scheduler/policy.ts";
 
+/** How long after its stop time the last fault of a type still waits for its I/O event. */
+const LAST_WAIT_MS = 5_000;
+
 /**
  * Injects one type of fault at the times of a stored schedule. An overdue injection runs as soon as the lane is free,
  * unless its stop time has passed too. Overdue admin operations always run.
@@ -21,9 +24,13 @@ export function replay(
       );
       const own = inOrder[at];
       if (!own || (own.startAtMs >= endMs && !fault.isAdminOperation)) return { kind: "done" };
-      const { startAtMs, stopAtMs, value } = own;
-      const healAt = (): TimeNs | null =>
-        stopAtMs < endMs && !fault.isAdminOperation ? timeOf(stopAtMs) : null;
+      const { at: moment, startAtMs, stopAtMs } = own;
+      const withinMs = (inOrder[at + 1]?.startAtMs ?? stopAtMs + LAST_WAIT_MS) - startAtMs;
+      const value = moment ? { ...Object(own.value), at: moment, withinMs } : own.value;
+      const healAt = (_: TimeNs, completedNs: TimeNs): TimeNs | null => {
+        if (stopAtMs >= endMs || fault.isAdminOperation) return null;
+        return timeOf(stopAtMs) + (moment ? completedNs - timeOf(startAtMs) : 0);
+      };
       return inject({ fault, value, atNs: timeOf(startAtMs), healAt }, from(at + 1));
     },
   });

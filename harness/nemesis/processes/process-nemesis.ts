@@ -149,8 +149,11 @@ export class ProcessNemesis extends FaultNemesis<NodeTarget, ExplicitNodes> {
 
   #named({ nodes: named }: ExplicitNodes): Choice {
     const { nodes } = this.cluster;
+    // A trigger halts a node at an I/O event, and holds it for this fault.
+    const isHalted = (node: NodeId): boolean =>
+      this.#holds.isHeldBy(node, this.#fault.name) && !this.#affected.has(node);
     return {
-      nodes: nodes.filter((node) => named.includes(node) && this.#canHit(node)),
+      nodes: nodes.filter((node) => named.includes(node) && (this.#canHit(node) || isHalted(node))),
       remark: null,
     };
   }

@@ -86,9 +86,7 @@ export function writev(
 }
 
 export function* fsync(files: OpenFiles, fd: unknown): Steps<void> {
-  const complete = yield* onDescriptor("fsync", fd, (valid) =>
-    files.volume.startSync(files.inodeOf(valid)),
-  );
+  const complete = yield* onDescriptor("fsync", fd, (valid) => files.startSync(valid));
   yield "sync";
   complete();
 }

@@ -12,6 +12,8 @@ export interface FileHost {
   later(wait: Wait, run: () => void): void;
   /** Stops the run because the program used something that is not simulated, such as `fs.watch`. */
   refuse(name: string): never;
+  /** Runs a system call that changes a file or makes it durable. A fault can end the process before or after it. */
+  change<T>(call: string, path: string, run: () => T): T;
   /** Receives the bytes of each write to a file. */
   onWritten?(bytes: Buffer): void;
   /** Writes to the standard output or the standard error. */

@@ -57,6 +57,8 @@ function hostOf(incarnation: Incarnation, syncTimes: SyncTimes, latencyMs: numbe
         run();
       });
     },
+    change: (call, path, run) =>
+      machine.io ? machine.io.onFile(machine.node, call, path, run) : run(),
     onWritten: (bytes) => machine.contentHash?.addWritten(bytes),
     refuse: (name) => incarnation.refuse(name, REFUSAL_HINT),
     print: (fd, text) =>

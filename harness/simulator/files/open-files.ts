@@ -19,6 +19,7 @@ const DEVICES = new Map<string, Device>([
 ]);
 
 interface OpenFile {
+  readonly name: string;
   readonly inode: Inode;
   readonly flags: number;
   readonly device?: Device;
@@ -64,7 +65,7 @@ export class OpenFiles {
       this.host.refuse(`the device ${name}`);
     const file =
       device === undefined
-        ? { inode: this.#inodeToOpen(name, flags, mode), flags, position: 0 }
+        ? { name, inode: this.#openInode(name, flags, mode), flags, position: 0 }
         : openDevice(device);
     let fd = FIRST_FD;
     while (this.#open.has(fd)) fd++;
@@ -102,7 +103,7 @@ export class OpenFiles {
     if (device !== undefined) return;
     if (!isWritable(flags) || inode.kind !== "file") throw new Errno("EBADF");
     const start = flags & O_APPEND ? inode.size : (position ?? open.position);
-    this.volume.write(inode, start, bytes);
+    this.host.change("write", open.name, () => this.volume.write(inode, start, bytes));
     this.host.onWritten?.(bytes);
     inode.mtimeMs = this.host.nowMs();
     if (position === null) open.position = start + bytes.length;
@@ -114,6 +115,18 @@ export class OpenFiles {
       throw new Errno("EINVAL");
     this.volume.truncate(inode, size);
     inode.mtimeMs = this.host.nowMs();
+  }
+
+  /** Returns a function that completes the sync. */
+  startSync(fd: number): () => void {
+    const { inode, name } = this.#get(fd);
+    const complete = this.volume.startSync(inode);
+    return () => this.host.change("fsync", name, complete);
+  }
+
+  #openInode(name: string, flags: number, mode: number): Inode {
+    const open = (): Inode => this.#inodeToOpen(name, flags, mode);
+    return flags & O_TRUNC ? this.host.change("truncate", name, open) : open();
   }
 
   #inodeToOpen(name: string, flags: number, mode: number): Inode {
@@ -145,7 +158,7 @@ export class OpenFiles {
 }
 
 function openDevice(device: Device): OpenFile {
-  return { inode: new File(0o666), flags: O_RDWR, device, position: 0 };
+  return { name: "", inode: new File(0o666), flags: O_RDWR, device, position: 0 };
 }
 
 function isWritable(flags: number): boolean {

@@ -102,7 +102,7 @@ export function unlink(files: OpenFiles, at: unknown): Steps<void> {
   return onPath("unlink", at, (name) => {
     const entry = files.existing(name, false);
     if (entry.inode.kind === "directory") throw new Errno("EISDIR");
-    files.volume.unlink(entry);
+    files.host.change("unlink", name, () => files.volume.unlink(entry));
   });
 }
 
@@ -115,7 +115,7 @@ export function rm(files: OpenFiles, at: unknown, given?: unknown): Steps<void> 
       const error = new Error(`Path is a directory: rm returned EISDIR (is a directory) ${name}`);
       throw Object.assign(error, { code: "ERR_FS_EISDIR", syscall: "rm", path: name });
     }
-    files.volume.unlink(entry);
+    files.host.change("unlink", name, () => files.volume.unlink(entry));
   });
 }
 
@@ -129,7 +129,7 @@ export function rename(files: OpenFiles, from: unknown, to: unknown): Steps<void
       if (target.path.startsWith(`${source.path}/`)) throw new Errno("EINVAL");
       if (target.inode) requireEmptyDirectory(files, target.inode);
     } else if (target.inode?.kind === "directory") throw new Errno("EISDIR");
-    files.volume.rename(source, target);
+    files.host.change("rename", newName, () => files.volume.rename(source, target));
   });
 }
 

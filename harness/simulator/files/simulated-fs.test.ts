@@ -24,6 +24,7 @@ function simulated(
     nowMs: () => 1_000,
     isAlive: () => true,
     later: (_, run) => void setImmediate(run),
+    change: (_call, _path, run) => run(),
     refuse: (name) => {
       throw new Error(`refused ${name}`);
     },

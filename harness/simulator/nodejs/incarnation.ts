@@ -12,10 +12,21 @@ export interface Machine {
   readonly observer: ServiceObserver;
   /** Absent for the clients and for third-party servers, whose bytes can depend on earlier runs. */
   readonly contentHash?: HashedContent | undefined;
+  /** Absent for the clients. */
+  readonly io?: IoHooks | undefined;
   /** Virtual time since the start of the simulation. */
   nowUs(): number;
   /** The node's wall clock in milliseconds since 1970, including any skew. */
   wallClockMs(): number;
+}
+
+/** Where faults can interrupt a program's I/O. Unlike an observer, these may end the process that calls them. */
+export interface IoHooks {
+  readonly isActive: boolean;
+  onWrite(segment: Segment, isFirst: boolean): void;
+  onSent(segment: Segment): void;
+  onReceived(segment: Segment): void;
+  onFile<T>(node: NodeId, call: string, path: string, change: () => T): T;
 }
 
 /** Adds the output of a node to the hash of the run. */

@@ -45,6 +45,7 @@ export interface ServiceNodeOptions {
   /** Called for each start, because the environment can change between starts. */
   readonly launch: () => Launch;
   readonly observer: ServiceObserver;
+  readonly io?: Machine["io"];
   readonly onEnd: (ending: Ending) => void;
   /** Called once for each refusal on which the program's behavior may depend, although the program went on. */
   readonly onRefusal: (message: string) => void;
@@ -83,6 +84,7 @@ export class ServiceNode {
       : new ContentHash(simulation.world, options.folder);
     this.machine = {
       contentHash,
+      io: options.io,
       node: name,
       seed: deriveSeed(seed, "node", name),
       dataFolder: DATA_FOLDER,

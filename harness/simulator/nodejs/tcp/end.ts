@@ -1,3 +1,4 @@
+import type { Segment } from "../incarnation.ts";
 import type { SimProcess } from "../sim-process.ts";
 import { chunksOf } from "./chunks.ts";
 import { KeepAlive } from "./keep-alive.ts";
@@ -105,6 +106,9 @@ export class End {
 
   /** Takes ownership of `data`, which must fit into {@link End.room}. */
   write(data: Buffer): void {
+    const { io } = this.#tcp.options;
+    if (io?.isActive && this.#isOpen && data.length > 0)
+      io.onWrite(this.#segmentOf(data), this.#written.length === 0);
     if (!this.#isOpen || data.length === 0) return;
     if (this.#written.push(data) === 1) this.#tcp.unflushed.push(this);
     this.#unreadBytes += data.length;
@@ -127,6 +131,7 @@ export class End {
       if (copied < data.length || segment === null) continue;
       this.#tcp.counts.delivered++;
       this.#tcp.options.observer.onReceived?.(segment);
+      this.#tcp.options.io?.onReceived(segment);
     }
     if (this.#peer) this.#peer.#free(length);
     return length;
@@ -163,14 +168,13 @@ export class End {
     const data =
       this.#written.length === 1 ? (this.#written[0] as Buffer) : Buffer.concat(this.#written);
     this.#written = [];
-    const { connection, link } = this;
+    const { link } = this;
     const { chunking, counts, links, options } = this.#tcp;
-    const { from, to } = link;
-    const port = Number((this.#isOpener ? this.remote : this.local).port) || 0;
-    const segment = { connection, from, to, isFromOpener: this.#isOpener, port, data };
+    const segment = this.#segmentOf(data);
     counts.sent++;
     if (link.isBetweenNodes) counts.betweenServers++;
     options.observer.onSent?.(segment);
+    options.io?.onSent(segment);
     this.#process?.machine.contentHash?.addSent(segment);
     const { eventCount: sentIn, nowUs } = options.world;
     let dueUs = nowUs + links.delayUs(link);
@@ -180,6 +184,12 @@ export class End {
       this.#queue.push({ kind: "data", data: chunk, segment: last, dueUs, sentIn });
       dueUs += CHUNK_GAP_US;
     }
+  }
+
+  #segmentOf(data: Buffer): Segment {
+    const { from, to } = this.link;
+    const port = Number((this.#isOpener ? this.remote : this.local).port) || 0;
+    return { connection: this.connection, from, to, isFromOpener: this.#isOpener, port, data };
   }
 
   #attach(process: SimProcess): void {

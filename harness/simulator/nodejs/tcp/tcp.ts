@@ -1,6 +1,6 @@
 import { random } from "../../../core/random.ts";
 import type { World } from "../../engine/world.ts";
-import type { ServiceObserver } from "../incarnation.ts";
+import type { IoHooks, ServiceObserver } from "../incarnation.ts";
 import { CLIENT, type SimProcess } from "../sim-process.ts";
 import { CHUNKINGS, type Chunking } from "./chunks.ts";
 import { type Link, Links, type LinksOptions } from "./links.ts";
@@ -39,6 +39,7 @@ export interface Listener {
 export interface TcpOptions extends LinksOptions {
   readonly world: World;
   readonly observer: ServiceObserver;
+  readonly io?: IoHooks;
   /** The declared ports of each host. */
   readonly hosts: ReadonlyMap<string, readonly number[]>;
 }

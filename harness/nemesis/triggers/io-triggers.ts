@@ -1,0 +1,123 @@
+import { z } from "zod";
+import type { IoEvent, IoTrap } from "../../cluster/cluster.ts";
+import type { FaultName, FaultRecord } from "../../core/faults/faults.ts";
+import { type IoMoment, ioMomentSchema } from "../../core/faults/schedule.ts";
+import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
+import { random } from "../../core/random.ts";
+import { withDeadline } from "../../core/time/waiting.ts";
+import type { Json } from "../../core/values/json.ts";
+import { explicitNodesSchema } from "../explicit-values.ts";
+import type { Fault, NemesisContext } from "../fault.ts";
+import type { Nemesis } from "../package.ts";
+
+/** The faults that hunts inject at I/O events. A schedule can tie any fault to one. */
+export const IO_FAULTS: readonly string[] = ["kill", "power-loss", "reset"];
+
+/** Less than the timeout of a nemesis operation. */
+const MAX_WAIT_MS = 25_000;
+/** The average wait for a site, if all sites are common. */
+const MEAN_WAIT_MS = 200;
+
+/** Without `at`, the trigger chooses both the event and the node. */
+const startSchema = z.object({ withinMs: z.number(), at: ioMomentSchema.optional() });
+
+/** An event at which the fault is due. */
+interface Hit {
+  readonly at: IoMoment;
+  readonly value: Json;
+  /** A time between the site's previous event and this one. A schedule that waits from then finds this event again. */
+  readonly fromNs: TimeNs;
+}
+
+/**
+ * Lets a start operation wait for an I/O event of a Node.js program: the one that its value names, or else one that is
+ * chosen at random. On a driver that cannot see I/O, the fault is injected at once.
+ */
+export function atIoEvents(
+  fault: Fault<string>,
+  nemesis: Nemesis,
+  { clock, cluster, holds, seed }: NemesisContext,
+): Nemesis {
+  if (cluster.watchIo === undefined || clock === undefined) return nemesis;
+  const name = fault.name as FaultName;
+  const halt = name === "kill" || name === "power-loss" ? name : null;
+  const stream = random(seed, name, "io-events");
+  const lastSeenNs = new Map<string, TimeNs>();
+  let onEvent: ((event: IoEvent, previousNs: TimeNs | undefined) => IoTrap | null) | null = null;
+  let hasHalted = false;
+  cluster.watchIo((event) => {
+    const site = `${event.node} ${event.name}`;
+    const previousNs = lastSeenNs.get(site);
+    lastSeenNs.set(site, clock.now());
+    return onEvent?.(event, previousNs) ?? null;
+  });
+
+  /**
+   * An event's chance grows with the time since its site's previous event. All common sites are therefore hit equally
+   * often, however many events they have, and a rare site is usually hit at one of its first events.
+   */
+  const sample = ({ name: event, node, peer }: IoEvent, previousNs?: TimeNs) => {
+    const isPeerNode = peer !== null && peer !== node && cluster.nodes.includes(peer);
+    if (halt === null && !isPeerNode) return null;
+    const evenMs = lastSeenNs.size * MEAN_WAIT_MS;
+    const unseenMs = previousNs === undefined ? evenMs : (clock.now() - previousNs) / NS_PER_MS;
+    if (!stream.chance(Math.ceil(Math.min(unseenMs, evenMs / 3)), evenMs)) return null;
+    const victim = isPeerNode && stream.chance(1, 3) ? peer : node;
+    if (!holds.mayTake(victim, name, [])) return null;
+    const value = halt ? { nodes: [victim] } : { disturbances: { [victim]: { kind: name } } };
+    return { at: { node, when: stream.pick(["before", "after"] as const), event }, value };
+  };
+
+  /** The process must not run on for even one statement, so the simulator ends it, and the fault completes the job. */
+  const takesOver = ({ at, value }: Hit, { peer }: IoEvent): boolean => {
+    const nodes: readonly NodeId[] = explicitNodesSchema.safeParse(value).data?.nodes ?? [];
+    const isNow = at.when === "before" || peer === null;
+    if (!halt || !isNow || !nodes.includes(at.node) || !holds.mayTake(at.node, name, []))
+      return false;
+    holds.take(at.node, name);
+    return true;
+  };
+
+  const awaitEvent = (at: IoMoment | undefined, value: Json): Promise<Hit> =>
+    new Promise((resolve) => {
+      const startNs = clock.now();
+      hasHalted = false;
+      onEvent = (event, previousNs) => {
+        const isNamed = at?.node === event.node && at.event === event.name;
+        const chosen = at ? isNamed && { at, value } : sample(event, previousNs);
+        if (!chosen) return null;
+        onEvent = null;
+        const hit = { ...chosen, fromNs: (Math.max(startNs, previousNs ?? 0) + clock.now()) / 2 };
+        hasHalted = takesOver(hit, event);
+        return { when: hit.at.when, halt: hasHalted ? halt : null, onReached: () => resolve(hit) };
+      };
+    });
+
+  return {
+    ...(nemesis.underWay && { underWay: () => nemesis.underWay?.() ?? null }),
+    async invoke(f, value): Promise<FaultRecord> {
+      const start = f === fault.start ? startSchema.safeParse(value).data : undefined;
+      if (start === undefined) return nemesis.invoke(f, value);
+      const withinMs = Math.min(start.withinMs, MAX_WAIT_MS);
+      const reached = awaitEvent(start.at, value);
+      // A node that was halted at the very deadline must still be restarted.
+      const late = () => (hasHalted ? reached : null);
+      const hit = await withDeadline(clock, withinMs, reached, late);
+      onEvent = null;
+      if (hit === null) {
+        const description = start.at ? `not reached: ${momentText(start.at)}` : "no I/O event";
+        const facts = { fault: name, phase: "start", outcome: "skipped", target: "none" } as const;
+        return { ...facts, nodes: [], description, evidence: null };
+      }
+      const record = await nemesis.invoke(f, hit.value);
+      const description = `${record.description} ${momentText(hit.at)}`;
+      const waitedUs = Math.ceil((clock.now() - hit.fromNs) / 1_000);
+      return { ...record, description, at: hit.at, waitedUs };
+    },
+  };
+}
+
+/** For example: `just before worker1 -> db: DELETE FROM outbox WHERE id = *`. */
+export function momentText({ event, node, when }: IoMoment): string {
+  return `just ${when} ${node} -> ${event}`;
+}
