@@ -71,6 +71,6 @@ function entries(): readonly string[] {
 
 function filesIn(folder: string, pattern: RegExp): readonly string[] {
   return readdirSync(folder, { recursive: true, encoding: "utf8" })
-    .filter((file) => pattern.test(file))
+    .filter((file) => pattern.test(file) && !file.includes("node_modules/"))
     .map((file) => `${folder}/${file}`);
 }
