@@ -3,6 +3,7 @@ import { defineChecker, type Violation } from "../harness/checkers/define-checke
 import type { History, Operation } from "../harness/core/history/history.ts";
 import type { Completion } from "../harness/core/history/op.ts";
 import type { Json } from "../harness/core/values/json.ts";
+import { withoutValues } from "../harness/core/verdicts/failure-groups.ts";
 import { type Duration, millisecondsOf, poll } from "./waiting.ts";
 import type { RunningTest } from "./workload.ts";
 
@@ -93,7 +94,9 @@ async function violationsOf(
 ): Promise<readonly Violation[]> {
   const problems = await problemsOf(finalCheck, read.completion?.value ?? null, history);
   return problems.map((it) =>
-    typeof it === "string" ? { anomaly: NAME, message: it, operations: [read] } : it,
+    typeof it === "string"
+      ? { anomaly: NAME, group: withoutValues(it), message: it, operations: [read] }
+      : it,
   );
 }
 

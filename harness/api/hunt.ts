@@ -1,5 +1,5 @@
 import type { Validity } from "../core/verdicts/verdict.ts";
-import { huntReport } from "../hunt/hunt-report.ts";
+import { huntReport, neverOccurred } from "../hunt/hunt-report.ts";
 import { huntFlagsOf } from "../hunt/hunt-request.ts";
 import { huntForSmallest } from "../hunt/hunt-smallest.ts";
 import { saveAndShrink, searchSeeds } from "../hunt/search-seeds.ts";
@@ -34,6 +34,8 @@ export interface HuntResult {
   readonly finds: readonly HuntFinding[];
   /** The messages of the `sometimes` assertions whose condition was never true. */
   readonly neverHeld: readonly string[];
+  /** The entries of `knownFailures` that matched no failure. */
+  readonly neverOccurred: readonly string[];
   /** The summary that `faultline hunt` prints. */
   readonly summary: string;
 }
@@ -42,6 +44,8 @@ export interface HuntResult {
 export interface HuntFinding {
   /** Identifies the kind of violation, for comparing runs: `linearizable/nonlinearizable`. */
   readonly fingerprint: string | null;
+  /** The fingerprint, with what tells such failures apart. Add it to `knownFailures` to accept this failure. */
+  readonly group: string | null;
   readonly reason: string;
   readonly seed: number;
   readonly folder: string;
@@ -62,17 +66,20 @@ export async function hunt<
   const flags = huntFlagsOf(parseOptions(HUNT_OPTIONS, named), subject);
   const commandFor = isInThisProcess(subject) ? testCommand : undefined;
   const interrupt = signal ?? new AbortController().signal;
-  const { catches, result } = await huntForSmallest({ ...flags, commandFor }, (each, workers) =>
+  const outcome = await huntForSmallest({ ...flags, commandFor }, (each, workers) =>
     searchSeeds(each, workers, { interrupt, printStatus: log }, saveAndShrink),
   );
+  const { catches, result } = outcome;
   return {
     valid: catches.length > 0 ? false : result.tally.isInconclusive ? "unknown" : true,
     seeds: result.tally.seeds,
     finds: catches.map(({ run: found, shrunk }) => {
-      const { fingerprint, folder, plan, reason } = shrunk?.kind === "shrunk" ? shrunk.run : found;
-      return { fingerprint, reason, seed: plan.seed, folder };
+      const { fingerprint, folder, group, plan, reason } =
+        shrunk?.kind === "shrunk" ? shrunk.run : found;
+      return { fingerprint, group, reason, seed: plan.seed, folder };
     }),
     neverHeld: unmetGoals(result.tally.marks),
-    summary: huntReport(result, catches),
+    neverOccurred: neverOccurred(outcome, flags),
+    summary: huntReport(outcome, flags),
   };
 }

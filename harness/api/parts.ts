@@ -125,6 +125,7 @@ export {
   TRANSACTION_MODELS,
   transactionModelsIn,
 } from "../core/verdicts/consistency.ts";
+export { withoutValues } from "../core/verdicts/failure-groups.ts";
 export { renderFinding, renderResult, renderText } from "../core/verdicts/render.ts";
 export {
   /** @internal */

@@ -10,6 +10,8 @@ import { whyNothingIsProven } from "./nothing-succeeded.ts";
 export interface Violation {
   /** A short name for the type of violation, such as `over-limit`. */
   readonly anomaly: string;
+  /** Tells different failures of this type apart, in hunts and in `knownFailures`. It must not contain varying values. */
+  readonly group?: string;
   /** What happened, in a sentence. To name the line of an operation, use the `text` tag and `opRef`. */
   readonly message: Text;
   readonly operations: readonly Operation[];
@@ -45,9 +47,9 @@ export function defineChecker(definition: Checker | CheckerOfViolations): Checke
   };
 }
 
-function findingOf({ anomaly, message, operations }: Violation): DraftFinding {
+function findingOf({ anomaly, group, message, operations }: Violation): DraftFinding {
   const ops = operations.flatMap(({ completion, invoke }) =>
     completion === null ? [invoke.index] : [invoke.index, completion.index],
   );
-  return { anomaly, message, ops: ops.sort((a, b) => a - b) };
+  return { anomaly, ...(group && { group }), message, ops: ops.sort((a, b) => a - b) };
 }

@@ -25,10 +25,22 @@ export function verdictOn(
   reason = `${violations[0]?.message}${othersThan(violations)}`,
 ): CheckerResult {
   if (violations.length > 0)
-    return { valid: false, reason, findings: violations.slice(0, MOST_FINDINGS), ...more };
+    return { valid: false, reason, findings: sampleOf(violations), ...more };
   return unknownReason === null
     ? { valid: true, ...more }
     : { valid: "unknown", reason: unknownReason, ...more };
+}
+
+/** The first findings, but with one of each anomaly and group, so that a frequent failure does not hide the others. */
+function sampleOf(findings: readonly Finding[]): readonly Finding[] {
+  const firsts = new Map<string, Finding>();
+  for (const finding of findings) {
+    const name = `${finding.anomaly} ${finding.group}`;
+    if (!firsts.has(name)) firsts.set(name, finding);
+  }
+  const all = new Set([...firsts.values(), ...findings.slice(0, MOST_FINDINGS)]);
+  const kept = new Set(takeMost(all));
+  return findings.filter((finding) => kept.delete(finding));
 }
 
 /** Puts the total of lost writes at the start of an invalid result's reason, if any were lost. */

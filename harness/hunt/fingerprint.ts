@@ -1,3 +1,4 @@
+import { groupName } from "../core/verdicts/failure-groups.ts";
 import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 
 /**
@@ -8,11 +9,30 @@ import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
  * @returns null unless the run is invalid.
  */
 export function fingerprintOf(verdict: Pick<VerdictDocument, "checkers">): string | null {
+  const first = firstFailure(verdict);
+  return first && `${first.checker}/${first.finding?.anomaly ?? "invalid"}`;
+}
+
+/** Like {@link fingerprintOf}, but tells more failures apart, such as two crashes. */
+export function groupOf(verdict: Pick<VerdictDocument, "checkers">): string | null {
+  const first = firstFailure(verdict);
+  return first && groupName(first.checker, first.finding);
+}
+
+/** Whether a run has this fingerprint or this group. */
+export function shows(
+  run: { readonly fingerprint: string | null; readonly group?: string | null | undefined },
+  failure: string,
+): boolean {
+  return run.group === failure || run.fingerprint === failure;
+}
+
+function firstFailure(verdict: Pick<VerdictDocument, "checkers">) {
   const failures = Object.entries(verdict.checkers).filter(([, { valid }]) => valid === false);
   const [first] = failures.toSorted(([a], [b]) => distanceOf(a) - distanceOf(b));
   if (!first) return null;
   const [checker, { findings }] = first;
-  return `${checker}/${findings?.[0]?.anomaly ?? "invalid"}`;
+  return { checker, finding: findings?.[0] };
 }
 
 /** How far a checker's failure is from the root cause. */

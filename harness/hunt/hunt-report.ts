@@ -1,11 +1,16 @@
 import { NS_PER_MS } from "../core/ids.ts";
+import type { Plan } from "../core/plans/plan.ts";
+import type { Seed } from "../core/random.ts";
+import { isListedAs } from "../core/verdicts/failure-groups.ts";
 import { asJson } from "../report/text/as-json.ts";
 import { countOf, countText, durationText } from "../report/text/numbers.ts";
 import { unmetGoals } from "../simulator/engine/sometimes.ts";
+import { isBuiltIn } from "../system/registry.ts";
 import type { Find, HuntResult } from "./hunt.ts";
 import type { HuntFlags } from "./hunt-request.ts";
 import type { SavedRun } from "./save-run.ts";
 import type { ShrunkRun } from "./shrink/shrink-run.ts";
+import type { Occurrences, Tally } from "./tally.ts";
 
 /** A violation that has been saved in run folders. */
 export interface SavedViolation {
@@ -13,6 +18,19 @@ export interface SavedViolation {
   /** Null if shrinking was disabled. */
   readonly shrunk: ShrunkRun | null;
 }
+
+/** What a hunt found and saved. */
+export interface HuntFindings {
+  readonly result: HuntResult;
+  readonly catches: readonly SavedViolation[];
+  /** The folders of the UNKNOWN runs that were saved, by seed. */
+  readonly examples: ReadonlyMap<Seed, string>;
+  readonly planOf: (seed: Seed) => Plan;
+}
+
+const MAX_LISTED = 10;
+const ALL_CUT_SHORT =
+  "UNKNOWN: a known failure ended every run before it could be checked. Fix it, or leave out the fault that causes it.";
 
 export function huntIntroduction(flags: HuntFlags): string {
   const { jobs, run, seedCount, timeLimitMs, firstSeed } = flags;
@@ -27,42 +45,81 @@ export function huntIntroduction(flags: HuntFlags): string {
 }
 
 /** Announces a violation while the hunt continues. */
-export function foundText({ fingerprint, plan, run }: Find): string {
-  return `Found ${fingerprint} in seed ${plan.seed}: ${run.reason} To repeat it: ${plan.reproduce}`;
+export function foundText({ group, plan, run }: Find, { keepGoing }: HuntFlags): string {
+  // A hunt that stops here soon prints the reason of the shrunk run.
+  return `Found ${group} in seed ${plan.seed}${keepGoing ? `: ${run.reason}` : "."} To repeat it: ${plan.reproduce}`;
 }
 
-/** Formats a hunt's result as text. */
-export function huntReport(
-  { limits, tally }: HuntResult,
-  catches: readonly SavedViolation[],
-): string {
-  const lines = catches.flatMap(violationLines);
-  if (catches.length === 0)
-    lines.push(
-      `No violation found in ${countOf(tally.seeds, "seed")}, ${countOf(tally.operations, "operation")}.`,
-    );
-  if (tally.idle > 0) lines.push(idleLine(tally));
-  if (tally.unknown > 0) {
-    lines.push(`${countOf(tally.unknown, "run")} ended with verdict UNKNOWN:`);
-    for (const { seed, reason } of tally.unknownRuns) lines.push(`  seed ${seed}: ${reason}`);
-    const unlisted = tally.unknown - tally.unknownRuns.length;
-    if (unlisted > 0) lines.push(`  and ${countText(unlisted)} more`);
-  }
-  for (const { hint = "", message } of limits) lines.push(`Not tested: ${message} ${hint}`);
-  const neverHeld = unmetGoals(tally.marks);
-  if (neverHeld.length > 0) {
-    const count = countOf(neverHeld.length, "`sometimes` assertion");
-    lines.push(`Not tested: ${count} never held in ${countOf(tally.seeds, "seed")}:`);
-    for (const message of neverHeld) lines.push(`  ${message}`);
-  }
+/** Formats a hunt's result as text. A hunt that stopped at a violation shows only that violation. */
+export function huntReport(findings: HuntFindings, flags: HuntFlags): string {
+  const { catches, result } = findings;
+  const { operations, seeds, known } = result.tally;
+  const none = `No ${known.size > 0 ? "new " : ""}violation found in ${countOf(seeds, "seed")}, ${countOf(operations, "operation")}.`;
+  const lines = [
+    ...(catches.length === 0 ? [none] : catches.flatMap((it) => violationLines(it, flags))),
+    ...(catches.length === 0 || flags.keepGoing ? remarks(findings, flags) : []),
+  ];
   return `${lines.join("\n")}\n`;
 }
 
+/** The entries of `knownFailures` that matched no failure. */
+export function neverOccurred({ planOf, result }: HuntFindings, flags: HuntFlags): string[] {
+  const groups = [...result.tally.known.keys()];
+  const { knownFailures = [] } = planOf(flags.firstSeed);
+  return knownFailures.filter((entry) => !groups.some((group) => isListedAs(entry, group)));
+}
+
+function remarks(findings: HuntFindings, flags: HuntFlags): readonly string[] {
+  const { catches, examples, planOf, result } = findings;
+  const { limits, tally } = result;
+  const all = countOf(tally.seeds, "seed");
+  const listed = (heading: string, kinds: Tally["known"], textOf: Describe): readonly string[] => {
+    const entries = [...kinds].sort(([, a], [, b]) => b.seeds - a.seeds || a.seed - b.seed);
+    const shown = entries.slice(0, MAX_LISTED).flatMap(([name, it]) => {
+      const folder = examples.get(it.seed);
+      return [
+        `  ${countOf(it.seeds, "seed")}: ${textOf(name, it)}`,
+        `    ${folder ? `report  ${folder}/report.html` : planOf(it.seed).reproduce}`,
+      ];
+    });
+    const more = entries.length > MAX_LISTED ? [`  and ${entries.length - MAX_LISTED} more`] : [];
+    return entries.length === 0 ? [] : [heading, ...shown, ...more];
+  };
+  const neverHeld = unmetGoals(tally.marks);
+  const goals = `Not tested: ${countOf(neverHeld.length, "`sometimes` assertion")} never held in ${all}:`;
+  return [
+    ...[...tally.known].map(([name, it]) => `Known failure in ${it.seeds} of ${all}: ${name}`),
+    ...neverOccurred(findings, flags).map(
+      (entry) =>
+        `The known failure '${entry}' never occurred in ${all}. If it is fixed, remove it from the list.`,
+    ),
+    ...(tally.isAllCutShort ? [ALL_CUT_SHORT] : []),
+    ...(tally.idle > 0 ? [idleLine(tally, catches.length > 0)] : []),
+    ...listed(
+      `${countOf(tally.unknown, "run")} ended with verdict UNKNOWN:`,
+      tally.unknownKinds,
+      (_, { run }) => run.reason,
+    ),
+    ...listed(
+      "Operations failed while no fault was active (not a violation):",
+      tally.unprovoked,
+      (name) => name,
+    ),
+    ...limits.map(({ hint = "", message }) => `Not tested: ${message} ${hint}`.trim()),
+    ...(neverHeld.length > 0 ? [goals, ...neverHeld.map((message) => `  ${message}`)] : []),
+  ];
+}
+
+type Describe = (name: string, occurrences: Occurrences) => string;
+
 /** Formats a hunt's result as JSON. */
-export function huntDocument(
-  { tally, elapsedMs, limits }: HuntResult,
-  catches: readonly SavedViolation[],
-): string {
+export function huntDocument(findings: HuntFindings, flags: HuntFlags): string {
+  const { catches, examples, planOf, result } = findings;
+  const { tally, elapsedMs, limits } = result;
+  const listed = (kinds: Tally["known"]) =>
+    [...kinds].map(([name, { seed, seeds }]) => {
+      return { name, seeds, seed, reproduce: planOf(seed).reproduce, folder: examples.get(seed) };
+    });
   const { seeds, events, operations, violations, unknown, unknownRuns, virtualMs } = tally;
   return asJson({
     schema: 1,
@@ -74,6 +131,10 @@ export function huntDocument(
     violations,
     unknown,
     unknownRuns,
+    unknownKinds: listed(tally.unknownKinds),
+    knownFailures: listed(tally.known),
+    neverOccurred: neverOccurred(findings, flags),
+    failedWithoutFault: listed(tally.unprovoked),
     idle: tally.idle,
     marks: Object.fromEntries(tally.marks),
     neverHeld: unmetGoals(tally.marks),
@@ -85,43 +146,39 @@ export function huntDocument(
   });
 }
 
-function idleLine({ hasTooManyIdle, idle, seeds }: HuntResult["tally"]): string {
+function idleLine({ hasTooManyIdle, idle, seeds }: Tally, hasFailed: boolean): string {
   const count = `${countText(idle)} of ${countOf(seeds, "seed")}`;
-  return hasTooManyIdle
+  return hasTooManyIdle && !hasFailed
     ? `UNKNOWN: too few operations succeeded in ${count}. Raise --run-time, or choose fewer faults.`
     : `Not tested: ${count}, in which the faults let too few operations succeed.`;
 }
 
-function violationLines({ run, shrunk }: SavedViolation): readonly string[] {
-  const { fingerprint, plan, reason } = run;
+/** Shows the shrunk run if there is one, and otherwise the run that was found. */
+function violationLines(
+  { run: found, shrunk }: SavedViolation,
+  { subject }: HuntFlags,
+): readonly string[] {
+  const run = shrunk?.kind === "shrunk" ? shrunk.run : found;
+  const { folder, group, reason, report } = run;
+  const accept = `to accept this failure, add ${JSON.stringify(group)} to knownFailures`;
   return [
-    `✗ ${fingerprint}  seed ${plan.seed}`,
+    `✗ ${group}  seed ${found.plan.seed}`,
     `  ${reason}`,
-    ...filesOf(run),
-    `  or      ${plan.reproduce}`,
-    ...(shrunk === null ? [] : shrunkLines(shrunk)),
-  ];
-}
-
-function shrunkLines(result: ShrunkRun): readonly string[] {
-  if (result.kind === "failed") return [`Not shrunk: ${result.why}`];
-  const { shrunk, elapsedMs, run } = result;
-  const { faults, operations, nodes, runs, isInterrupted, isMinimal } = shrunk;
-  const why = isInterrupted ? "; interrupted" : "; the shrink budget ran out";
-  const size = `${countOf(faults, "fault")}, ${countOf(operations, "operation")}, ${countOf(nodes, "node")}`;
-  const effort = `${countOf(runs, "run")}, ${durationText(elapsedMs * NS_PER_MS)}`;
-  return [
-    `Shrunk to ${size} (${effort}${isMinimal ? "" : why})`,
-    `  ${run.reason}`,
-    ...filesOf(run),
-  ];
-}
-
-function filesOf({ folder, report }: SavedRun): readonly string[] {
-  return [
+    ...(shrunk === null ? [] : [shrunkLine(shrunk)]),
     ...(report === null ? [] : [`  report  ${report}`]),
     `  replay  npx faultline replay ${folder}/plan.json`,
+    ...(shrunk?.kind === "shrunk" ? [] : [`  or      ${found.plan.reproduce}`]),
+    ...(isBuiltIn(subject.system) ? [] : [`  known?  ${accept}`]),
   ];
+}
+
+function shrunkLine(result: ShrunkRun): string {
+  if (result.kind === "failed") return `  Not shrunk: ${result.why}`;
+  const { faults, operations, nodes, runs, isInterrupted, isMinimal } = result.shrunk;
+  const why = isInterrupted ? "; interrupted" : "; the shrink budget ran out";
+  const size = `${countOf(faults, "fault")}, ${countOf(operations, "operation")}, ${countOf(nodes, "node")}`;
+  const effort = `${countOf(runs, "run")}, ${durationText(result.elapsedMs * NS_PER_MS)}`;
+  return `  Shrunk to ${size} (${effort}${isMinimal ? "" : why})`;
 }
 
 function shrunkFacts(result: ShrunkRun): object {
@@ -141,6 +198,6 @@ function shrunkFacts(result: ShrunkRun): object {
   };
 }
 
-function factsOf({ fingerprint, folder, hash, plan, reason }: SavedRun): object {
-  return { fingerprint, seed: plan.seed, reason, hash, folder, reproduce: plan.reproduce };
+function factsOf({ fingerprint, folder, group, hash, plan, reason }: SavedRun): object {
+  return { fingerprint, group, seed: plan.seed, reason, hash, folder, reproduce: plan.reproduce };
 }

@@ -36,6 +36,8 @@ export interface HuntFlags {
   readonly ioFaults: boolean;
   readonly keepGoing: boolean;
   readonly shrink: boolean;
+  /** Whether this search only looks for a smaller run than one that was found, and so prints no steps. */
+  readonly isFollowUp?: boolean;
   readonly firstSeed: number;
   /** The flags that all runs share. */
   readonly run: RunFlags;

@@ -38,7 +38,7 @@ async function smallestOf(
     rest = restOf(rest, again);
     const isBetter = again.catches.length > 0 && sizeOf(again) < sizeOf(best);
     best = {
-      result: first.result,
+      ...first,
       isInterrupted: again.isInterrupted,
       catches: isBetter ? again.catches : best.catches,
     };
@@ -54,6 +54,7 @@ function narrowed(flags: HuntFlags, { catches }: HuntOutcome): HuntFlags {
   const kinds = new Set(catches.flatMap(faultKindsOf));
   return {
     ...flags,
+    isFollowUp: true,
     runTimeMs: Math.min(flags.runTimeMs ?? SHORT_RUN_MS, SHORT_RUN_MS),
     run: kinds.size === 0 ? flags.run : { ...flags.run, faults: [...kinds].join(",") },
   };

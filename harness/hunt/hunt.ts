@@ -28,20 +28,21 @@ export interface HuntOptions {
   readonly jobs: number;
   /** Whether to keep searching for other violations after the first one. */
   readonly keepGoing: boolean;
-  /** After the first violation, try this many more seeds for a simpler run with the same fingerprint. Default: 32. */
+  /** After the first violation, try this many more seeds for a simpler run of the same group. Default: 32. */
   readonly extraSeeds?: number;
   readonly startWorker: () => HuntWorker;
   readonly clock: Clock;
   readonly interrupt: AbortSignal;
   /** Receives the tally, which is updated as the hunt progresses. */
   readonly onStart?: (tally: Tally) => void;
-  /** Called as soon as a run shows a new fingerprint. The result may name a simpler run with that fingerprint. */
+  /** Called as soon as a run shows a new group, or only the first unless the hunt keeps going. The result may name a simpler run. */
   readonly onFind?: ((find: Find) => void) | undefined;
 }
 
-/** A violation and its plan. For each fingerprint, the run with the fewest faults is kept, then the lowest seed. */
+/** A violation and its plan. For each group, the run with the fewest faults is kept, then the lowest seed. */
 export interface Find {
   readonly fingerprint: string;
+  readonly group: string;
   readonly plan: Plan;
   readonly run: RunSummary;
 }
@@ -97,7 +98,7 @@ class Search {
   readonly limits = new Map<string, NotTested>();
   readonly #options: HuntOptions;
   readonly #startedNs: number;
-  /** The simplest run of each fingerprint. */
+  /** The simplest run of each group. */
   readonly #finds = new Map<string, Find>();
   /** All violations, unless the hunt keeps going. */
   readonly #early: Find[] = [];
@@ -114,8 +115,7 @@ class Search {
       return [...this.#finds.values()].sort((a, b) => a.plan.seed - b.plan.seed);
     // A fast worker may have started later seeds before the first violation was known.
     const rivals = this.#early.filter(
-      ({ fingerprint, plan }) =>
-        fingerprint === this.#first?.fingerprint && plan.seed <= this.#lastSeed,
+      ({ group, plan }) => group === this.#first?.group && plan.seed <= this.#lastSeed,
     );
     return rivals.sort((a, b) => (isSimpler(a, b) ? -1 : 1)).slice(0, 1);
   }
@@ -198,12 +198,14 @@ class Search {
     this.tally.add(plan.seed, run);
     const { fingerprint } = run;
     if (fingerprint === null) return;
-    const find = { fingerprint, plan, run };
+    const group = run.group ?? fingerprint;
+    const find = { fingerprint, group, plan, run };
+    const isFirst = this.#first === null;
     if (this.#first === null || plan.seed < this.#first.plan.seed) this.#first = find;
     if (!this.#options.keepGoing) this.#early.push(find);
-    const known = this.#finds.get(fingerprint);
-    if (!known) this.#options.onFind?.(find);
-    if (!known || isSimpler(find, known)) this.#finds.set(fingerprint, find);
+    const known = this.#finds.get(group);
+    if (!known && (isFirst || this.#options.keepGoing)) this.#options.onFind?.(find);
+    if (!known || isSimpler(find, known)) this.#finds.set(group, find);
   }
 
   /** Later seeds are not started, so that the result does not depend on the speed of each worker. */

@@ -9,6 +9,12 @@ export const runSummarySchema = z
     valid: validity,
     /** Null unless `valid` is false. */
     fingerprint: z.string().nullable(),
+    /** The name of the violation's group. Default: the fingerprint. */
+    group: z.string().nullish(),
+    /** The groups of the known failures that occurred. Default: none. */
+    known: z.array(z.string()).readonly().optional(),
+    /** The errors of operations that failed while no fault was active. Default: none. */
+    unprovoked: z.array(z.string()).readonly().optional(),
     /** One sentence. */
     reason: z.string(),
     /** Null if the run did not finish. */

@@ -6,6 +6,7 @@ import type { RunData } from "../report/run-data.ts";
 import { finish } from "../run/finish.ts";
 import { createRunFolder, type RunFolder } from "../run/folder/run-folder.ts";
 import { plantedBugDetection } from "./detection/planted-bugs.ts";
+import { groupOf } from "./fingerprint.ts";
 import { simulate } from "./simulate.ts";
 import { caseFor, type Subject } from "./subject.ts";
 
@@ -13,6 +14,8 @@ export interface SavedRun {
   readonly plan: Plan;
   /** Identifies the violation. Null if there is none. */
   readonly fingerprint: string | null;
+  /** The name of the violation's group, which is at least as specific. */
+  readonly group: string | null;
   readonly reason: string;
   readonly hash: string;
   /** Errors from writing the run's files. */
@@ -29,7 +32,16 @@ export async function saveRun(plan: Plan, out: string, subject: Subject): Promis
   const { problems, reason } = data.verdict;
   const path = relative(process.cwd(), folder.path);
   const report = existsSync(folder.file("report.html")) ? join(path, "report.html") : null;
-  return { plan, fingerprint, reason, hash, problems, folder: path, report };
+  return {
+    plan,
+    fingerprint,
+    group: groupOf(data.verdict),
+    reason,
+    hash,
+    problems,
+    folder: path,
+    report,
+  };
 }
 
 /** Like `saveRun`, but returns all the data behind the report. */

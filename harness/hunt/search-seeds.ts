@@ -5,7 +5,12 @@ import { traitsOf } from "../run/drivers/node-traits.ts";
 import { keepPatches } from "../run/drivers/sim.ts";
 import { type Find, type HuntResult, hunt } from "./hunt.ts";
 import { huntPlans } from "./hunt-plan.ts";
-import { foundText, huntIntroduction, type SavedViolation } from "./hunt-report.ts";
+import {
+  foundText,
+  type HuntFindings,
+  huntIntroduction,
+  type SavedViolation,
+} from "./hunt-report.ts";
 import type { HuntFlags } from "./hunt-request.ts";
 import { saveRun } from "./save-run.ts";
 import type { ShrinkProgress } from "./shrink/shrink.ts";
@@ -17,9 +22,10 @@ import type { WorkerPool } from "./worker-pool.ts";
 /** A seed of a Node.js service costs as much as dozens of a built-in system. */
 const EXTRA_SERVICE_SEEDS = 4;
 
-export interface HuntOutcome {
-  readonly result: HuntResult;
-  readonly catches: readonly SavedViolation[];
+/** The most kinds of UNKNOWN that are saved. */
+const MAX_EXAMPLES = 10;
+
+export interface HuntOutcome extends HuntFindings {
   readonly isInterrupted: boolean;
 }
 
@@ -56,7 +62,7 @@ export async function searchSeeds(
   const isHere = isInThisProcess(subject);
   const searchers = flags.remote ?? workers;
   const jobs = searchers.size;
-  printStatus(huntIntroduction({ ...flags, jobs }));
+  if (!flags.isFollowUp) printStatus(huntIntroduction({ ...flags, jobs }));
   const removePatches = await keepPatches(isHere ? subject.system : undefined);
   const result = await hunt({
     ...flags,
@@ -67,11 +73,17 @@ export async function searchSeeds(
     // A simpler run is only worth searching for as the starting point of shrinking.
     ...(!flags.shrink && { extraSeeds: 0 }),
     startWorker: () => searchers.take(),
-    onFind: bring && ((find) => printStatus(foundText(find))),
+    onFind: bring && !flags.isFollowUp ? (find) => printStatus(foundText(find, flags)) : undefined,
     interrupt,
     ...(onStart && { onStart }),
   }).finally(removePatches);
   onEnd?.(result);
+  const examples = new Map<number, string>();
+  if (bring && !flags.isFollowUp && (flags.keepGoing || result.finds.length === 0))
+    // A run without a hash crashed its simulator process, and would crash this one too.
+    for (const { run, seed } of [...result.tally.unknownKinds.values()].slice(0, MAX_EXAMPLES))
+      if (run.hash !== null && !interrupt.aborted)
+        examples.set(seed, (await saveRun(planOf(seed), flags.run.out, subject)).folder);
   const catches: SavedViolation[] = [];
   for (const find of bring === undefined ? [] : result.finds) {
     const shrink = flags.shrink && !interrupt.aborted;
@@ -80,18 +92,18 @@ export async function searchSeeds(
       catches.push(await bring(find, { ...flags, shrink }, workers, observers));
     } catch (thrown) {
       printStatus(
-        `Found ${find.run.fingerprint}, but could not save the run. To repeat it: ${find.plan.reproduce}`,
+        `Found ${find.group}, but could not save the run. To repeat it: ${find.plan.reproduce}`,
       );
       throw thrown;
     }
   }
-  return { result, catches, isInterrupted: interrupt.aborted };
+  return { result, catches, examples, planOf, isInterrupted: interrupt.aborted };
 }
 
 /** Reruns a violation in this process with full tracing, saves it, and shrinks it. */
 export const saveAndShrink: SaveViolation = async (
   { plan, run: { hash } },
-  { run: { out }, shrink, subject },
+  { isFollowUp, run: { out }, shrink, subject },
   workers,
   { interrupt, onShrinking: onProgress, printStatus },
 ) => {
@@ -107,7 +119,7 @@ export const saveAndShrink: SaveViolation = async (
     );
   }
   if (!shrink) return { run, shrunk: null };
-  printStatus(`Shrinking seed ${plan.seed}, which is saved in ${run.folder} ...`);
+  if (!isFollowUp) printStatus(`Shrinking seed ${plan.seed}, which is saved in ${run.folder} ...`);
   const options = { out, subject, interrupt, onProgress, candidates: workers };
   return { run, shrunk: await shrinkRun(run, { ...options, clock: createRealClock() }) };
 };

@@ -5,6 +5,7 @@ import { modelOutcomesOf } from "./model-outcomes.ts";
 import { isIdle, lostRun, type RunSummary } from "./run-summary.ts";
 import { type SimulatedRun, simulate } from "./simulate.ts";
 import type { Subject } from "./subject.ts";
+import { unprovokedErrors } from "./unprovoked-errors.ts";
 
 /**
  * Simulates one plan of a hunt. A plan that fails to run is reported as UNKNOWN, with the error as its reason.
@@ -15,7 +16,11 @@ export async function simulateAndSummarize(plan: Plan, subject: Subject): Promis
   try {
     const run = await simulate(plan, { subject });
     const { user, system } = process.cpuUsage(before);
-    return summarize(run, Math.round((user + system) / 1_000));
+    const summary = summarize(run, Math.round((user + system) / 1_000));
+    // A failure explains any errors that follow it, and built-in systems refuse requests until they have a leader.
+    if (summary.valid === false || summary.known || !traitsOf(subject.system).isOpaque)
+      return summary;
+    return { ...summary, unprovoked: unprovokedErrors(run.history, plan, subject.system) };
   } catch (thrown) {
     if (thrown instanceof FaultlineError && traitsOf(subject.system).isOpaque) throw thrown;
     return lostRun(`the simulation failed: ${messageOf(thrown)}`);
@@ -34,6 +39,8 @@ function summarize({ verdict, history, marks, ...run }: SimulatedRun, cpuMs: num
     valid: isInconclusive ? "unknown" : verdict.valid,
     reason: isInconclusive ? `problem: ${problem}` : verdict.reason,
     fingerprint: run.fingerprint,
+    group: run.group,
+    known: verdict.knownFailures,
     hash: run.hash,
     eventCount: run.eventCount,
     virtualMs: run.virtualMs,

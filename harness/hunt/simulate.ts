@@ -11,7 +11,7 @@ import type { World } from "../simulator/engine/world.ts";
 import type { SimObserver } from "../simulator/programs/observer.ts";
 import { bothObservers } from "../simulator/programs/observer.ts";
 import { createTraceRecorder, type TraceRecorder } from "../simulator/programs/trace-recorder.ts";
-import { fingerprintOf } from "./fingerprint.ts";
+import { fingerprintOf, groupOf } from "./fingerprint.ts";
 import { caseFor, type Subject } from "./subject.ts";
 
 export interface SimulatedRun {
@@ -19,6 +19,8 @@ export interface SimulatedRun {
   readonly verdict: VerdictDocument;
   /** Identifies the violation, for comparison with other runs. Null if there is none. */
   readonly fingerprint: string | null;
+  /** The name of the violation's group, which is at least as specific as the fingerprint. */
+  readonly group: string | null;
   /** A hash of all events. Equal plans give equal hashes. */
   readonly hash: string;
   readonly eventCount: number;
@@ -81,6 +83,7 @@ export async function simulate(plan: Plan, options: SimulateOptions): Promise<Si
     eventCount,
     marks,
     fingerprint: fingerprintOf(verdict),
+    group: groupOf(verdict),
     hash: watch.hash(),
     virtualMs: Math.round(nowUs / US_PER_MS),
     breach,

@@ -1,5 +1,7 @@
 import type { Seed } from "../core/random.ts";
+import { withoutValues } from "../core/verdicts/failure-groups.ts";
 import type { Validity } from "../core/verdicts/verdict.ts";
+import { stopsTheSystem } from "../run/known-failures.ts";
 import type { RunSummary } from "./run-summary.ts";
 
 export interface UnknownRun {
@@ -16,10 +18,20 @@ export interface ModelCount {
   readonly first: { readonly seed: Seed; readonly anomaly: string | null } | null;
 }
 
+/** The runs that have something in common, and the one with the lowest seed. */
+export interface Occurrences {
+  readonly seeds: number;
+  readonly seed: Seed;
+  readonly run: RunSummary;
+}
+
 const NONE: ModelCount = { held: 0, broken: 0, undecided: 0, first: null };
 
 /** The maximum number of unknown runs whose reasons are kept. All of them are still counted. */
 const MAX_UNKNOWN_RUNS = 100;
+
+/** A message whose values are not recognized could otherwise add an entry for each seed. */
+const MAX_KINDS = 100;
 
 /** With a larger share of idle runs, a hunt tests too little to count as valid. */
 const MAX_IDLE_SHARE = 0.1;
@@ -35,6 +47,14 @@ export class Tally {
   unknown = 0;
   /** Runs in which no operation succeeded. Heavy random faults cause a few, even in a correct system. */
   idle = 0;
+  /** Runs that a known failure ended before they could be checked. */
+  cutShort = 0;
+  /** The known failures that occurred, by group. */
+  readonly known = new Map<string, Occurrences>();
+  /** The runs with an unknown result, by their reason without its values. */
+  readonly unknownKinds = new Map<string, Occurrences>();
+  /** The operations that failed while no fault was active, by their error. */
+  readonly unprovoked = new Map<string, Occurrences>();
   readonly #fingerprints = new Set<string>();
   readonly #unknownRuns: UnknownRun[] = [];
   /** The number of runs in which each coverage mark occurred. */
@@ -48,9 +68,12 @@ export class Tally {
     this.cpuMs += run.cpuMs;
     this.operations += run.operationCount;
     if (run.valid === false) this.violations++;
-    if (run.fingerprint !== null) this.#fingerprints.add(run.fingerprint);
-    if (run.isIdle) this.idle++;
-    else if (run.valid === "unknown") this.#addUnknown(seed, run.reason);
+    if (run.fingerprint !== null) this.#fingerprints.add(run.group ?? run.fingerprint);
+    for (const group of run.known ?? []) count(this.known, group, seed, run);
+    for (const error of run.unprovoked ?? []) count(this.unprovoked, error, seed, run);
+    if (run.valid === "unknown" && run.known?.some(stopsTheSystem)) this.cutShort++;
+    else if (run.isIdle) this.idle++;
+    else if (run.valid === "unknown") this.#addUnknown(seed, run);
     for (const [mark, count] of Object.entries(run.marks))
       this.#marks.set(mark, (this.#marks.get(mark) ?? 0) + Number(count > 0));
     for (const [model, holds] of Object.entries(run.models))
@@ -63,7 +86,11 @@ export class Tally {
 
   /** Whether the hunt is UNKNOWN unless it found a violation. */
   get isInconclusive(): boolean {
-    return this.unknown > 0 || this.hasTooManyIdle;
+    return this.unknown > 0 || this.hasTooManyIdle || this.isAllCutShort;
+  }
+
+  get isAllCutShort(): boolean {
+    return this.cutShort > 0 && this.cutShort === this.seeds;
   }
 
   /** By consistency model, in the order of the checkers. */
@@ -97,8 +124,18 @@ export class Tally {
     });
   }
 
-  #addUnknown(seed: Seed, reason: string): void {
+  #addUnknown(seed: Seed, run: RunSummary): void {
+    const { reason } = run;
     this.unknown++;
+    // Later sentences, and the description of a fault, have details that vary.
+    count(this.unknownKinds, withoutValues(reason.replace(/ \(.*|\. .*/s, "")), seed, run);
     if (this.#unknownRuns.length < MAX_UNKNOWN_RUNS) this.#unknownRuns.push({ seed, reason });
   }
+}
+
+function count(kinds: Map<string, Occurrences>, kind: string, seed: Seed, run: RunSummary): void {
+  const before = kinds.get(kind);
+  if (before === undefined && kinds.size >= MAX_KINDS) return;
+  const first = before !== undefined && before.seed < seed ? before : { seed, run };
+  kinds.set(kind, { ...first, seeds: (before?.seeds ?? 0) + 1 });
 }

@@ -220,6 +220,11 @@ export const COMMON = {
       "a regular expression for node log lines that never make the run invalid",
       { default: [] },
     ),
+    knownFailures: option(
+      listOf(text("the name of a failure, or a part of it", /\w/)),
+      "a failure that does not make a run invalid: its name as a hunt prints it, or a part of that name",
+      { flag: "known-failure", default: [] },
+    ),
     invariants: toggle(
       "in the simulator: check the nodes' internal state after every event; --no-invariants checks only the client history",
       { default: true },

@@ -26,8 +26,10 @@ import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 import { aimsOf, type Case } from "./case.ts";
 import { claimedBy } from "./claims.ts";
 import { traitsOf } from "./drivers/node-traits.ts";
+import { withAgeOfLoss } from "./explain/age-of-loss.ts";
 import { explainViolation } from "./explain/explain.ts";
 import { withServerDataLoss } from "./explain/server-data-loss.ts";
+import { withoutKnownFailures } from "./known-failures.ts";
 import { matchingResponsesNeeded } from "./matching-responses.ts";
 import { notTestedIn } from "./not-tested.ts";
 
@@ -51,17 +53,29 @@ export async function analyze(history: History, testCase: Case): Promise<Verdict
     (it) => it.kind === "departure" || (it.kind === "refusal" && overall(checked) !== true),
   );
   const inconclusive = departure && ({ valid: "unknown", reason: departure.message } as const);
+  const explain = (name: string, result: CheckerResult): CheckerResult => {
+    const blamed = explainViolation(name, result, history, plan.driver);
+    const grouped = traitsOf(testCase.system).isOpaque ? withAgeOfLoss(blamed, history) : blamed;
+    return withServerDataLoss(grouped, history);
+  };
   // The simulator's departure from reality may have caused any violation.
-  const results = Object.fromEntries(
+  const all = Object.fromEntries(
     Object.entries(checked).map(([name, it]) => [
       name,
-      inconclusive && (it.valid === false || name === "nodes")
-        ? inconclusive
-        : withServerDataLoss(explainViolation(name, it, history, plan.driver), history),
+      inconclusive && (it.valid === false || name === "nodes") ? inconclusive : explain(name, it),
     ]),
   );
+  const { known, results } = withoutKnownFailures(all, plan.knownFailures);
   const valid = overall(results);
-  return documentOf(history, plan, { valid, reason: reasonOf(valid, results, history), results });
+  const verdict = documentOf(history, plan, {
+    valid,
+    reason: reasonOf(valid, results, history),
+    results,
+  });
+  if (known.length === 0) return verdict;
+  const rest = valid === true ? "No other violation was found." : verdict.reason;
+  const reason = valid === false ? rest : `A known failure occurred (${known.join("; ")}). ${rest}`;
+  return { ...verdict, reason, knownFailures: known };
 }
 
 /** An UNKNOWN verdict with the run's statistics, for a history that has not been checked. */

@@ -79,6 +79,7 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
   const {
     failOnLog,
     ignoreLog,
+    knownFailures,
     settings: declared,
     summary,
     versionCommand,
@@ -130,6 +131,7 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
     ...(versionCommand && { versionCommand }),
     ...(failOnLog && { failOnLog }),
     ...(ignoreLog && { ignoreLog }),
+    ...(knownFailures && { knownFailures }),
     ...(experimental && { experimental }),
     ...(callTimeout && { callTimeoutMs: Math.ceil(1_000 * callTimeout) }),
     ...(longestMs("failoverTime") > 0 && { failoverMs: longestMs("failoverTime") }),

@@ -87,6 +87,7 @@ const fieldsSchema = strictOptions({
   overload: overloadSchema.optional(),
   failOnLog: logPatternsSchema.optional(),
   ignoreLog: logPatternsSchema.optional(),
+  knownFailures: z.array(z.string().regex(/\w/, "expected the name of a failure")).optional(),
 });
 export type ParsedDefinition = z.output<typeof fieldsSchema>;
 

@@ -233,6 +233,8 @@ export interface SystemDefinition<
   readonly failOnLog?: RegExp | string | readonly (RegExp | string)[];
   /** Log lines that never make a run invalid, such as a known panic. */
   readonly ignoreLog?: RegExp | string | readonly (RegExp | string)[];
+  /** Failures that do not make a run invalid, each by its name as a hunt prints it, or by a part of that name. */
+  readonly knownFailures?: readonly string[];
   /** Defaults for the options of a run. */
   readonly runDefaults?: System["runDefaults"];
   /** Overloads the system once in each run, and adds the `recovery` checker. Default: no overload. */

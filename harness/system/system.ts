@@ -167,6 +167,8 @@ export interface System {
   /** Patterns for log lines that are violations, and for lines that never are. Default: none. */
   readonly failOnLog?: readonly string[];
   readonly ignoreLog?: readonly string[];
+  /** Parts of the names of failure groups that do not make a run invalid. Default: none. */
+  readonly knownFailures?: readonly string[];
   /** The timeout of each client request. Default: 1 second, or more with `--latency`. */
   readonly callTimeoutMs?: number;
   /** The default number of nodes. Default: 5. */

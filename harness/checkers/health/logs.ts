@@ -3,6 +3,7 @@ import { ADMINISTRATIVE_FAULTS, faultRecords } from "../../core/faults/faults.ts
 import type { History } from "../../core/history/history.ts";
 import { type HarnessNote, harnessNotes, notedLines } from "../../core/history/notes.ts";
 import type { Op } from "../../core/history/op.ts";
+import { withoutValues } from "../../core/verdicts/failure-groups.ts";
 import type { NotTested } from "../../core/verdicts/not-tested.ts";
 import type { Finding } from "../../core/verdicts/verdict.ts";
 import type { Checker } from "../checker.ts";
@@ -100,7 +101,7 @@ function findingOf({ anomaly, following, line, node, pattern }: LogNote, { index
     "log-pattern": `a line that matches ${pattern}`,
   }[anomaly];
   const message = [`Node ${node} logged ${what}: ${line}`, ...following].join("\n");
-  return { anomaly, message, ops: [index] };
+  return { anomaly, group: pattern ?? withoutValues(line), message, ops: [index] };
 }
 
 function gapsIn(history: History): readonly NotTested[] {

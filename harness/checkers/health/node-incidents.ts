@@ -1,6 +1,8 @@
 import { type HarnessNote, notedLines } from "../../core/history/notes.ts";
 import type { JsonObject } from "../../core/values/json.ts";
+import type { Finding } from "../../core/verdicts/verdict.ts";
 import type { Checker } from "../checker.ts";
+import { crashGroup } from "./crash-group.ts";
 
 export interface NodeIncidentsOptions {
   /** If true, only a known fault or the node's own code can stop a node, so an unexpected exit is a violation. */
@@ -46,12 +48,24 @@ export function nodeIncidents(options: NodeIncidentsOptions = {}): Checker {
       if (options.isProof !== true && failed === undefined)
         return { valid: "unknown", reason, details };
       const finding = { anomaly: "crash", message: reason, ops: [first.index] };
-      return { valid: false, reason, findings: [finding], details };
+      const findings = options.asserts ? [finding] : crashesIn(exited);
+      return { valid: false, reason, findings, details };
     },
   };
 }
 
 type IncidentNote = Extract<HarnessNote, { note: "incident" }>;
+
+/** The first crash of each group. */
+function crashesIn(exits: readonly (IncidentNote & { index: number })[]): readonly Finding[] {
+  const byGroup = new Map<string, Finding>();
+  for (const { index, message: output, node } of exits) {
+    const group = crashGroup(output);
+    const message = `Node ${node} exited unexpectedly: ${firstLine(output)}`;
+    if (!byGroup.has(group)) byGroup.set(group, { anomaly: "crash", group, message, ops: [index] });
+  }
+  return [...byGroup.values()];
+}
 
 function explanationOf({ node, cause, message }: IncidentNote): readonly JsonObject[] {
   return cause === undefined ? [] : [{ node, cause, message: firstLine(message) }];

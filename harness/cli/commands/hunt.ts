@@ -73,10 +73,10 @@ const huntAndSave = (flags: HuntFlags, workers: WorkerPool) =>
   huntWithProgress(flags, workers, saveAndShrink);
 
 async function huntOnce(flags: HuntFlags): Promise<ExitCode> {
-  const { result, catches, isInterrupted } = await huntForSmallest(flags, huntAndSave);
+  const outcome = await huntForSmallest(flags, huntAndSave);
   const render = flags.run.json ? huntDocument : huntReport;
-  print(render(result, catches));
-  return exitCodeOf(result, isInterrupted);
+  print(render(outcome, flags));
+  return exitCodeOf(outcome.result, outcome.isInterrupted);
 }
 
 /**

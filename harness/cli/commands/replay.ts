@@ -20,7 +20,7 @@ import { openDriver } from "../../run/drivers/open-driver.ts";
 import { keepPatches, simCapabilities } from "../../run/drivers/sim.ts";
 import type { Command } from "../command.ts";
 import { type ExitCode, exitCodeOf, worstExitCode } from "../exit-code.ts";
-import { SHRINK_INTERVAL_S, shrinkLine, startHuntProgress } from "../hunt/hunt-progress.ts";
+import { shrinkLine, startHuntProgress } from "../hunt/hunt-progress.ts";
 import { listenForInterrupts } from "../interrupts.ts";
 import { print, printStatus } from "../output.ts";
 import { printProblems } from "../print-summary.ts";
@@ -102,7 +102,8 @@ async function shrinkTo(
   subject: Subject,
   flags: ReplayFlags,
 ): Promise<Shrunk> {
-  if (run.fingerprint === null) {
+  const { group } = run;
+  if (group === null) {
     throw new UsageError("This run has no violation, so there is nothing to shrink", {
       hint: "Use faultline hunt to find a run with a violation.",
     });
@@ -120,13 +121,12 @@ async function shrinkTo(
     "Stopping with the smallest run so far.",
   );
   const onProgress = (state: ShrinkProgress): void =>
-    progress.show((seconds) => shrinkLine(state, seconds), SHRINK_INTERVAL_S);
-  const { fingerprint } = run;
+    progress.show((seconds) => shrinkLine(state, seconds));
   const { jobs = availableParallelism() } = flags;
-  progress.printStatus(`Reproduced ${fingerprint}. Shrinking ...`);
+  progress.printStatus(`Reproduced ${group}. Shrinking ...`);
   try {
     return await withWorkers({ jobs, subject }, (candidates) =>
-      shrink(plan, fingerprint, simulateOne, budget, { candidates, interrupt, onProgress }),
+      shrink(plan, group, simulateOne, budget, { candidates, interrupt, onProgress }),
     );
   } finally {
     progress.stop();
@@ -164,13 +164,13 @@ function asNewRun(recorded: Plan, out: string): Plan {
 }
 
 function textOf(
-  { fingerprint, hash }: SimulatedRun,
+  { group, hash }: SimulatedRun,
   { sameFingerprint, sameHash }: Comparison,
   kept: SavedRun,
   shrunk: Shrunk | null,
 ): string {
   const lines = [
-    fingerprint === null ? "✓ no violation" : `✗ ${fingerprint}`,
+    group === null ? "✓ no violation" : `✗ ${group}`,
     `  verdict ${sameAs(sameFingerprint)}`,
     `  hash    ${hash}, ${sameAs(sameHash)}`,
     ...(shrunk ? [`  shrunk  ${shrunkText(shrunk)}`] : []),
@@ -196,7 +196,7 @@ function shrunkText(shrunk: Shrunk): string {
 
 function documentOf(
   { planFile, found }: Recording,
-  { fingerprint, hash, verdict }: SimulatedRun,
+  { fingerprint, group, hash, verdict }: SimulatedRun,
   comparison: Comparison,
   kept: SavedRun,
   shrunk: Shrunk | null,
@@ -209,6 +209,7 @@ function documentOf(
     valid,
     reason,
     fingerprint,
+    group,
     hash,
     recorded: found,
     ...comparison,

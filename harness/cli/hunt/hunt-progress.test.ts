@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { NS_PER_MS } from "../../core/ids.ts";
 import type { RunSummary } from "../../hunt/run-summary.ts";
 import { Tally } from "../../hunt/tally.ts";
-import { huntLine, SHRINK_INTERVAL_S, shrinkLine, startHuntProgress } from "./hunt-progress.ts";
+import { huntLine, shrinkLine, startHuntProgress } from "./hunt-progress.ts";
 
 beforeEach(() => {
   vi.useFakeTimers();
@@ -51,7 +51,7 @@ function tallyOf(...runs: readonly Partial<RunSummary>[]): Tally {
   return tally;
 }
 
-test("tutorial: without a terminal, prints a line every ten seconds once the hunt has started", () => {
+test("tutorial: without a terminal, prints lines at growing intervals once the hunt has started", () => {
   const { progress, written } = setUp(false);
   vi.advanceTimersByTime(10_000);
   expect(written).toEqual([]);
@@ -59,21 +59,21 @@ test("tutorial: without a terminal, prints a line every ten seconds once the hun
   progress.show((seconds) => huntLine(tally, seconds));
   vi.advanceTimersByTime(10_000);
   tally.add(1, VALID);
-  vi.advanceTimersByTime(10_000);
+  vi.advanceTimersByTime(110_000);
   expect(written).toEqual([
     " 20 s  1 seed (0/s)  300 events/s  0 violations of 0 kinds  0 unknown  rarest: election 1\n",
-    " 30 s  2 seeds (0/s)  400 events/s  0 violations of 0 kinds  0 unknown  rarest: election 2\n",
+    " 50 s  2 seeds (0/s)  240 events/s  0 violations of 0 kinds  0 unknown  rarest: election 2\n",
   ]);
   progress.stop();
 });
 
-test("shrinking shows what is left every three seconds", () => {
+test("shrinking shows what is left", () => {
   const { progress, written } = setUp(false);
   const state = { pass: "faults", runs: 1_200, events: 0, faults: 4, operations: 1, nodes: 3 };
-  progress.show((seconds) => shrinkLine(state, seconds), SHRINK_INTERVAL_S);
-  vi.advanceTimersByTime(5_000);
+  progress.show((seconds) => shrinkLine(state, seconds));
+  vi.advanceTimersByTime(10_000);
   expect(written).toEqual([
-    "  3 s  shrinking: 4 faults, 1 operation, 3 nodes left after 1,200 runs (pass: faults)\n",
+    " 10 s  shrinking: 4 faults, 1 operation, 3 nodes left after 1,200 runs (pass: faults)\n",
   ]);
   progress.stop();
 });

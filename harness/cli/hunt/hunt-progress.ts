@@ -6,27 +6,24 @@ import { countOf, countText } from "../../report/text/numbers.ts";
 import { harmless } from "../../report/text/visible.ts";
 
 const TICK_MS = 1_000;
-const HUNT_INTERVAL_S = 10;
-export const SHRINK_INTERVAL_S = 3;
+/** In a log, each pause between two lines is three times as long as the last, so that progress does not bury the result. */
+const PAUSE_S = { first: 10, factor: 3, longest: 300 } as const;
 const RAREST = 3;
 
 export interface HuntProgress {
-  /**
-   * Sets the progress line, as a function of the seconds since the start. Null shows none.
-   * @param intervalS the seconds between two lines if the output is not a terminal. Default: 10.
-   */
-  show(line: ((seconds: number) => string) | null, intervalS?: number): void;
+  /** Sets the progress line, as a function of the seconds since the start. Null shows none. */
+  show(line: ((seconds: number) => string) | null): void;
   /** Prints a permanent line above the progress line. */
   printStatus(message: string): void;
   stop(): void;
 }
 
-/** Shows a hunt's progress on stderr: one updating line on a terminal, otherwise a line every few seconds. */
+/** Shows a hunt's progress on stderr: one updating line on a terminal, otherwise lines at growing intervals. */
 export function startHuntProgress(stream: NodeJS.WriteStream, clock: Clock): HuntProgress {
   const isLive = stream.isTTY === true && process.env.TERM !== "dumb" && !process.env.CI;
   const startedNs = clock.now();
   let line: ((seconds: number) => string) | null = null;
-  let intervalS = HUNT_INTERVAL_S;
+  let intervalS: number = PAUSE_S.first;
   let printedAtS = 0;
   const clear = (): void => {
     if (isLive) stream.write("\r\x1b[2K");
@@ -36,15 +33,15 @@ export function startHuntProgress(stream: NodeJS.WriteStream, clock: Clock): Hun
     if (line === null) printedAtS = seconds;
     if (line === null || (!isLive && Math.round(seconds - printedAtS) < intervalS)) return;
     printedAtS = seconds;
+    intervalS = Math.min(PAUSE_S.factor * intervalS, PAUSE_S.longest);
     const text = line(seconds);
     stream.write(isLive ? `\r\x1b[2K${text.slice(0, (stream.columns ?? 80) - 1)}` : `${text}\n`);
   };
   const timer = setInterval(render, TICK_MS);
   timer.unref();
   return {
-    show(next, nextIntervalS = HUNT_INTERVAL_S) {
+    show(next) {
       line = next;
-      intervalS = nextIntervalS;
     },
     printStatus(message) {
       clear();

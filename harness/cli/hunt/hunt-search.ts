@@ -8,7 +8,7 @@ import {
 } from "../../hunt/search-seeds.ts";
 import type { WorkerPool } from "../../hunt/worker-pool.ts";
 import { listenForInterrupts } from "../interrupts.ts";
-import { huntLine, SHRINK_INTERVAL_S, shrinkLine, startHuntProgress } from "./hunt-progress.ts";
+import { huntLine, shrinkLine, startHuntProgress } from "./hunt-progress.ts";
 
 /** Hunts with progress on stderr. Ctrl-C stops after the current runs. Without `bring`, no run is saved. */
 export async function huntWithProgress(
@@ -25,11 +25,11 @@ export async function huntWithProgress(
     interrupt,
     printStatus: progress.printStatus,
     onStart: (tally) => progress.show((seconds) => huntLine(tally, seconds)),
-    onShrinking: (state) =>
-      progress.show((seconds) => shrinkLine(state, seconds), SHRINK_INTERVAL_S),
-    onEnd({ elapsedMs, tally }) {
+    onShrinking: (state) => progress.show((seconds) => shrinkLine(state, seconds)),
+    onEnd({ elapsedMs, finds, tally }) {
       progress.show(null);
-      progress.printStatus(huntLine(tally, elapsedMs / 1_000));
+      if (flags.keepGoing || (finds.length === 0 && !flags.isFollowUp))
+        progress.printStatus(huntLine(tally, elapsedMs / 1_000));
     },
   };
   try {

@@ -52,9 +52,20 @@ export const SERVICE_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
       const { disk, incarnation, machine, name } = target.node;
       const loss = target.node.beforeStop("power-loss");
       const { holds } = end(target, ENDINGS["power-loss"]);
-      const { lost, kept } = disk.losePower(deriveSeed(machine.seed, "power", incarnation));
+      const { lost, kept, oldestLostMs } = disk.losePower(
+        deriveSeed(machine.seed, "power", incarnation),
+      );
       machine.observer.onPowerLost?.(name, lost, kept);
-      return { holds, evidence: { state: "down", lostWrites: lost, keptWrites: kept, ...loss } };
+      return {
+        holds,
+        evidence: {
+          state: "down",
+          lostWrites: lost,
+          keptWrites: kept,
+          ...(lost > 0 && { oldestLostMs }),
+          ...loss,
+        },
+      };
     },
   },
   reset: {

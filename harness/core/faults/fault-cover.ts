@@ -3,13 +3,13 @@ import type { TimeNs } from "../ids.ts";
 import { partitionPoint } from "../values/binary-search.ts";
 import type { FaultWindow } from "./faults.ts";
 
+type Period = Pick<FaultWindow, "fromNs" | "toNs">;
+
 /**
  * Returns a function that tests whether any fault was active during a closed time interval. Each query takes
  * logarithmic time, because an hour-long run has thousands of faults and millions of operations.
  */
-export function faultCover(
-  windows: readonly FaultWindow[],
-): (fromNs: TimeNs, toNs: TimeNs) => boolean {
+export function faultCover(windows: readonly Period[]): (fromNs: TimeNs, toNs: TimeNs) => boolean {
   const stretches = merged(windows);
   let place = 0;
   const endsBefore = (at: number, timeNs: TimeNs) => (stretches[at] as Interval).toNs < timeNs;
@@ -53,7 +53,7 @@ interface Interval {
 }
 
 /** Merges overlapping windows, in time order. */
-function merged(windows: readonly FaultWindow[]): readonly Interval[] {
+function merged(windows: readonly Period[]): readonly Interval[] {
   const stretches: Interval[] = [];
   for (const { fromNs, toNs } of windows.toSorted((a, b) => a.fromNs - b.fromNs)) {
     const endNs = toNs ?? Number.POSITIVE_INFINITY;

@@ -82,6 +82,8 @@ export const planSchema = z
     failOnLog: z.array(logPatternSchema).readonly().exactOptional(),
     /** Patterns for log lines that are never violations. Default: none. */
     ignoreLog: z.array(logPatternSchema).readonly().exactOptional(),
+    /** Parts of the names of failure groups that do not make the run invalid. Default: none. */
+    knownFailures: z.array(z.string()).readonly().exactOptional(),
     /** The models that the user requires. Default: the system's claims. */
     consistencyModels: z
       .array(z.enum([...CONSISTENCY_MODELS, ...TRANSACTION_MODELS]))

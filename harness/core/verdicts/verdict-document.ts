@@ -32,6 +32,8 @@ export interface VerdictDocument {
   readonly reason: string;
   /** What the run did not exercise. Absent in files of older versions. */
   readonly notTested?: readonly NotTested[];
+  /** The failures that occurred and are listed as known, by the names of their groups. Absent if there were none. */
+  readonly knownFailures?: readonly string[];
   readonly seed: number;
   readonly system: string;
   readonly workload: string;

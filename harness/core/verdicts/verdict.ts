@@ -22,6 +22,8 @@ export interface Finding {
   readonly anomaly: string;
   /** A more specific common name, such as `lost update` for some `G-single` anomalies. */
   readonly called?: string;
+  /** Tells different failures with this anomaly apart, such as the error and the line of a crash. The same in every run. */
+  readonly group?: string;
   /** A short definition of the anomaly. Absent for system-specific anomalies. */
   readonly meaning?: string;
   /** The explanation, one step per line. */

@@ -10,6 +10,7 @@ import type { Simulate, Simulated } from "./simulated.ts";
 export const candidateResultSchema = z
   .object({
     fingerprint: z.string().nullable(),
+    group: z.string().nullish(),
     eventCount: z.number(),
     /** When the violation became visible. Null if there is none, or if its time is unknown. */
     violatedAtMs: z.number().nullable(),
@@ -52,8 +53,13 @@ export async function runCandidate(plan: Plan, run: Simulate): Promise<Candidate
 }
 
 export function resultOf(run: Simulated): CandidateResult {
-  const { fingerprint, eventCount } = run;
-  return { fingerprint, eventCount, violatedAtMs: fingerprint === null ? null : violatedAtMs(run) };
+  const { fingerprint, group, eventCount } = run;
+  return {
+    fingerprint,
+    group,
+    eventCount,
+    violatedAtMs: fingerprint === null ? null : violatedAtMs(run),
+  };
 }
 
 /** The time of the invariant failure, or the earliest end of a counterexample. */

@@ -3,6 +3,7 @@ import type { Schedule } from "../../core/faults/schedule.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { random } from "../../core/random.ts";
 import { normalizePlan } from "../../run/normalize-schedule.ts";
+import { shows } from "../fingerprint.ts";
 import type { CandidateResult, CandidateRunner } from "./candidate.ts";
 import type { Simulate, Simulated } from "./simulated.ts";
 import { countsOf, isSmaller, sizeOf } from "./size.ts";
@@ -150,7 +151,7 @@ export class Search {
         const result = await running;
         this.#runs++;
         this.#events += result.eventCount;
-        const isKept = result.fingerprint === fingerprint;
+        const isKept = shows(result, fingerprint);
         if (isKept) this.#keep(plan, result);
         else this.#failed.add(key);
         onRun();

@@ -45,16 +45,16 @@ export function shrinkBudget({ system }: Subject): ShrinkBudget {
 
 /** Shrinks a failing run and saves the result. Failure is returned, not thrown: the original is still useful. */
 export async function shrinkRun(
-  { plan, fingerprint }: SavedRun,
+  { plan, group }: SavedRun,
   { out, clock, subject, ...options }: ShrinkRunOptions,
 ): Promise<ShrunkRun> {
-  if (fingerprint === null) return { kind: "failed", why: "the run has no violation" };
+  if (group === null) return { kind: "failed", why: "the run has no violation" };
   const startedNs = clock.now();
   const removePatches = await keepPatches(subject.system);
   try {
     const simulateOne = (candidate: Plan) => simulate(candidate, { subject });
     const budget = { ...shrinkBudget(subject), patience: HUNT_PATIENCE };
-    const shrunk = await shrink(plan, fingerprint, simulateOne, budget, options);
+    const shrunk = await shrink(plan, group, simulateOne, budget, options);
     const elapsedMs = (clock.now() - startedNs) / NS_PER_MS;
     // A new start time gives the shrunk run its own folder, next to the original.
     const smaller = { ...shrunk.plan, startedAt: new Date().toISOString() };

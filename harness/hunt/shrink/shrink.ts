@@ -1,6 +1,7 @@
 import { HarnessError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { normalizePlan } from "../../run/normalize-schedule.ts";
+import { shows } from "../fingerprint.ts";
 import { scheduleOf } from "../replay/schedule-of.ts";
 import { type CandidateRunner, resultOf, runCandidate } from "./candidate.ts";
 import { dropClients, dropFaults, dropOperations, pairFaults } from "./contents.ts";
@@ -105,6 +106,7 @@ const MAX_RETRIES = Math.max(...STAGES.map(({ retries }) => retries));
  *
  * A candidate that does not fail is retried with other noise seeds. Removing one message changes all later timing, so
  * the violation usually disappears by chance rather than because the removed part was needed.
+ * @param fingerprint or the name of a group, to keep the more specific failure.
  * @param simulate must return the same run for the same plan.
  * @throws HarnessError if the plan does not reproduce the fingerprint, or its runs differ.
  */
@@ -154,7 +156,7 @@ export async function shrink(
 async function begin(plan: Plan, options: SearchOptions): Promise<Search> {
   const { fingerprint, simulate } = options;
   const original = await simulate(plan);
-  if (original.fingerprint !== fingerprint) throw notReproducedError(fingerprint, original);
+  if (!shows(original, fingerprint)) throw notReproducedError(fingerprint, original);
   if (plan.schedule !== null && !plan.schedule.generatesOperations)
     return new Search(options, normalizePlan(plan), resultOf(original), 1);
   const schedule = scheduleOf(original.history, plan);
@@ -162,8 +164,7 @@ async function begin(plan: Plan, options: SearchOptions): Promise<Search> {
     const noiseSeed = attempt === 0 ? plan.noiseSeed : otherNoise(plan.noiseSeed, attempt);
     const explicit = normalizePlan({ ...plan, schedule, noiseSeed });
     const run = await simulate(explicit);
-    if (run.fingerprint === fingerprint)
-      return new Search(options, explicit, resultOf(run), attempt + 2);
+    if (shows(run, fingerprint)) return new Search(options, explicit, resultOf(run), attempt + 2);
   }
   throw new HarnessError(
     `Replaying the run as an explicit schedule does not reproduce ${fingerprint}`,
@@ -181,7 +182,7 @@ async function verified(
   const first = await simulate(plan);
   const second = await simulate(plan);
   for (const run of [first, second])
-    if (run.fingerprint !== fingerprint) throw notReproducedError(fingerprint, run);
+    if (!shows(run, fingerprint)) throw notReproducedError(fingerprint, run);
   if (first.hash !== second.hash)
     throw new HarnessError(`Two runs of the same plan differ: ${first.hash} and ${second.hash}`, {
       hint: "The system or the harness is not deterministic. Use --check-determinism to find where.",
@@ -190,7 +191,7 @@ async function verified(
 }
 
 function notReproducedError(fingerprint: string, run: Simulated): HarnessError {
-  const found = run.fingerprint ?? "no violation";
+  const found = run.group ?? run.fingerprint ?? "no violation";
   return new HarnessError(`Expected the plan to reproduce ${fingerprint}, but found ${found}`, {
     hint: "Either the plan comes from another version of Faultline or the system, or the run is not deterministic.",
   });

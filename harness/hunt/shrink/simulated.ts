@@ -8,6 +8,8 @@ export interface Simulated {
   readonly verdict: Pick<VerdictDocument, "checkers">;
   /** The violation's fingerprint, or null if there is no violation. */
   readonly fingerprint: string | null;
+  /** The name of the violation's group. Default: none. */
+  readonly group?: string | null;
   /** A hash of all events. Equal plans give equal hashes. */
   readonly hash: string;
   readonly eventCount: number;

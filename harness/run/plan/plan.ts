@@ -64,6 +64,7 @@ export function planOf(
   const workload = ownWorkload
     ? understood(ownWorkload, system).name
     : workloadOf(flags, system, settings);
+  const knownFailures = [...new Set([...(system.knownFailures ?? []), ...flags.knownFailures])];
   return {
     schema: 1,
     system: system.name,
@@ -82,6 +83,7 @@ export function planOf(
     ...thresholdsOf(flags),
     ...invariantsOf(flags),
     ...logPatternsOf(flags, system),
+    ...(knownFailures.length > 0 && { knownFailures }),
     ...(flags.topology === undefined ? {} : { topology: flags.topology }),
     ...modelsToStore(flags, system, settings, workload, serverVersion),
     rate: flags.rate,

@@ -22,6 +22,7 @@ export function createDisk(machine: Machine, projectFolder: string, latencyMs = 
     visible: [projectFolder],
     folders: [machine.dataFolder],
     nowMs: () => machine.wallClockMs(),
+    steadyUs: () => machine.nowUs(),
   });
   const syncTimes = new SyncTimes(machine.seed, machine.node);
   return Object.assign(volume, {

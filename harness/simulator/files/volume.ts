@@ -17,6 +17,8 @@ export interface VolumeOptions {
   readonly folders: readonly string[];
   /** The wall clock, for the modification times of directories. Default: they never change. */
   readonly nowMs?: () => number;
+  /** A clock that no fault skews, for the age of lost changes. Default: no time passes. */
+  readonly steadyUs?: () => number;
 }
 
 /** A name in a directory, and what it refers to. */
@@ -49,9 +51,10 @@ export class Volume {
   readonly #writeListeners = new Set<WriteListener>();
   readonly #dirty = new Set<File>();
   readonly #changedPaths = new Set<string>();
+  /** When each change was made, by its sequence number. */
+  readonly #changedAtUs: number[] = [0];
   #root = new Directory(0o755);
   #journal: JournalRecord[] = [];
-  #sequence = 0;
   #createdCount = 0;
 
   constructor(options: VolumeOptions) {
@@ -71,10 +74,11 @@ export class Volume {
   }
 
   /** Keeps a random prefix of the unsynced changes of each file, and of the unsynced changes of directory entries. */
-  losePower(seed: Seed): LostWrites {
+  losePower(seed: Seed): LostWrites & { readonly oldestLostMs: number } {
     const rng = random(seed, "lost-writes");
     let kept = keptCount(this.#journal.length, rng);
     let [lost, torn] = [this.#journal.length - kept, 0];
+    let oldest = this.#journal[kept]?.sequence ?? Infinity;
     for (const { before } of this.#journal.slice(kept).reverse())
       for (const entry of before) setEntry(entry, entry.inode);
     for (const file of this.#dirty) {
@@ -82,10 +86,17 @@ export class Volume {
       lost += loss.lost;
       kept += loss.kept;
       torn += Number(loss.isTorn);
+      oldest = Math.min(oldest, loss.firstLost ?? Infinity);
     }
     this.#journal = [];
     this.#dirty.clear();
-    return { lost, kept, torn };
+    const nowUs = this.#options.steadyUs?.() ?? 0;
+    return {
+      lost,
+      kept,
+      torn,
+      oldestLostMs: (nowUs - (this.#changedAtUs[oldest] ?? nowUs)) / 1_000,
+    };
   }
 
   /** Discards everything that the node wrote, as if the disk were replaced. Returns the paths that it had created. */
@@ -176,19 +187,19 @@ export class Volume {
   write(file: File, position: number, bytes: Uint8Array): void {
     if (bytes.length === 0) return;
     if (this.isFull && position + bytes.length > file.size) throw new Errno("ENOSPC");
-    file.write(position, bytes, ++this.#sequence);
+    file.write(position, bytes, this.#nextSequence());
     this.#wrote(file, false);
   }
 
   truncate(file: File, size: number): void {
     if (size === file.size) return;
-    file.truncate(size, ++this.#sequence);
+    file.truncate(size, this.#nextSequence());
     this.#wrote(file, true);
   }
 
   /** Starts a sync and returns the function that completes it. Changes made in between stay unsynced. */
   startSync(inode: Inode): () => void {
-    const sequence = this.#sequence;
+    const sequence = this.#changedAtUs.length - 1;
     return () => {
       const last = this.#journal.findLastIndex(
         (record) =>
@@ -202,9 +213,13 @@ export class Volume {
     };
   }
 
+  #nextSequence(): number {
+    return this.#changedAtUs.push(this.#options.steadyUs?.() ?? 0) - 1;
+  }
+
   #record(before: readonly Entry[], created: Inode | null): void {
     for (const { parent } of before) parent.mtimeMs = this.#options.nowMs?.() ?? parent.mtimeMs;
-    this.#journal.push({ sequence: ++this.#sequence, before, created });
+    this.#journal.push({ sequence: this.#nextSequence(), before, created });
   }
 
   #wrote(file: File, replaces: boolean): void {

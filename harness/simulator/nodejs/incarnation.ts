@@ -75,8 +75,12 @@ export interface NodeDisk {
   reveal(path: string): void;
   /** Creates a durable file before the first start. */
   install(path: string, content: string): void;
-  /** Called after the process has exited. Returns the numbers of unsynced writes that were discarded and kept. */
-  losePower(seed: Seed): { readonly lost: number; readonly kept: number };
+  /** Called after the process has exited. Returns the numbers of unsynced writes that were discarded and kept, and the age of the oldest discarded one. */
+  losePower(seed: Seed): {
+    readonly lost: number;
+    readonly kept: number;
+    readonly oldestLostMs: number;
+  };
   /** While set, writes fail with ENOSPC. */
   isFull: boolean;
   /** Reports each write that is not yet synced. Returns a function that removes the listener. */

@@ -1,0 +1,35 @@
+import type { Finding } from "./verdict.ts";
+
+/**
+ * Names the failure that a finding shows, in the same way in every run: `checker/anomaly`, and then the finding's
+ * `group` if it has one. An example is `nodes/crash: TypeError: x is not a function at api.mjs:14`.
+ */
+export function groupName(checker: string, finding?: Pick<Finding, "anomaly" | "group">): string {
+  const { anomaly = "invalid", group } = finding ?? {};
+  // The anomaly of a failed `always` is the user's message.
+  const kind = `${checker}/${/\s/.test(anomaly) ? withoutValues(anomaly) : anomaly}`;
+  return group === undefined ? kind : `${kind}: ${group}`;
+}
+
+/** Whether an entry of `knownFailures` occurs in a group's name, as whole words. A `*` in the entry matches any text. */
+export function isListedAs(entry: string, name: string): boolean {
+  const pattern = entry.replace(/[\\^$.|?+()[\]{}]/g, "\\$&").replace(/\*+/g, ".*");
+  return new RegExp(`(?:^|\\b|(?=\\W))${pattern}(?:$|\\b|(?<=\\W))`).test(name);
+}
+
+const MAX_CHARS = 120;
+const VALUES = [
+  /"(?:[^"\\]|\\.)*"/g,
+  // A name such as `property 'id'` says more about the bug than about the run.
+  /(?<!\w|reading |setting |property )'[^']*'(?!\w)/g,
+  /\[(?![A-Z_]{4,}\]).*\]|\{.*\}/g,
+  /-?(?:\w+[-.:/])*\w*\d\w*(?:[-.:/]\w+)*/g,
+  /\*(?:[, ]+\*)+/g,
+];
+
+/** The first line of a message, with `*` in place of what varies between runs: numbers, ids, quoted text and lists. */
+export function withoutValues(message: string): string {
+  const [line = ""] = message.trim().slice(0, 2_000).split("\n");
+  const general = VALUES.reduce((text, value) => text.replace(value, "*"), line);
+  return general.slice(0, MAX_CHARS).trim();
+}

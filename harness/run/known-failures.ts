@@ -1,0 +1,41 @@
+import { namedReason } from "../checkers/findings.ts";
+import { groupName, isListedAs } from "../core/verdicts/failure-groups.ts";
+import type { CheckerResult } from "../core/verdicts/verdict.ts";
+
+type Results = Readonly<Record<string, CheckerResult>>;
+
+/**
+ * Removes the findings that the user has listed as known, so that only new ones decide the verdict.
+ * @returns also the names of the groups that were removed.
+ */
+export function withoutKnownFailures(
+  all: Results,
+  entries: readonly string[] = [],
+): { readonly results: Results; readonly known: readonly string[] } {
+  const known = new Set<string>();
+  const isNew = (name: string): boolean => {
+    if (entries.some((entry) => isListedAs(entry, name))) known.add(name);
+    return !known.has(name);
+  };
+  const results = { ...all };
+  for (const [checker, result] of Object.entries(all)) {
+    if (result.valid !== false) continue;
+    const { findings = [], lostWrites: _, ...rest } = result;
+    const left = findings.filter((finding) => isNew(groupName(checker, finding)));
+    if (findings.length === 0 ? isNew(groupName(checker)) : left.length === findings.length)
+      continue;
+    results[checker] =
+      left.length > 0
+        ? { ...rest, findings: left, reason: namedReason(left) }
+        : { ...rest, valid: true, reason: `A known failure occurred: ${result.reason}` };
+  }
+  const { availability } = results;
+  if (availability?.valid === false && [...known].some(stopsTheSystem))
+    results.availability = { valid: "unknown", reason: `${availability.reason}` };
+  return { results, known: [...known] };
+}
+
+/** Whether a failure of this group explains why the system served no more requests in the run. */
+export function stopsTheSystem(group: string): boolean {
+  return /^(nodes|invariants|availability)\//.test(group);
+}
