@@ -1,10 +1,17 @@
 import { displayFaultName } from "../../api/compat/old-names.ts";
 import { UsageError } from "../../core/errors.ts";
-import type { ScheduledFault } from "../../core/faults/schedule.ts";
+import { type FaultWindow, faultWindows } from "../../core/faults/faults.ts";
+import { NS_PER_MS } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
-import { faultsIn, withFaults, withLeaderTargets } from "../../hunt/live/live-plans.ts";
+import {
+  faultsIn,
+  longestHealMs,
+  withFaults,
+  withLeaderTargets,
+} from "../../hunt/live/live-plans.ts";
 import { type LiveFailure, LiveRunner } from "../../hunt/live/live-runner.ts";
 import { type LiveShrunk, shrinkLive } from "../../hunt/live/shrink-live.ts";
+import { momentsOf } from "../../hunt/live/suspects.ts";
 import type { Candidate } from "../../hunt/live/trials.ts";
 import type { Recording } from "../../hunt/replay/recording.ts";
 import type { Subject } from "../../hunt/subject.ts";
@@ -21,7 +28,7 @@ import { LIVE_SHRINK_SECONDS, type ReplayFlags } from "./replay-flags.ts";
 type Tried = Candidate<LiveFailure>;
 
 /** Why the search ended. */
-type End = "complete" | "budget" | "interrupt";
+type End = LiveShrunk<LiveFailure>["end"] | "interrupt";
 
 /** @throws UsageError unless the recording has a violation and the faults that led to it. */
 export function assertShrinkable({ found, history, plan, planFile }: Recording): void {
@@ -52,35 +59,43 @@ export async function shrinkOnNodes(
   // Invariants are checked only in the simulator, so real nodes show the same bug as another violation.
   const fingerprint =
     recording.plan.driver === "sim" ? null : (recording.found?.fingerprint ?? null);
-  const runner = new LiveRunner({ driver, subject, out, fingerprint, printStatus });
+  const runner = new LiveRunner({ driver, subject, out, fingerprint });
   const interrupts = listenForInterrupts(
     printStatus,
     "Stopping, and keeping the smallest run so far.",
   );
   const usesKeys = hasKeys(recording);
-  const sizeOf = (it: Plan): string => sizeText(it, usesKeys);
+  const { found, history } = recording;
+  const sizeOf = (it: Plan, injected?: number): string => sizeText(it, usesKeys, injected);
+  const from = sizeOf(plan, history ? faultWindows(history).length : undefined);
+  const unknowns: string[] = [];
   const startMs = performance.now();
   const elapsedMs = (): number => performance.now() - startMs;
   try {
-    printStatus(`Shrinking for up to ${seconds(budgetMs)}, from ${sizeOf(plan)}.`);
+    printStatus(`Shrinking for up to ${seconds(budgetMs)}, from ${from}.`);
     const shrunk = await shrinkLive({
       originals: [withLeaderTargets(plan, recording), plan],
       usesKeys,
-      run: (candidate, stop) => runner.run(candidate, stop),
+      momentsMs: history ? momentsOf(recording, found?.fingerprint ?? "", history) : [],
+      healMs: history ? longestHealMs(history) : 0,
+      async run(tried, stop) {
+        const { injected, outcome, text } = await runner.run(tried, stop);
+        if (stop.aborted) return outcome;
+        if (outcome === "unknown") unknowns.push(text);
+        printStatus(`${seconds(elapsedMs()).padStart(6)}  ${sizeOf(tried, injected)}: ${text}`);
+        return outcome;
+      },
       stop: AbortSignal.any([interrupts.signal, AbortSignal.timeout(budgetMs)]),
       leftMs: () => budgetMs - elapsedMs(),
       maxRuns: shrinkRuns,
-      onRun({ plan: tried }, hasFailed) {
-        const outcome = hasFailed ? "fails" : "does not fail";
-        printStatus(`${seconds(elapsedMs()).padStart(6)}  ${sizeOf(tried)}: ${outcome}`);
-      },
-      onSmallest: (it) => printStatus(`Smallest so far: ${sizeOf(it.plan)}; ${rateText(it)}.`),
+      onSmallest: (it) =>
+        printStatus(`Smallest so far: ${sizeOf(it.plan, injectedIn(it).length)}; ${rateText(it)}.`),
     });
-    const end = interrupts.signal.aborted ? "interrupt" : shrunk.isComplete ? "complete" : "budget";
+    const end = interrupts.signal.aborted ? "interrupt" : shrunk.end;
     const failure = shrunk.smallest?.failure;
     const kept = failure ? await runner.keep(failure) : null;
-    const result = { ...shrunk, end, kept, runner, tookMs: elapsedMs() } as const;
-    print(json ? asJson(documentOf(recording, result)) : textOf(result, sizeOf));
+    const result = { ...shrunk, end, kept, runner, unknowns, tookMs: elapsedMs() } as const;
+    print(json ? asJson(documentOf(recording, result)) : textOf(result, from, sizeOf));
     if (kept) printProblems(kept.verdict);
     return kept ? 1 : end === "interrupt" ? 130 : 2;
   } finally {
@@ -89,39 +104,59 @@ export async function shrinkOnNodes(
   }
 }
 
-interface Result extends LiveShrunk<LiveFailure> {
+interface Result extends Omit<LiveShrunk<LiveFailure>, "end"> {
   readonly end: End;
   /** A failed run of the smallest plan. */
   readonly kept: RunData | null;
   readonly runner: Pick<LiveRunner, "fingerprint" | "others">;
+  /** Why each unknown run was unknown. */
+  readonly unknowns: readonly string[];
   readonly tookMs: number;
 }
 
 const ENDS: Readonly<Record<End, string>> = {
   complete: "nothing more could be removed",
   budget: "the budget ran out, so a smaller run may exist (raise --shrink-time)",
+  unknown: "some candidates were always UNKNOWN, so a smaller run may exist",
   interrupt: "interrupted, so a smaller run may exist",
 };
 
-function textOf(result: Result, sizeOf: (plan: Plan) => string): string {
-  const { end, kept, original, runner, runs, smallest, tookMs } = result;
-  const others = runner.others.size > 0 ? [`  others  ${[...runner.others].join(", ")}`] : [];
+function textOf(
+  result: Result,
+  from: string,
+  sizeOf: (plan: Plan, injected: number) => string,
+): string {
+  const { end, kept, original, runner, runs, smallest, tookMs, unknowns, withoutFaults } = result;
+  const others = [
+    ...(runner.others.size > 0 ? [`  others  ${[...runner.others].join(", ")}`] : []),
+    ...unknowns
+      .slice(-1)
+      .map(
+        (last) =>
+          `  ignored ${countOf(unknowns.length, "run")} without a result. The last: ${last}`,
+      ),
+  ];
+  const hint =
+    2 * unknowns.length > runs
+      ? "Most runs had no result. Fix the cause of that first."
+      : "Shrinking needs a run that fails in about a third of its replays. Try another failed run.";
   if (smallest === null || kept === null)
     return linesOf([
       `? ${runner.fingerprint ?? "A violation"} did not occur in ${countOf(runs, "replay")}, so nothing was shrunk`,
       ...others,
-      ...(end === "interrupt"
-        ? []
-        : [
-            "  hint    Shrinking needs a run that fails in about a third of its replays. Try another failed run.",
-          ]),
+      ...(end === "interrupt" ? [] : [`  hint    ${hint}`]),
     ]);
-  const faults = faultsIn(smallest.plan);
+  const faults = injectedIn(smallest);
   return linesOf([
     `✗ ${runner.fingerprint}: ${countOf(faults.length, "fault")}, ${rateText(smallest)}`,
-    `  from    ${sizeOf(original.plan)}; ${rateText(original)}`,
-    `  to      ${sizeOf(smallest.plan)}`,
+    `  from    ${from}${original.runs > 0 ? `; ${rateText(original)}` : ""}`,
+    `  to      ${sizeOf(smallest.plan, faults.length)}`,
     ...faults.map((fault) => `  fault   ${faultText(fault)}`),
+    ...(withoutFaults
+      ? [
+          `  note    Without any fault, it also ${rateText(withoutFaults)}. If the final check reads too early, set finalCheck.within.`,
+        ]
+      : []),
     `  search  ${countOf(runs, "run")} in ${seconds(tookMs)}; ${ENDS[end]}`,
     ...others,
     `  reason  ${kept.verdict.reason}`,
@@ -130,7 +165,7 @@ function textOf(result: Result, sizeOf: (plan: Plan) => string): string {
   ]);
 }
 
-function documentOf({ found, planFile }: Recording, result: Result): object {
+function documentOf({ found, history, planFile }: Recording, result: Result): object {
   const { end, kept, original, runner, runs, smallest } = result;
   return {
     schema: 1,
@@ -141,9 +176,11 @@ function documentOf({ found, planFile }: Recording, result: Result): object {
     recorded: found,
     otherFingerprints: [...runner.others],
     folder: kept?.runFolder ?? null,
-    original: factsOf(original),
+    withoutFaults: result.withoutFaults ? factsOf(result.withoutFaults, []) : null,
+    unknownRuns: result.unknowns.length,
+    original: factsOf(original, history ? faultWindows(history) : faultsIn(original.plan)),
     shrunk: smallest && {
-      ...factsOf(smallest),
+      ...factsOf(smallest, injectedIn(smallest)),
       plan: `${kept?.runFolder}/plan.json`,
       runs,
       isMinimal: end === "complete",
@@ -152,10 +189,15 @@ function documentOf({ found, planFile }: Recording, result: Result): object {
   };
 }
 
-function factsOf({ failures, plan, runs }: Tried): object {
+function factsOf({ failures, plan, runs }: Tried, injected: readonly unknown[]): object {
   const { concurrency: clients, keyCount: keys, nodes, timeLimitMs } = plan;
-  const faults = faultsIn(plan).length;
-  return { faults, keys, clients, nodes: nodes.length, timeLimitMs, replays: runs, failures };
+  const counts = { faults: injected.length, plannedFaults: faultsIn(plan).length };
+  return { ...counts, keys, clients, nodes: nodes.length, timeLimitMs, replays: runs, failures };
+}
+
+/** The faults that took effect in the candidate's failed run. A planned fault can be skipped, or be overdue. */
+function injectedIn({ failure }: Tried): readonly FaultWindow[] {
+  return failure ? faultWindows(failure.execution.history) : [];
 }
 
 /** Transactions name their keys in the value. */
@@ -165,9 +207,11 @@ function hasKeys({ history }: Recording): boolean {
   );
 }
 
-function sizeText(plan: Plan, usesKeys: boolean): string {
+function sizeText(plan: Plan, usesKeys: boolean, injected?: number): string {
+  const planned = faultsIn(plan).length;
+  const isAsPlanned = injected === undefined || injected === planned;
   return [
-    countOf(faultsIn(plan).length, "fault"),
+    isAsPlanned ? countOf(planned, "fault") : `${countOf(injected, "fault")} (${planned} planned)`,
     ...(usesKeys ? [countOf(plan.keyCount, "key")] : []),
     countOf(plan.concurrency, "client"),
     seconds(plan.timeLimitMs, 1),
@@ -178,9 +222,10 @@ function rateText({ failures, runs }: Tried): string {
   return `fails in ${failures} of ${countOf(runs, "run")}`;
 }
 
-function faultText({ fault, startAtMs, stopAtMs, value }: ScheduledFault): string {
-  const times = `${seconds(startAtMs, 1)} to ${seconds(stopAtMs, 1)}`;
-  return `${displayFaultName(fault)} from ${times}: ${JSON.stringify(value)}`;
+function faultText({ description, fault, fromNs, target, toNs }: FaultWindow): string {
+  const to = toNs === null ? "the end" : seconds(toNs / NS_PER_MS, 1);
+  const aim = target === "explicit" ? "" : ` (${target})`;
+  return `${displayFaultName(fault)}${aim} from ${seconds(fromNs / NS_PER_MS, 1)} to ${to}: ${description}`;
 }
 
 function seconds(ms: number, digits = 0): string {

@@ -3,6 +3,7 @@ import { faultRecords } from "../../core/faults/faults.ts";
 import type { ScheduledFault } from "../../core/faults/schedule.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Op } from "../../core/history/op.ts";
+import { NS_PER_MS } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import type { Json } from "../../core/values/json.ts";
 import { type FaultOptions, faultOptionsSchema } from "../../nemesis/fault-options.ts";
@@ -49,13 +50,16 @@ export function withLeaderTargets(plan: Plan, { history, plan: recorded }: Recor
   return withFaults(plan, faults);
 }
 
-/** Shortens each period without a fault to at most `quietMs`. The recovery period at the end is kept. */
-export function withoutIdleTime(plan: Plan, quietMs: number): Plan {
+/**
+ * Shortens each period without a fault to at most `quietMs`. The recovery period at the end is kept.
+ * @param healMs is not idle time. A fault whose whole duration passes while the one before it heals is not injected.
+ */
+export function withoutIdleTime(plan: Plan, quietMs: number, healMs = 0): Plan {
   let removedMs = 0;
   let busyUntilMs = 0;
   const faults = faultsIn(plan).map((each) => {
     removedMs += Math.max(0, each.startAtMs - busyUntilMs - quietMs);
-    busyUntilMs = Math.max(busyUntilMs, endMs(each));
+    busyUntilMs = Math.max(busyUntilMs, endMs(each) + healMs);
     const startAtMs = Math.round(each.startAtMs - removedMs);
     return { ...each, startAtMs, stopAtMs: startAtMs + Math.ceil(each.stopAtMs - each.startAtMs) };
   });
@@ -63,19 +67,12 @@ export function withoutIdleTime(plan: Plan, quietMs: number): Plan {
   return withFaults({ ...plan, timeLimitMs: shortestMs }, faults);
 }
 
-/** The `count` faults that are closest to a moment. A fault that starts later counts as farther away than all others. */
-export function nearest(
-  faults: readonly ScheduledFault[],
-  atMs: number,
-  count: number,
-): readonly ScheduledFault[] {
-  const distanceOf = (it: ScheduledFault): number =>
-    it.startAtMs > atMs + LATE_MS ? it.startAtMs : Math.max(0, atMs - endMs(it));
-  return faults.toSorted((a, b) => distanceOf(a) - distanceOf(b)).slice(0, count);
+/** The longest time that healing a fault took in a run, such as the start of a killed node. */
+export function longestHealMs(history: History): number {
+  const heals = faultRecords(history).filter(({ record }) => record.phase === "stop");
+  const times = heals.map(({ op }) => op.time - (invocationOf(op, history) ?? op).time);
+  return Math.ceil(Math.max(0, ...times) / NS_PER_MS);
 }
-
-/** A crash can lose a write that was acknowledged shortly before. */
-const LATE_MS = 300;
 
 /** A process fault records its options in its effect. Those of other faults, such as a latency, are in the invocation. */
 function optionsIn(value: Json | undefined): FaultOptions | undefined {
@@ -98,7 +95,7 @@ function lastEndMs(faults: readonly ScheduledFault[]): number {
 }
 
 /** An admin operation is undone only at the end of the run, so its stop time says nothing about its duration. */
-function endMs(fault: ScheduledFault): number {
+export function endMs(fault: ScheduledFault): number {
   return isAdmin(fault) ? fault.startAtMs + ADMIN_MS : fault.stopAtMs;
 }
 

@@ -1,9 +1,7 @@
 import { mkdtempSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { HarnessError, messageOf, UsageError } from "../../core/errors.ts";
-import type { History } from "../../core/history/history.ts";
-import { notedLines } from "../../core/history/notes.ts";
-import { NS_PER_MS } from "../../core/ids.ts";
+import { faultWindows } from "../../core/faults/faults.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import { makeFolder } from "../../history/files.ts";
@@ -16,13 +14,22 @@ import { createRunFolder, type RunFolder } from "../../run/folder/run-folder.ts"
 import { fingerprintOf } from "../fingerprint.ts";
 import { commandToReplay } from "../replay/command-to-replay.ts";
 import { caseFor, type Subject } from "../subject.ts";
-import type { Failure } from "./trials.ts";
+import { momentsOf } from "./suspects.ts";
+import type { Failure, Outcome } from "./trials.ts";
 
 /** A failed run on real nodes, whose folder is temporary. */
 export interface LiveFailure extends Failure {
   readonly plan: Plan;
   readonly folder: RunFolder;
   readonly execution: Execution;
+}
+
+export interface LiveRun {
+  readonly outcome: Outcome<LiveFailure>;
+  /** The verdict, with the violation or the reason why it is unknown. */
+  readonly text: string;
+  /** The number of faults that took effect. */
+  readonly injected: number;
 }
 
 export interface LiveRunnerOptions {
@@ -32,7 +39,6 @@ export interface LiveRunnerOptions {
   readonly out: string;
   /** The violation to look for. Null: the first one that a run shows. */
   readonly fingerprint: string | null;
-  readonly printStatus: (message: string) => void;
 }
 
 /** Runs plans on real nodes, in a temporary folder, and looks for one violation. */
@@ -53,27 +59,36 @@ export class LiveRunner {
     process.once("exit", this.close);
   }
 
-  /** @throws if the first run cannot start. Later, such a run counts as one that did not fail. */
-  async run(given: Plan, interrupt: AbortSignal): Promise<LiveFailure | null> {
-    const { driver, out, printStatus, subject } = this.#options;
+  /** @throws if the first run cannot start. Later, such a run is unknown. */
+  async run(given: Plan, interrupt: AbortSignal): Promise<LiveRun> {
+    const { driver, out, subject } = this.#options;
     const started = { ...given, startedAt: new Date().toISOString() };
     const plan = { ...started, reproduce: `${commandToReplay(started, out)} --on ${given.driver}` };
     const folder = createRunFolder(this.#scratch, plan);
+    let run: LiveRun = { outcome: "unknown", text: "interrupted", injected: 0 };
     try {
       const testCase = caseFor(plan, subject);
       const quiet = { onOp() {}, onPhase() {}, log() {} };
       const execution = await execute({ testCase, driver, folder, interrupt, ...quiet });
       this.#hasRun = true;
       const { history } = execution;
-      const lines = interrupt.aborted ? null : this.#linesOf(await analyze(history, testCase));
-      if (lines !== null) return { plan, folder, execution, atMs: violatedAtMs(lines, history) };
+      if (!interrupt.aborted) {
+        const verdict = await analyze(history, testCase);
+        const { outcome, text } = this.#outcomeOf(verdict);
+        const injected = faultWindows(history).length;
+        if (outcome === "failed") {
+          const momentsMs = momentsOf(verdict, this.fingerprint ?? "", history);
+          return { outcome: { plan, folder, execution, momentsMs }, text, injected };
+        }
+        run = { outcome, text, injected };
+      }
     } catch (thrown) {
       const isExpected = thrown instanceof HarnessError || thrown instanceof UsageError;
       if (!isExpected || !(this.#hasRun || interrupt.aborted)) throw thrown;
-      printStatus(`A run did not start: ${messageOf(thrown).split("\n")[0]}`);
+      run = { ...run, text: `did not start: ${messageOf(thrown).split("\n")[0]}` };
     }
     rmSync(folder.path, { recursive: true, force: true });
-    return null;
+    return run;
   }
 
   /** Makes the failure a run in the results folder, with its reports. */
@@ -91,32 +106,20 @@ export class LiveRunner {
     rmSync(this.#scratch, { recursive: true, force: true });
   };
 
-  /** The history lines of each counterexample for the violation. Null if the run does not show it. */
-  #linesOf(verdict: VerdictDocument): readonly (readonly number[])[] | null {
+  #outcomeOf(verdict: VerdictDocument): { outcome: Outcome<never> | "failed"; text: string } {
     const seen = fingerprintOf(verdict);
-    if (seen === null) return null;
+    if (seen === null)
+      return verdict.valid === true
+        ? { outcome: "passed", text: "VALID" }
+        : { outcome: "unknown", text: `UNKNOWN: ${verdict.reason}` };
     this.fingerprint ??= seen;
     // Which of several anomalies comes first varies from run to run.
     const [checker = "", anomaly] = this.fingerprint.split("/");
     const { findings = [], valid } = verdict.checkers[checker] ?? {};
-    const same = findings.filter((it) => it.anomaly === anomaly);
-    if (valid === false && (same.length > 0 || seen === this.fingerprint))
-      return same.map(({ ops }) => ops);
+    const isSame = seen === this.fingerprint || findings.some((it) => it.anomaly === anomaly);
+    if (valid === false && isSame) return { outcome: "failed", text: "INVALID" };
     this.others.add(seen);
-    return null;
+    const outcome = valid === "unknown" ? "unknown" : "passed";
+    return { outcome, text: `INVALID, but with another violation: ${seen}` };
   }
-}
-
-/** When the earliest counterexample was complete. Final reads are ignored, because they only reveal an earlier loss. */
-function violatedAtMs(
-  counterexamples: readonly (readonly number[])[],
-  history: History,
-): number | null {
-  const final = notedLines(history).find(({ note }) => note.note === "final-phase")?.op.index;
-  const ends = counterexamples.flatMap((lines) => {
-    const before = lines.filter((line) => final === undefined || line < final);
-    const last = before.reduce((a, b) => Math.max(a, b), -1);
-    return history.ops[last]?.time ?? [];
-  });
-  return ends.length === 0 ? null : ends.reduce((a, b) => Math.min(a, b)) / NS_PER_MS;
 }

@@ -2,37 +2,50 @@ import type { Plan } from "../../core/plans/plan.ts";
 
 /** A run of a plan that showed the violation. */
 export interface Failure {
-  /** When the violation happened, in milliseconds since the start of the run. Null if that is unknown. */
-  readonly atMs: number | null;
+  /** The moments that its findings point to, in milliseconds since the start of the run, earliest first. */
+  readonly momentsMs: readonly number[];
 }
+
+/** A run is `unknown` if it could not have shown the violation. It is no evidence for or against its plan. */
+export type Outcome<F extends Failure> = F | "passed" | "unknown";
 
 /** A plan and what its runs have shown so far. */
 export interface Candidate<F extends Failure> {
   readonly plan: Plan;
+  /** The runs that failed or passed. */
   runs: number;
   failures: number;
-  /** The real time that the runs took in all. */
+  unknowns: number;
+  /** The real time that the runs which failed or passed took in all. */
   tookMs: number;
   /** The most recent failure. */
   failure: F | null;
 }
 
 export interface TrialOptions<F extends Failure> {
-  /** Runs a plan once. Resolves to null if it does not show the violation. The result is ignored after `stop`. */
-  readonly run: (plan: Plan, stop: AbortSignal) => Promise<F | null>;
+  /** Runs a plan once. The result is ignored after `stop`. */
+  readonly run: (plan: Plan, stop: AbortSignal) => Promise<Outcome<F>>;
   /** Aborts when the time is up or the user interrupts. */
   readonly stop: AbortSignal;
   /** The time that is left. */
   readonly leftMs: () => number;
   /** Default: no limit. */
   readonly maxRuns?: number | undefined;
-  /** Called after each run. */
-  readonly onRun?: (candidate: Candidate<F>, hasFailed: boolean) => void;
+}
+
+interface Rules {
+  /** Give up at once unless the first run fails. Later decisions continue from that run. */
+  readonly isGuess: boolean;
+  /** Give up as soon as the evidence is against the candidate, because others are as promising. */
+  readonly isImpatient?: boolean;
+  readonly reserveMs: number;
 }
 
 /** The log-likelihood ratio at which a candidate is accepted or rejected: odds of about 7 to 1. */
 const DECISIVE = 1.9;
 const MAX_RUNS_PER_DECISION = 8;
+/** A candidate is given up once its unknown runs outnumber its other runs by this many. */
+const MAX_UNKNOWN_LEAD = 3;
 /** A candidate should fail as often as the original, but need not fail more often than this. */
 const HIGHEST_RATE = 0.8;
 /** A candidate that fails only this fraction as often has lost something that the violation needs. */
@@ -41,9 +54,11 @@ const FALLEN = 0.375;
 /** Runs plans within a budget, and decides from few runs whether a plan still fails often enough. */
 export class Trials<F extends Failure> {
   runs = 0;
+  /** Whether a run was left out because it did not fit in the budget. */
+  isSpent = false;
   readonly #options: TrialOptions<F>;
   readonly #candidates = new Map<string, Candidate<F>>();
-  /** The time that the last run took beyond its time limit, to start, check and stop. */
+  /** The time that the last conclusive run took beyond its time limit, to start, check and stop. */
   #overheadMs = 0;
 
   constructor(options: TrialOptions<F>) {
@@ -54,7 +69,14 @@ export class Trials<F extends Failure> {
   of(plan: Plan): Candidate<F> {
     const key = JSON.stringify([plan.schedule, plan.timeLimitMs, plan.concurrency, plan.keyCount]);
     const known = this.#candidates.get(key);
-    const candidate = known ?? { plan, runs: 0, failures: 0, tookMs: 0, failure: null };
+    const candidate = known ?? {
+      plan,
+      runs: 0,
+      failures: 0,
+      unknowns: 0,
+      tookMs: 0,
+      failure: null,
+    };
     this.#candidates.set(key, candidate);
     return candidate;
   }
@@ -64,42 +86,53 @@ export class Trials<F extends Failure> {
     return runs > 0 ? tookMs / runs : plan.timeLimitMs + this.#overheadMs;
   }
 
-  /** Runs the candidate once, unless that would leave less than `reserveMs`. @returns whether the run took place. */
+  /**
+   * Runs the candidate once, unless that would leave less than `reserveMs`, or its runs keep being unknown.
+   * @returns whether the run took place.
+   */
   async run(candidate: Candidate<F>, reserveMs = 0): Promise<boolean> {
-    const { leftMs, maxRuns = Number.POSITIVE_INFINITY, onRun, run, stop } = this.#options;
+    const { leftMs, maxRuns = Number.POSITIVE_INFINITY, run, stop } = this.#options;
+    if (candidate.unknowns - candidate.runs >= MAX_UNKNOWN_LEAD) return false;
     const beforeMs = leftMs();
-    if (stop.aborted || this.runs >= maxRuns) return false;
-    if (beforeMs - this.costMs(candidate) < reserveMs) return false;
-    const failure = await run(candidate.plan, stop);
-    if (stop.aborted) return false;
+    const fits = this.runs < maxRuns && beforeMs - this.costMs(candidate) >= reserveMs;
+    const outcome = fits && !stop.aborted ? await run(candidate.plan, stop) : null;
+    if (outcome === null || stop.aborted) {
+      this.isSpent = true;
+      return false;
+    }
+    this.runs++;
+    if (outcome === "unknown") {
+      candidate.unknowns++;
+      return true;
+    }
     const tookMs = beforeMs - leftMs();
     this.#overheadMs = Math.max(0, tookMs - candidate.plan.timeLimitMs);
-    this.runs++;
     candidate.runs++;
     candidate.tookMs += tookMs;
-    if (failure !== null) candidate.failures++;
-    candidate.failure = failure ?? candidate.failure;
-    onRun?.(candidate, failure !== null);
+    if (outcome === "passed") return true;
+    candidate.failures++;
+    candidate.failure = outcome;
     return true;
   }
 
   /**
    * Runs the candidate until it is clear whether it fails at about `rate`. This is Wald's sequential probability ratio
    * test. At a high rate, two failures accept a candidate and two passes reject it. After eight runs, any evidence in favor accepts it.
-   * @param isGuess give up at once if the first run passes. Later decisions continue from that run.
-   * @returns null if the budget ran out first.
+   * @returns null if the budget ran out first, or the runs keep being unknown, and no evidence is in favor.
    */
   async decide(
     candidate: Candidate<F>,
     rate: number,
-    { isGuess, reserveMs }: { readonly isGuess: boolean; readonly reserveMs: number },
+    { isGuess, isImpatient, reserveMs }: Rules,
   ): Promise<boolean | null> {
     for (;;) {
       const evidence = evidenceFor(candidate, rate);
       if (Math.abs(evidence) >= DECISIVE) return evidence > 0;
       if (candidate.runs >= MAX_RUNS_PER_DECISION) return evidence > 0;
-      if (isGuess && candidate.runs > 0 && candidate.failures === 0) return false;
-      if (!(await this.run(candidate, reserveMs))) return null;
+      if (isImpatient && evidence < 0) return false;
+      if (isGuess && candidate.runs + candidate.unknowns > 0 && candidate.failures === 0)
+        return false;
+      if (!(await this.run(candidate, reserveMs))) return evidence > 0 || null;
     }
   }
 }

@@ -4,6 +4,7 @@ import { z } from "zod";
 import { UsageError } from "../../core/errors.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import { readHistoryFile } from "../../history/history-file.ts";
 import { readPlanFile } from "../../run/folder/plan-file.ts";
 import { fingerprintOf } from "../fingerprint.ts";
@@ -14,6 +15,8 @@ export interface Recording {
   readonly plan: Plan;
   /** The recorded result. Null if there is no readable verdict. */
   readonly found: { readonly fingerprint: string | null; readonly hash: string | null } | null;
+  /** The recorded results of the checkers. Empty if there is no readable verdict. */
+  readonly checkers: VerdictDocument["checkers"];
   /** The recorded history. Null if there is only a plan. */
   readonly history: History | null;
 }
@@ -26,12 +29,12 @@ export function readRecording(path: string): Recording {
   const planFile = planFileOf(path);
   const plan = readPlanFile(planFile);
   const folder = planFile.endsWith("plan.json") ? planFile.slice(0, -"plan.json".length) : null;
-  if (folder === null) return { planFile, plan, found: null, history: null };
+  if (folder === null) return { planFile, plan, ...NO_VERDICT, history: null };
   const historyFile = join(folder, "history.jsonl");
   return {
     planFile,
     plan,
-    found: readFound(join(folder, "verdict.json")),
+    ...readVerdict(join(folder, "verdict.json")),
     history: existsSync(historyFile) ? readHistoryFile(historyFile).history : null,
   };
 }
@@ -67,13 +70,14 @@ const verdictSchema = z.looseObject({
   ),
 });
 
+const NO_VERDICT = { found: null, checkers: {} };
+
 /** An unreadable verdict is ignored: the replay writes a new one and skips the comparison. */
-function readFound(file: string): Recording["found"] {
-  if (!existsSync(file)) return null;
+function readVerdict(file: string): Pick<Recording, "found" | "checkers"> {
   try {
     const { hash, checkers } = verdictSchema.parse(JSON.parse(readFileSync(file, "utf8")));
-    return { hash, fingerprint: fingerprintOf({ checkers }) };
+    return { checkers, found: { hash, fingerprint: fingerprintOf({ checkers }) } };
   } catch {
-    return null;
+    return NO_VERDICT;
   }
 }
