@@ -9,43 +9,80 @@ import { oneLine } from "./text/visible.ts";
 const MAX_FAULTS = 30;
 const COMMAND_CHARS = 2_000;
 
-/**
- * The README.md of a bundle, which can be pasted into a ticket.
- * @param redacted the names of the values that were removed from the bundle.
- */
-export function renderBugReport(data: RunData, redacted: readonly string[]): string {
-  const { check, replay, reproduce } = commandsOf(data);
-  const definition = data.system?.definitionFile;
-  const removed = redacted.map((name) => code(name)).join(", ");
+export const READ_BEFORE_SHARING =
+  "Faultline cannot recognize every secret, and does not remove personal data. Read the logs, the history and your files before you share this archive.";
+
+export interface BundleContents {
+  /** The names of the values that were removed. */
+  readonly redacted: readonly string[];
+  /** The user's files that are in the bundle, and those that the run needs but that are not. */
+  readonly projectFiles: readonly string[];
+  readonly omitted: readonly string[];
+  readonly warnings: readonly string[];
+  /** Whether the bundle has the workload's checkers, or needs none of the user's. */
+  readonly canCheck: boolean;
+}
+
+/** The README.md of a bundle, which can be pasted into a ticket. Each indented line works in the unpacked folder. */
+export function renderBugReport(data: RunData, contents: BundleContents): string {
+  const { projectFiles, redacted, warnings } = contents;
   const sections = [
-    renderGithubSummary(data).replace(/^###/, "#").trimEnd(),
+    renderGithubSummary(data)
+      .replace(/^###/, "#")
+      .replace(/\n- reproduce: .*\n$/, ""),
     "## System",
     systemLines(data).join("\n"),
     ...commandLines(data),
     "## Faults",
     faultLines(data).join("\n"),
     "## Reproduce",
-    `Install Faultline ${code(data.plan?.versions.faultline ?? "")}.${definition ? ` The system is defined in ${code(definition)}; the files that it imports or starts are not included.` : ""} Then start a new run:`,
-    `    ${reproduce}`,
-    ...(data.verdict.driver === "sim"
-      ? []
-      : [
-          "Timing varies between runs of real processes, so a failure can take several runs to appear.",
-        ]),
-    "In this folder, you can replay the same operations and faults, or check the history again:",
-    [replay, check].flatMap((command) => (command ? `    ${command}` : [])).join("\n"),
+    ...reproduceLines(data, contents),
     "## Files",
     [
       "- `report.html`: the counterexample, and a timeline of operations, faults and log lines",
       "- `history.jsonl`: every request, response and fault, in order",
       "- `plan.json`, `verdict.json`: all options of the run, and the result of each checker",
       "- `nodes/`: the log and the command line of each node",
+      ...(projectFiles.length > 0 ? [`- from the project: ${listOf(projectFiles)}`] : []),
     ].join("\n"),
-    ...(redacted.length === 0
-      ? []
-      : [`These values were replaced with \`[redacted]\`: ${removed}.`]),
+    "## Secrets",
+    redacted.length === 0
+      ? "None were removed."
+      : `Replaced with \`[redacted]\`: ${listOf(redacted)}.`,
+    ...warnings.map((it) => oneLine(it, COMMAND_CHARS)),
+    READ_BEFORE_SHARING,
   ];
   return `${sections.join("\n\n")}\n`;
+}
+
+function reproduceLines(
+  data: RunData,
+  { canCheck, omitted, projectFiles }: BundleContents,
+): readonly string[] {
+  const { check, replay, reproduce } = commandsOf(data);
+  const packages =
+    projectFiles.length > 0 ? ", and any packages and programs that the project's files use" : "";
+  const lines = [`Install Faultline ${code(data.plan?.versions.faultline ?? "")}${packages}.`];
+  if (canCheck) lines.push("In this folder, check the history again:", `    ${check}`);
+  if (replay === null || omitted.length > 0) {
+    const missing = replay === null ? "the test that made it" : `files such as ${listOf(omitted)}`;
+    return [
+      ...lines,
+      `This archive cannot repeat the run, because it lacks ${missing}. The run was started in its project with ${code(reproduce, COMMAND_CHARS)}.${replay === null ? "" : " If you have the project, copy its files into this folder and pass the folder to `replay`."}`,
+    ];
+  }
+  lines.push("Replay the same operations and faults:", `    ${replay}`);
+  if (reproduce !== replay)
+    lines.push("Or start a new run with the same options:", `    ${reproduce}`);
+  if (data.verdict.driver === "sim") return lines;
+  return [
+    ...lines,
+    "Timing varies between runs of real processes, so a failure can take several runs to appear.",
+  ];
+}
+
+function listOf(names: readonly string[]): string {
+  return names.map((name) => code(name)).join(", ");
 }
 
 function systemLines({ plan, system, verdict }: RunData): readonly string[] {
@@ -70,7 +107,7 @@ function commandLines({ plan, system }: RunData): readonly string[] {
     : (system?.commands ?? []);
   const lines = commands.map(({ command, image, node }) => {
     const words = command?.map(shellQuoted).join(" ") ?? "the image's command";
-    return `    ${oneLine(`${node}${image ? ` (${image})` : ""}: ${words}`, COMMAND_CHARS)}`;
+    return `- ${code(`${node}${image ? ` (${image})` : ""}: ${words}`, COMMAND_CHARS)}`;
   });
   return lines.length === 0 ? [] : ["Command lines:", lines.join("\n")];
 }

@@ -2,13 +2,14 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { UsageError } from "../../core/errors.ts";
+import { READ_BEFORE_SHARING } from "../../report/bug-report.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { countOf } from "../../report/text/numbers.ts";
 import { writeBundle } from "../../run/bundle/bundle.ts";
 import { formsOf, type Secret } from "../../run/bundle/secrets.ts";
 import { isRunFolder, openRunFolder, readPlan } from "../../run/folder/run-folder.ts";
 import type { Command } from "../command.ts";
-import { print } from "../output.ts";
+import { print, printStatus } from "../output.ts";
 
 export const bundleCommand: Command = {
   builder: (yargs) =>
@@ -17,6 +18,12 @@ export const bundleCommand: Command = {
       .option("out", {
         describe:
           "the archive to write, or a folder for it [default: SYSTEM-WORKLOAD-seedN.tar.gz]",
+        type: "string",
+        requiresArg: true,
+      })
+      .option("include", {
+        describe:
+          "a file or folder of your project to add, such as the nodes' program (repeatable)",
         type: "string",
         requiresArg: true,
       })
@@ -37,13 +44,20 @@ export const bundleCommand: Command = {
     const { seed, system, workload } = readPlan(folder);
     const name = `${system}-${workload}-seed${seed}.tar.gz`.replaceAll(/[^\w.-]/g, "_");
     const extra = [argv.redact ?? []].flat().map((value) => secretOf(String(value)));
-    const bundle = await writeBundle(folder, archivePath(argv.out, name), SYSTEMS, extra);
-    if (argv.json) return print(asJson({ schema: 1, ...bundle }));
-    const { bytes, files, path, redacted } = bundle;
-    print(`${path}: ${countOf(files.length, "file")}, ${Math.ceil(bytes / 1_024)} KiB
-${redacted.length === 0 ? "No secrets were found." : `Removed as secrets: ${redacted.join(", ")}.`}
-Faultline recognizes secrets by their names and forms. Read the logs before you publish the archive.
-`);
+    const include = [argv.include ?? []].flat().map(String);
+    const bundle = await writeBundle(folder, archivePath(argv.out, name), SYSTEMS, extra, include);
+    const { bytes, files, omitted, path, projectFiles, redacted, warnings } = bundle;
+    const lines = [
+      `${path}: ${countOf(files.length, "file")}, ${Math.ceil(bytes / 1_024)} KiB`,
+      projectFiles.length > 0 && `From your project: ${projectFiles.join(", ")}.`,
+      omitted.length > 0 &&
+        `Not included: ${omitted.join(", ")}. So that others can replay the run, add your programs with --include PATH.`,
+      redacted.length === 0
+        ? "No secrets were removed."
+        : `Removed as secrets: ${redacted.join(", ")}.`,
+    ];
+    print(argv.json ? asJson({ schema: 1, ...bundle }) : `${lines.filter(Boolean).join("\n")}\n`);
+    for (const line of [...warnings, READ_BEFORE_SHARING]) printStatus(line);
   },
 };
 

@@ -2,7 +2,6 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { inflateSync } from "node:zlib";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { parseRunFlags } from "../../cli/run-flags.ts";
@@ -14,6 +13,7 @@ import { finish } from "../finish.ts";
 import { createRunFolder } from "../folder/run-folder.ts";
 import { ALL_CAPABILITIES, planOf } from "../plan/plan.ts";
 import { writeBundle } from "./bundle.ts";
+import { embeddedIn } from "./testing/report-data.ts";
 
 test("a bundle has the run, and no file in it has a secret, not even in compressed data", async () => {
   const root = mkdtempSync(join(tmpdir(), "faultline-bundle-test-"));
@@ -76,21 +76,81 @@ test("a bundle has the run, and no file in it has a secret, not even in compress
   ]);
 
   execFileSync("tar", ["-xzf", path, "-C", root]);
-  expect(files.toSorted()).toEqual([
-    ...["README.md", "definition/faultline.config.ts", "history.jsonl", "log-lines.jsonl"],
-    ...["nodes/n1/command.json", "nodes/n1/stderr.log", "plan.json", "report.html", "verdict.json"],
-  ]);
+  expect(files.toSorted()).toEqual(
+    [
+      ...[
+        "README.md",
+        "definition/faultline.config.ts",
+        "faultline.config.ts",
+        "system.json",
+        "history.jsonl",
+        "log-lines.jsonl",
+      ],
+      ...[
+        "nodes/n1/command.json",
+        "nodes/n1/stderr.log",
+        "plan.json",
+        "report.html",
+        "verdict.json",
+      ],
+    ].sort(),
+  );
   const read = (file) => readFileSync(join(root, "bug", file), "utf8");
-  const blocksOf = (html) =>
-    [...html.matchAll(/octet-stream" id="\w+">([^<]+)/g)].map(([, it]) =>
-      String(inflateSync(Buffer.from(it, "base64"))),
-    );
   const LEAK = /from\W*[a-z]+-4\d/;
-  expect(blocksOf(readFileSync(folder.file("report.html"), "utf8")).join()).toMatch(LEAK);
-  const blocks = blocksOf(read("report.html"));
+  expect(embeddedIn(readFileSync(folder.file("report.html"), "utf8")).join()).toMatch(LEAK);
+  const blocks = embeddedIn(read("report.html"));
   expect(blocks.join()).toContain("saw [redacted]");
   for (const text of [...files.map(read), ...blocks]) expect(LEAK.exec(text)?.[0]).toBeUndefined();
   expect(redacted).toEqual(expect.arrayContaining(["SERVICE_TOKEN", "DB_PASSWORD", "SIGNING_KEY"]));
   for (const part of ["INVALID", "`1.2.3`", "own --password '[redacted]'", "npx faultline run own"])
     expect(read("README.md")).toContain(part);
+});
+
+/** Bundles a run of raft-kv in which one client writes a value and reads another. */
+async function bundled(written, read, extra) {
+  const root = mkdtempSync(join(tmpdir(), "faultline-bundle-test-"));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const system = SYSTEMS.find(({ name }) => name === "raft-kv");
+  const flags = parseRunFlags({ system: "raft-kv", json: false, nemesis: "none" });
+  const planned = planOf(flags, 7, new Date(), ALL_CAPABILITIES, system);
+  const plan = { ...planned, reproduce: "npx faultline replay results/a/b/plan.json --on local" };
+  const folder = createRunFolder(root, plan);
+  const ops = [
+    { type: "invoke", f: "write", value: written },
+    { type: "ok", f: "write", value: written },
+    { type: "invoke", f: "read", value: null },
+    { type: "ok", f: "read", value: read },
+  ].map((it, index) => ({ index, time: index, process: 0, key: 1, ...it }));
+  writeFileSync(folder.file("history.jsonl"), ops.map((op) => `${JSON.stringify(op)}\n`).join(""));
+  await finish(folder, caseOf(plan, system), new History(ops), { problems: [] });
+  const secrets = extra.map((value) => ({ name: "--redact", value }));
+  const bundle = await writeBundle(folder, join(root, "bug.tar.gz"), SYSTEMS, secrets);
+  execFileSync("tar", ["-xzf", bundle.path, "-C", root]);
+  const textOf = (file) => readFileSync(join(root, "bug", file), "utf8");
+  const values = textOf("history.jsonl")
+    .trim()
+    .split("\n")
+    .map((it) => JSON.parse(it).value);
+  return { ...bundle, plan: JSON.parse(textOf("plan.json")), values };
+}
+
+test("a secret in a result is removed only if the run checks the same, and one in a request never", async () => {
+  const unrelated = await bundled("a", "hush-1", ["hush-1"]);
+  expect(unrelated).toMatchObject({ values: ["a", "a", null, "[redacted-1]"], warnings: [] });
+  const echoed = await bundled("hush-1", "hush-1", ["hush-1"]);
+  expect(echoed).toMatchObject({
+    values: ["hush-1", "hush-1", null, "hush-1"],
+    kept: ["--redact"],
+    redacted: [],
+  });
+  expect(echoed.warnings).toHaveLength(1);
+});
+
+test("a plan keeps its names, and its command no longer points into the results folder", async () => {
+  const { kept, plan } = await bundled(1, 1, ["raft"]);
+  expect([kept, plan.system, plan.reproduce]).toEqual([
+    ["--redact"],
+    "raft-kv",
+    "npx faultline replay . --on local",
+  ]);
 });

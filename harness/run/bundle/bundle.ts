@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import {
   createReadStream,
   createWriteStream,
@@ -7,29 +8,36 @@ import {
   renameSync,
   rmSync,
   statSync,
+  writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import { pipeline } from "node:stream/promises";
 import { createGzip } from "node:zlib";
-import { readNodeCommand } from "../../cluster/server/command-file.ts";
 import { FaultlineError, HarnessError, messageOf, UsageError } from "../../core/errors.ts";
+import type { History } from "../../core/history/history.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import { makeFolder, writeWhole } from "../../history/files.ts";
 import { readHistory } from "../../history/reading/read-history.ts";
 import { renderBugReport } from "../../report/bug-report.ts";
 import { renderHtmlReport } from "../../report/html-report.tsx";
 import type { RunData } from "../../report/run-data.ts";
+import { asJson } from "../../report/text/as-json.ts";
 import type { Registry } from "../../system/registry.ts";
-import { recordedSystem, SEED_VARIABLE } from "../case.ts";
+import { analyze } from "../analyze.ts";
+import { recordedCase, recordedSystem, SEED_VARIABLE } from "../case.ts";
 import { LOG_TAIL_BYTES } from "../finish.ts";
 import { openRunFolder, type RunFolder, readNodeLogTails, readPlan } from "../folder/run-folder.ts";
-import { systemFactsOf } from "../folder/system-facts.ts";
+import { declaredIn, systemFactsOf } from "../folder/system-facts.ts";
 import { readTimedLines } from "../logs/timed-lines.ts";
+import { updatedReproduceCommand } from "../plan/updated-command.ts";
 import { bundledFiles } from "./bundled-files.ts";
-import { readPlacedSecrets } from "./secret-places.ts";
-import { Redactor, type Secret, secretsAmong, secretsInCommand, secretsInText } from "./secrets.ts";
+import { findSecrets } from "./find-secrets.ts";
+import { kindOf, type Project, projectOf } from "./project-files.ts";
+import { redactedLine, redactedPlan } from "./redact-run.ts";
+import { Redactor, type Secret } from "./secrets.ts";
 
 export interface Bundle {
   readonly path: string;
@@ -38,12 +46,20 @@ export interface Bundle {
   readonly files: readonly string[];
   /** The names of the values that were removed. */
   readonly redacted: readonly string[];
+  /** The names of the values that look like secrets, but that a replay or a check needs. */
+  readonly kept: readonly string[];
+  /** The user's own files among `files`. */
+  readonly projectFiles: readonly string[];
+  /** Files that the run needs, but that are not in the archive. */
+  readonly omitted: readonly string[];
+  readonly warnings: readonly string[];
 }
 
 /**
  * Writes a run as a `.tar.gz` archive for a bug report. Secrets are removed from a copy of each file, and the report is
  * rendered from those copies, so that its compressed data has none either.
  * @param extra further values to remove.
+ * @param include files and folders of the user's project to add.
  * @throws UsageError if the run has not been checked; HarnessError if a file cannot be read or written.
  */
 export async function writeBundle(
@@ -51,6 +67,7 @@ export async function writeBundle(
   path: string,
   registry: Registry,
   extra: readonly Secret[] = [],
+  include: readonly string[] = [],
 ): Promise<Bundle> {
   const plan = readPlan(folder);
   if (!existsSync(folder.file("verdict.json")))
@@ -60,19 +77,47 @@ export async function writeBundle(
   const copy = openRunFolder(mkdtempSync(join(tmpdir(), "faultline-bundle-")));
   const partial = `${path}.${process.pid}.partial`;
   try {
-    const redactor = new Redactor([...extra, ...secretsOf(folder, plan)]);
-    const copied = [...bundledFiles(folder), "verdict.json"];
-    for (const file of copied) await copyRedacted(folder, copy, file, redactor);
-    const name = basename(path).replace(/\.(tar\.gz|tgz)$/, "");
+    const project = projectOf(folder, plan, include);
+    const declared = declaredIn(folder, { plan, system: recordedSystem(plan, registry) });
+    const { needed, removable } = await findSecrets(folder, plan, project, declared, extra);
+    const redactor = new Redactor(removable, needed);
+    const ofRun = [...bundledFiles(folder), "verdict.json"];
+    const generated = ["README.md", "report.html"];
+    const projectFiles = [...project.files.keys()].filter(
+      (it) => ![...generated, ...ofRun].includes(it),
+    );
+    const warnings = copyProject(project, projectFiles, copy, redactor);
+    const bundledPlan = redactedPlan(plan, project.config, redactor);
+    writeWhole(copy.file("plan.json"), asJson(bundledPlan));
+    for (const file of ofRun.filter((it) => it !== "plan.json" && it !== "history.jsonl"))
+      await copyRedacted(folder, copy, file, redactor);
+    const inHistory = await copyHistory(folder, copy, redactor, registry);
+    const listed = (names: Iterable<string>) =>
+      [...new Set([...names].map((it) => redactor.text(it)))].sort();
+    const kept = listed([...needed.map(({ name }) => name), ...inHistory]);
+    if (kept.length > 0)
+      warnings.push(
+        `NOT removed, because the run might no longer replay or check the same: ${kept.join(", ")}. If these are real secrets, do not share this archive.`,
+      );
+    if (
+      JSON.stringify([plan.settings, plan.binary]) !==
+      JSON.stringify([bundledPlan.settings, bundledPlan.binary])
+    )
+      warnings.push(
+        "Secrets were removed from plan.json. If a replay needs their real values, put them back.",
+      );
     const data = await runDataOf(copy, registry);
     writeWhole(copy.file("report.html"), renderHtmlReport(data));
-    const redacted = [...new Set([...redactor.names].map((it) => redactor.text(it)))].sort();
-    writeWhole(join(copy.path, "README.md"), renderBugReport(data, redacted));
-    const files = ["README.md", "report.html", ...copied];
+    const omitted = [...project.omitted, ...project.lostImports];
+    const contents = { redacted: listed(redactor.names), kept, projectFiles, omitted, warnings };
+    const canCheck =
+      !plan.hasOwnWorkload || (project.config !== undefined && project.lostImports.length === 0);
+    writeWhole(join(copy.path, "README.md"), renderBugReport(data, { ...contents, canCheck }));
+    const files = [...generated, ...ofRun, ...projectFiles];
     makeFolder(dirname(path));
-    await writeArchive(copy.path, files, name, partial);
+    await writeArchive(copy.path, files, basename(path).replace(/\.(tar\.gz|tgz)$/, ""), partial);
     renameSync(partial, path);
-    return { path, bytes: statSync(path).size, files, redacted };
+    return { path, bytes: statSync(path).size, files, ...contents };
   } catch (cause) {
     if (cause instanceof FaultlineError) throw cause;
     throw new HarnessError(`Cannot bundle ${folder.path} as ${path}: ${messageOf(cause)}`, {
@@ -85,48 +130,116 @@ export async function writeBundle(
   }
 }
 
-/** A secret that is recognized in one place, such as a command line, is removed from all others too. */
-function secretsOf(folder: RunFolder, plan: Plan): readonly Secret[] {
-  const commands = plan.nodes.map((it) => readNodeCommand(join(folder.nodesPath, it))?.command);
-  const definitions = bundledFiles(folder).filter((file) => file.startsWith("definition/"));
-  return [
-    ...readPlacedSecrets(folder),
-    ...secretsAmong(process.env),
-    ...secretsAmong(plan.settings),
-    ...[...commands, plan.binary?.args].flatMap((words) => secretsInCommand(words ?? [])),
-    ...definitions.flatMap((it) =>
-      secretsInText(readFileSync(join(folder.path, it), "utf8"), true),
-    ),
-  ];
+/** @returns warnings. */
+function copyProject(
+  project: Project,
+  files: readonly string[],
+  to: RunFolder,
+  redactor: Redactor,
+): string[] {
+  return [...project.files].flatMap(([file, { bytes, mode }]) => {
+    if (!files.includes(file)) return [];
+    const text = isUtf8(bytes) ? redactor.text(String(bytes), kindOf(file)) : null;
+    makeFolder(dirname(join(to.path, file)));
+    writeFileSync(join(to.path, file), text ?? bytes, { mode });
+    if (text === null) return `${file} is not text, so no secrets were removed from it.`;
+    if (text === String(bytes)) return [];
+    return `Secrets were removed from ${file}. If a replay needs their real values, put them back.`;
+  });
 }
 
-/** Line by line, because a history can be larger than a string. */
 async function copyRedacted(from: RunFolder, to: RunFolder, file: string, redactor: Redactor) {
   const [source, target] = [join(from.path, file), join(to.path, file)];
+  const kind = file.startsWith("definition/")
+    ? "source"
+    : file === "system.json"
+      ? "settings"
+      : "log";
   const redacted = (text: string): string => {
     try {
-      if (/\.jsonl?$/.test(file)) return redactor.json(text);
+      if (/\.jsonl?$/.test(file)) return redactor.json(text, kind);
     } catch {
       // The last line of a run that was killed can be incomplete.
     }
-    return redactor.text(text, file.startsWith("definition/"));
+    return redactor.text(text, kind);
   };
   makeFolder(dirname(target));
   // Logs have a size limit, and are read whole so that a key that spans lines is recognized.
-  if (!file.endsWith(".jsonl")) return writeWhole(target, redacted(readFileSync(source, "utf8")));
-  await pipeline(async function* () {
+  if (file.endsWith(".jsonl")) await copyLines(source, target, redacted);
+  else writeWhole(target, redacted(readFileSync(source, "utf8")));
+}
+
+/**
+ * Redacts the results of operations too, unless the checkers would then give other results, or cannot be asked.
+ * @returns the names of the secrets that stay.
+ */
+async function copyHistory(
+  from: RunFolder,
+  to: RunFolder,
+  redactor: Redactor,
+  registry: Registry,
+): Promise<Iterable<string>> {
+  const ofResults = redactor.fresh();
+  const copy = async (results: boolean) => {
+    const finder = redactor.fresh();
+    let hasChangedResults = false;
+    await copyLines(from.file("history.jsonl"), to.file("history.jsonl"), (line) => {
+      try {
+        const careful = redactedLine(line, redactor, false);
+        const redacted = results ? redactedLine(careful, ofResults, true) : careful;
+        hasChangedResults ||= redacted !== careful;
+        finder.json(redacted, "results");
+        return redacted;
+      } catch {
+        return redactor.text(line);
+      }
+    });
+    return { hasChangedResults, kept: finder.names };
+  };
+  const { hasChangedResults, kept } = await copy(true);
+  if (!hasChangedResults) return kept;
+  const resultsOf = ({ checkers }: VerdictDocument): string =>
+    JSON.stringify(
+      Object.entries(checkers).map(([name, { findings, valid }]) => [
+        name,
+        valid,
+        findings?.map(({ ops }) => ops),
+      ]),
+    );
+  const checked = await recordedCase(readPlan(from), registry)
+    .then(async (testCase) => resultsOf(await analyze(await historyIn(to), testCase)))
+    .catch(() => null);
+  if (checked !== resultsOf(verdictIn(from))) return (await copy(false)).kept;
+  for (const name of ofResults.names) redactor.names.add(name);
+  return kept;
+}
+
+/** Line by line, because a history can be larger than a string. */
+function copyLines(
+  source: string,
+  target: string,
+  change: (line: string) => string,
+): Promise<void> {
+  return pipeline(async function* () {
     for await (const line of createInterface({ input: createReadStream(source) }))
-      yield `${redacted(line)}\n`;
+      yield `${change(line)}\n`;
   }, createWriteStream(target));
+}
+
+function historyIn(folder: RunFolder): Promise<History> {
+  return readHistory(folder.file("history.jsonl"), { format: "jsonl", keyIn: "field" });
+}
+
+function verdictIn(folder: RunFolder): VerdictDocument {
+  return JSON.parse(readFileSync(folder.file("verdict.json"), "utf8"));
 }
 
 async function runDataOf(folder: RunFolder, registry: Registry): Promise<RunData> {
   const plan = readPlan(folder);
-  const format = { format: "jsonl", keyIn: "field" } as const;
   return {
     plan,
-    verdict: JSON.parse(readFileSync(folder.file("verdict.json"), "utf8")),
-    history: await readHistory(folder.file("history.jsonl"), format),
+    verdict: { ...verdictIn(folder), reproduce: updatedReproduceCommand(plan) },
+    history: await historyIn(folder),
     trace: null,
     nodeLogs: readNodeLogTails(folder, LOG_TAIL_BYTES),
     logLines: readTimedLines(folder),
@@ -145,8 +258,12 @@ async function writeArchive(root: string, files: readonly string[], name: string
   const archive = (await import("tar-stream")).pack();
   const add = async (): Promise<void> => {
     for (const file of files) {
-      const { size } = statSync(join(root, file));
-      const entry = archive.entry({ name: `${name}/${file}`, size, mode: 0o644 });
+      const { mode, size } = statSync(join(root, file));
+      const entry = archive.entry({
+        name: `${name}/${file}`,
+        size,
+        mode: mode & 0o100 ? 0o755 : 0o644,
+      });
       await pipeline(createReadStream(join(root, file)), entry);
     }
     archive.finalize();

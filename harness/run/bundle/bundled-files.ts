@@ -15,6 +15,7 @@ export function bundledFiles({ path }: RunFolder): readonly string[] {
       : [];
   return [
     "plan.json",
+    "system.json",
     ...inside("definition"),
     ...inside("nodes").flatMap(inside),
     "log-lines.jsonl",

@@ -1,10 +1,18 @@
+import { stripVTControlCharacters } from "node:util";
+
 /** A value that must not leave the machine, and the name that it was found under. */
 export interface Secret {
   readonly name: string;
   readonly value: string;
 }
 
-const REDACTED = "[redacted]";
+/**
+ * In `source` code, only strings and comments have secrets. `source` and `settings` keep the secrets that a replay needs.
+ * In `results`, different secrets stay different.
+ */
+export type TextKind = "log" | "source" | "settings" | "results";
+
+export const REDACTED = "[redacted]";
 
 /** A shorter value would match unrelated text. It is removed only where it follows its name. */
 const MIN_CHARS = 4;
@@ -17,8 +25,9 @@ const SECRET_WORDS =
   /(?:passw(?:or)?d|passphrase|secret|token|credential|cookie|requirepass|masterauth|(?:api|access|private)key)s?(?:_|$)|(?:^|_)(?:pass|auth|authorization|salt|dsn|pat|pw)(?:_|$)|_(?:pwd|keys?)(?:_|$)/;
 /** Such names say where a secret is, or how it is used. */
 const ABOUT_SECRET =
-  /_(?:file|path|dir|sock|url|uri|host|port|user|username|enabled|required|method|mode|type|timeout|ttl|ms|count|length|size|dist|distribution)$|_per_key$/;
-const NOT_SECRET = /^(?:true|false|yes|no|on|off|none|null|undefined|\[redacted\]?)$/i;
+  /_(?:file|path|dir|sock|url|uri|host|port|user|username|enabled|required|method|mode|type|timeout|ttl|ms|count|length|size|dist|distribution)$|(?:^|_)(?:per|idempotency|dedup\w*|partition|routing|shard|sort|primary|foreign|cache|lock|public)_keys?$/;
+const NOT_SECRET =
+  /^(?:true|false|yes|no|on|off|none|null|undefined|include|omit|same-origin|basic|bearer|\[?redacted(?:-\d+)?\]?)$/i;
 
 /** Whether a variable, setting or flag of this name usually holds a secret. */
 export function isSecretName(name: string): boolean {
@@ -40,7 +49,7 @@ export function secretsAmong(values: Readonly<Record<string, string | undefined>
 
 /** The secrets in a command line: `--password x`, `--password=x`, and those in each word. */
 export function secretsInCommand(words: readonly string[]): Secret[] {
-  return words.flatMap((word, at) => {
+  const inWords = words.flatMap((word, at) => {
     const flag = words[at - 1] ?? "";
     const isValue = /^-[^=]+$/.test(flag) && !word.startsWith("-");
     const [, name = "", value] = /^([\w.-]+)=(.*)$/s.exec(word) ?? [];
@@ -48,49 +57,91 @@ export function secretsInCommand(words: readonly string[]): Secret[] {
       isValue ? { [flag]: word } : value ? { [name]: value } : { argument: word },
     );
   });
+  // Some forms span words, such as `mysql -pX`.
+  const inLine = secretsInText(words.filter((it) => !/\s/.test(it)).join(" "));
+  return [...inWords, ...inLine.filter(({ name }) => name === "command-line password")];
 }
 
-/** Forms that are secrets under any name. The group is the secret part. */
-const FORMS: readonly RegExp[] = [
-  /:\/\/[^\s/:@]*:([^\s/"'`]+)@/dg,
-  /\b(?:Bearer|Basic) ((?=[A-Za-z]*[\d._~+/=-])[\w.~+/=-]{12,})/dg,
-  /\b((?:gh[pousr]_|github_pat_|glpat-|xox[abprs]-|sk_live_|sk-(?:ant|proj)-|npm_)[\w-]{20,}|(?:AKIA|ASIA)[A-Z0-9]{16}|eyJ[\w-]{8,}\.eyJ[\w-]{8,}\.[\w-]*)/dg,
-  /-----BEGIN [A-Z ]*PRIVATE KEY-----((?:[\w+/=\s]|\\n)+)/dg,
+/** Forms that are secrets under any name, and what to call them. The group is the secret part. */
+const FORMS: readonly (readonly [name: string, form: RegExp])[] = [
+  ["URL password", /:\/\/[^\s/:@]*:([^\s/"'`]+)@/dg],
+  ["URL token", /\b(?:https?|wss?|nats|rediss?):\/\/([^\s/:@"'`]+)@/dg],
+  ["DSN password", /\w:([^\s"'`]{1,200})@(?:tcp|unix)\d?\(/dg],
+  ["DSN password", /\bpwd\s?[=:]\s?["']?(\{[^}\n]*\}|[^\s;"'/][^\s;"']*)/dgi],
+  [
+    "SQL password",
+    /\b(?:password|identified(?: with \w+)? by)[ (]+E?\\?'((?:[^'\n\\]|''|\\[^'])+)/dgi,
+  ],
+  ["Redis password", /\b(?:requirepass|masterauth)\\?["']?,? +\\?["']?([^\s"'\\]+)/dgi],
+  [
+    "command-line password",
+    /\b(?:(?:mysql|mariadb)[^\n]{0,200}?[ "']-p|redis-cli[^\n]{0,200}? -a |curl[^\n]{0,200}? -u ["']?[^\s:]+:)["']?([^\s"']+)/dg,
+  ],
+  [
+    "HTTP header",
+    /\b(?:authorization|cookie)\\?["']?(?:\s?:|=| =>) *(?:\[\s*([^\]]{1,8000})\]|(?![ {[])((?:="[^"\n]*"|[^\r\n"'`\\])+))/dgi,
+  ],
+  ["bearer token", /\bbearer +(?!auth|token\b|scheme)([\w.~+/=-]{4,})/dgi],
+  ["basic credentials", /\bbasic ((?=[A-Za-z]*[\d+/=])[\w+/=]{12,})/dgi],
+  [
+    "access token",
+    /\b((?:gh[pousr]_|github_pat_|glpat-|xox[abprs]-|[sr]k_(?:live|test)_|whsec_|sk-(?:ant|proj)-|npm_)[\w-]{20,}|(?:AKIA|ASIA)[A-Z0-9]{16}|eyJ[\w-]{8,}\.eyJ[\w-]{8,}\.[\w-]*)/dg,
+  ],
+  ["private key", /-----BEGIN [A-Z ]*PRIVATE KEY-----((?:[\w+/=\s]|\\n)+)/dg],
 ];
+/** The strings and comments of source code. */
+const LITERAL =
+  /"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|`(?:[^`\\]|\\.)*`|(?:\/\/|# ).*|\/\*[\s\S]*?\*\//g;
+/** A color, as a JSON log has it. */
+const ESCAPED_COLOR = /\\(?:u001b|x1b)\[[\d;]*m/gi;
 /** `name=value`, `"name": "value"`, `name ?? "value"`, `--name value` and `"--name", "value"`. */
 const NAMED =
-  /(?<![\w.-])(?:(-{0,2}[A-Za-z][\w.-]{0,80})\\?["']?\s?(?:=|:|\?\?|\|\|)\s?|(--[\w.-]{1,80})(?: |["'],\s*)(?!["']?-))(?:\\?"([^"\n]*?)\\?"|'([^'\n]*)'|`([^`\n]*)`|([^\s"'`,;&=)}\]]+))/dg;
+  /(?<![\w.-])(?:(-{0,2}[A-Za-z][\w.-]{0,80})\\?["']? {0,8}(?:=>|=|:|\?\?|\|\|)\s? {0,8}(?:b(?=["']))?|(--[\w.-]{1,80})(?: |["'],\s*)(?!["']?-))(?:\\?"([^"\n]*?)\\?"|'([^'\n]*)'|`([^`\n]*)`|([^\s"'`,;&=)}\]]+))/dg;
 
 type Span = readonly [from: number, to: number, name: string];
 
-/** @param isSource whether only quoted values count. In source code, other values are expressions. */
-export function secretsInText(text: string, isSource = false): Secret[] {
+/** @param isSource whether only strings and comments count. The rest of source code is expressions. */
+export function secretsInText(given: string, isSource = false): Secret[] {
+  const text = isSource ? given : withoutColors(given);
   return spansIn(text, isSource).map(([from, to, name]) => ({ name, value: text.slice(from, to) }));
+}
+
+function withoutColors(text: string): string {
+  return stripVTControlCharacters(text).replaceAll(ESCAPED_COLOR, "");
 }
 
 function spansIn(text: string, isSource: boolean): readonly Span[] {
   const spans: Span[] = [];
-  for (const form of FORMS)
-    for (const { indices } of text.matchAll(form))
-      if (indices?.[1]) spans.push([...indices[1], "credential"]);
+  for (const [name, form] of FORMS)
+    for (const { indices } of text.matchAll(form)) {
+      const range = indices?.[1] ?? indices?.[2];
+      if (range) spans.push([...range, name]);
+    }
   NAMED.lastIndex = 0;
   for (let match = NAMED.exec(text); match; match = NAMED.exec(text)) {
     const name = match[1] ?? match[2] ?? "";
     const group = [3, 4, 5, 6].find((it) => match[it] !== undefined) ?? 6;
     const [from, to] = match.indices?.[group] ?? [0, 0];
-    // Within a string, as in "--token=x", nothing is between the name and the value but one character.
-    const isInString = /^[\w.-]+=\S|^--[\w.-]+ /.test(match[0]);
-    const isExpression = isSource && group === 6 && !isInString;
     // Lock services have numeric fencing tokens, and a history must keep them.
     const isFence = /token/i.test(name) && /^\d+$/.test(match[group] ?? "");
-    if (isSecretName(name) && !isExpression && !isFence) spans.push([from, to, name]);
-    // The value may contain further names.
-    else NAMED.lastIndex = from;
+    const isSecret = isSecretName(name) && !isFence;
+    if (isSecret) spans.push([from, to, name]);
+    // The value may contain further names, as `process.env.TOKEN ?? "x"` does.
+    if (!isSecret || (isSource && group === 6)) NAMED.lastIndex = from;
   }
+  const literals = isSource ? [...text.matchAll(LITERAL)] : [];
   return spans.filter(([from, to]) => {
     const value = text.slice(from, to);
-    return value !== "" && !NOT_SECRET.test(value) && !/^\$\{.*\}?$/.test(value);
+    if (value === "" || NOT_SECRET.test(value) || /^\$\{.*\}?$/.test(value)) return false;
+    const isLiteral = literals.some(({ 0: it, index }) => index < from && to <= index + it.length);
+    // Templates, and strings that something is appended to, get their secrets from variables.
+    return !isSource || (isLiteral && !/\$?\{\w|^\$|^\w+[ =]$/.test(value));
   });
+}
+
+/** Whether the text has the value, and not only as a part of a word. */
+export function mentions(text: string, value: string): boolean {
+  return text.includes(value) && (value.length >= DISTINCT_CHARS || patternOf(value).test(text));
 }
 
 /** The ways in which programs print a value. */
@@ -115,7 +166,12 @@ export class Redactor {
   readonly names = new Set<string>();
   readonly #known: readonly (Secret & { readonly pattern: RegExp })[];
 
-  constructor(secrets: readonly Secret[]) {
+  readonly #given: readonly [secrets: readonly Secret[], needed: readonly Secret[]];
+  readonly #numbers = new Map<string, number>();
+
+  /** @param needed are removed only from logs, and only where they have the form of a secret. */
+  constructor(secrets: readonly Secret[], needed: readonly Secret[] = []) {
+    this.#given = [secrets, needed];
     const named = new Map(
       secrets.toReversed().flatMap(({ name, value }) => formsOf(value).map((it) => [it, name])),
     );
@@ -124,52 +180,64 @@ export class Redactor {
       .map(([value, name]) => ({ name, value, pattern: patternOf(value) }));
   }
 
-  text(given: string, isSource = false): string {
-    let text = given;
+  /** A redactor of the same secrets that has removed nothing yet. */
+  fresh(): Redactor {
+    return new Redactor(...this.#given);
+  }
+
+  text(given: string, kind: TextKind = "log"): string {
+    const plain = kind === "source" ? given : withoutColors(given);
+    let text = plain;
     for (const { name, pattern, value } of this.#known) {
       if (!text.includes(value.slice(0, MIN_PREFIX_CHARS))) continue;
-      text = text.replaceAll(pattern, () => this.#removed(name));
+      text = text.replaceAll(pattern, (found) => this.#removed(name, found, kind));
     }
     let result = "";
     let at = 0;
-    for (const [from, to, name] of spansIn(text, isSource).toSorted((a, b) => a[0] - b[0])) {
-      if (from >= at) result += `${text.slice(at, from)}${this.#removed(name)}`;
+    const spans = spansIn(text, kind === "source").toSorted((a, b) => a[0] - b[0] || b[1] - a[1]);
+    for (const [from, to, name] of spans) {
+      if (from >= at)
+        result += text.slice(at, from) + this.#removed(name, text.slice(from, to), kind);
       at = Math.max(at, to);
     }
-    return `${result}${text.slice(at)}`;
+    result += text.slice(at);
+    return result === plain ? given : result;
   }
 
   /** Redacts the strings of a JSON document and keeps its structure. Throws SyntaxError if the text is not JSON. */
-  json(text: string): string {
+  json(text: string, kind: TextKind = "log"): string {
     JSON.parse(text);
     // Rewriting only the strings keeps integers that are too long for a JavaScript number.
     return text.replaceAll(
       /("(?:[^"\\]|\\.)*")(?:(\s*:\s*)("(?:[^"\\]|\\.)*")?)?/g,
       (_, first: string, colon: string | undefined, second: string | undefined) => {
-        if (colon === undefined) return this.#string(first);
-        const key = first.length - 2 < DISTINCT_CHARS ? first : this.#string(first);
+        if (colon === undefined) return this.#string(first, kind);
+        const key = first.length - 2 < DISTINCT_CHARS ? first : this.#string(first, kind);
         if (second === undefined) return `${key}${colon}`;
         const isNamed = secretsInText(`${first}:${second}`).some(
           ({ name }) => `"${name}"` === first,
         );
         const value = isNamed
-          ? JSON.stringify(this.#removed(first.slice(1, -1)))
-          : this.#string(second);
+          ? JSON.stringify(this.#removed(first.slice(1, -1), JSON.parse(second), kind))
+          : this.#string(second, kind);
         return `${key}${colon}${value}`;
       },
     );
   }
 
-  #string(literal: string): string {
+  #string(literal: string, kind: TextKind): string {
     if (literal.length < MIN_CHARS + 2) return literal;
     const value: string = JSON.parse(literal);
-    const redacted = this.text(value);
+    const redacted = this.text(value, kind);
     return redacted === value ? literal : JSON.stringify(redacted);
   }
 
-  #removed(name: string): string {
+  #removed(name: string, value: string, kind: TextKind): string {
+    if (kind !== "log" && this.#given[1].some((it) => it.value === value)) return value;
     this.names.add(name);
-    return REDACTED;
+    if (kind !== "results") return REDACTED;
+    if (!this.#numbers.has(value)) this.#numbers.set(value, this.#numbers.size + 1);
+    return `[redacted-${this.#numbers.get(value)}]`;
   }
 }
 
@@ -180,5 +248,10 @@ function patternOf(value: string): RegExp {
   const prefixes = Array.from({ length: Math.min(value.length, 400) - MIN_PREFIX_CHARS }, (_, n) =>
     escaped(value.slice(0, MIN_PREFIX_CHARS + n)),
   );
-  return new RegExp(`${escaped(value)}|(?:${prefixes.join("|")})(?=…|\\.\\.\\.|$)`, "g");
+  // Without an ellipsis, a short prefix is more likely a name: `postgres` is one of `postgres-password-1`.
+  const long = [
+    escaped(value),
+    ...prefixes.slice(DISTINCT_CHARS - MIN_PREFIX_CHARS).map((it) => `${it}$`),
+  ];
+  return new RegExp(`${long.join("|")}|(?:${prefixes.join("|")})(?=…|\\.\\.\\.)`, "g");
 }

@@ -20,6 +20,7 @@ import { readPlanFile } from "./plan-file.ts";
 
 export type RunFile =
   | "plan.json"
+  | "system.json"
   | "history.jsonl"
   | "log-lines.jsonl"
   | "secret-places.json"
