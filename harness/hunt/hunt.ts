@@ -30,6 +30,8 @@ export interface HuntOptions {
   readonly keepGoing: boolean;
   /** After the first violation, try this many more seeds for a simpler run of the same group. Default: 32. */
   readonly extraSeeds?: number;
+  /** Whether each worker gets its next seed before it has finished one. Default: true. */
+  readonly queuesSeeds?: boolean;
   readonly startWorker: () => HuntWorker;
   readonly clock: Clock;
   readonly interrupt: AbortSignal;
@@ -120,10 +122,10 @@ class Search {
     return rivals.sort((a, b) => (isSimpler(a, b) ? -1 : 1)).slice(0, 1);
   }
 
-  /** Each worker gets two seeds at a time, so the next one is already queued when it finishes one. */
   async run(): Promise<void> {
     const slots = Array.from({ length: this.#options.jobs }, (): WorkerSlot => ({ worker: null }));
-    await Promise.all([...slots, ...slots].map((slot) => this.#takeSeeds(slot)));
+    const queued = this.#options.queuesSeeds === false ? [] : slots;
+    await Promise.all([...slots, ...queued].map((slot) => this.#takeSeeds(slot)));
     for (const { worker } of slots) worker?.stop();
   }
 

@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
+import type { History } from "../core/history/history.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import { HistoryWriter } from "../history/history-writer.ts";
 import type { RunData } from "../report/run-data.ts";
@@ -12,6 +13,7 @@ import { caseFor, type Subject } from "./subject.ts";
 
 export interface SavedRun {
   readonly plan: Plan;
+  readonly history: History;
   /** Identifies the violation. Null if there is none. */
   readonly fingerprint: string | null;
   /** The name of the violation's group, which is at least as specific. */
@@ -34,6 +36,7 @@ export async function saveRun(plan: Plan, out: string, subject: Subject): Promis
   const report = existsSync(folder.file("report.html")) ? join(path, "report.html") : null;
   return {
     plan,
+    history: data.history,
     fingerprint,
     group: groupOf(data.verdict),
     reason,

@@ -19,9 +19,6 @@ import { isInThisProcess } from "./subject.ts";
 import type { Tally } from "./tally.ts";
 import type { WorkerPool } from "./worker-pool.ts";
 
-/** A seed of a Node.js service costs as much as dozens of a built-in system. */
-const EXTRA_SERVICE_SEEDS = 4;
-
 /** The most kinds of UNKNOWN that are saved. */
 const MAX_EXAMPLES = 10;
 
@@ -69,7 +66,8 @@ export async function searchSeeds(
     planOf,
     clock,
     jobs,
-    ...(traitsOf(subject.system).isOpaque && { extraSeeds: EXTRA_SERVICE_SEEDS }),
+    // A few more seeds of a Node.js service would cost as much as shrinking the first failure.
+    ...(traitsOf(subject.system).isOpaque && { extraSeeds: 0, queuesSeeds: Boolean(flags.remote) }),
     // A simpler run is only worth searching for as the starting point of shrinking.
     ...(!flags.shrink && { extraSeeds: 0 }),
     startWorker: () => searchers.take(),

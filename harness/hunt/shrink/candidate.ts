@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { FaultlineError } from "../../core/errors.ts";
+import { mockCalls } from "../../core/history/mock-calls.ts";
 import { harnessNote } from "../../core/history/notes.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
@@ -14,6 +15,13 @@ export const candidateResultSchema = z
     eventCount: z.number(),
     /** When the violation became visible. Null if there is none, or if its time is unknown. */
     violatedAtMs: z.number().nullable(),
+    /** The invocations that the earliest finding names. Default: none. */
+    named: z
+      .array(z.object({ process: z.number(), atMs: z.number() }))
+      .readonly()
+      .optional(),
+    /** When each operation succeeded and each mock was called, in a run with few of those. Default: unknown. */
+    effectsAtMs: z.array(z.number()).readonly().optional(),
   })
   .readonly();
 
@@ -54,23 +62,42 @@ export async function runCandidate(plan: Plan, run: Simulate): Promise<Candidate
 
 export function resultOf(run: Simulated): CandidateResult {
   const { fingerprint, group, eventCount } = run;
-  return {
-    fingerprint,
-    group,
-    eventCount,
-    violatedAtMs: fingerprint === null ? null : violatedAtMs(run),
-  };
+  return { fingerprint, group, eventCount, ...whereViolated(run), effectsAtMs: effectsAtMs(run) };
 }
 
-/** The time of the invariant failure, or the earliest end of a counterexample. */
-function violatedAtMs({ history, verdict, fingerprint }: Simulated): number | null {
+const MAX_EFFECTS = 20;
+
+function effectsAtMs({ history }: Simulated): readonly number[] {
+  if (history.columns.count > MAX_EFFECTS) return [];
+  const lines = [
+    ...history.ops.filter(({ type }) => type === "ok"),
+    ...mockCalls(history).map(({ op }) => op),
+  ];
+  return lines.map(({ time }) => time / NS_PER_MS).sort((a, b) => a - b);
+}
+
+/** At the invariant failure, or in the counterexample that ends first. */
+function whereViolated({
+  history,
+  verdict,
+  fingerprint,
+}: Simulated): Pick<CandidateResult, "named" | "violatedAtMs"> {
+  if (fingerprint === null) return { violatedAtMs: null };
   const breach = history.nemesisOps.find((op) => harnessNote(op)?.note === "invariant");
-  if (breach) return breach.time / NS_PER_MS;
-  const checker = fingerprint?.split("/")[0] ?? "";
-  const findings = verdict.checkers[checker]?.findings ?? [];
-  const lastLines = findings.flatMap(({ ops }) =>
-    ops.length > 0 ? [ops.reduce((last, index) => Math.max(last, index))] : [],
-  );
-  const time = history.ops[Math.min(...lastLines)]?.time;
-  return time === undefined ? null : time / NS_PER_MS;
+  if (breach) return { violatedAtMs: breach.time / NS_PER_MS };
+  const findings = verdict.checkers[fingerprint.split("/")[0] ?? ""]?.findings ?? [];
+  const lastOf = (ops: readonly number[]): number => ops.reduce((a, b) => Math.max(a, b));
+  const [ops] = findings
+    .map((it) => it.ops)
+    .filter((it) => it.length > 0)
+    .sort((a, b) => lastOf(a) - lastOf(b));
+  const time = ops && history.ops[lastOf(ops)]?.time;
+  if (time === undefined) return { violatedAtMs: null };
+  const lines = new Set(ops);
+  const named = history.operations
+    .filter(
+      ({ completion, invoke }) => lines.has(invoke.index) || lines.has(completion?.index ?? -1),
+    )
+    .map(({ invoke }) => ({ process: Number(invoke.process), atMs: invoke.time / NS_PER_MS }));
+  return { violatedAtMs: time / NS_PER_MS, named };
 }

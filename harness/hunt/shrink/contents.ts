@@ -68,7 +68,7 @@ async function dropGroups(
 }
 
 /** Tries one change of the schedule for each item, as {@link Search.tryFirst} does. */
-function tryEach<T>(
+export function tryEach<T>(
   search: Search,
   items: Iterable<T>,
   changeOf: (item: T) => Partial<Schedule>,

@@ -13,6 +13,8 @@ export interface ShrinkBudget {
   readonly runs: number;
   /** Simulated events over all runs. Unlike a time limit, this makes a plan shrink the same way on every machine. */
   readonly events: number;
+  /** Whether runs are so costly that the search starts with guesses, and ends once the plan is small. Default: false. */
+  readonly isFrugal?: boolean;
   /** A pass ends once it has spent both of these without substantial progress. Default: it never does. */
   readonly patience?: { readonly runs: number; readonly events: number };
 }
@@ -62,12 +64,15 @@ export class Search {
   readonly #failed = new Set<string>();
   /** How many other noise seeds to try if a candidate does not reproduce it with the current seed. */
   retries = 0;
+  /** Of the latest candidate, even if it was not kept. */
+  lastResult: CandidateResult;
 
   /** `plan` has a schedule, and its `result` has the fingerprint. `runs` counts the runs spent so far. */
   constructor(options: SearchOptions, plan: Plan, result: CandidateResult, runs: number) {
     this.#options = options;
     this.#plan = plan;
     this.#result = result;
+    this.lastResult = result;
     this.#runs = runs;
     this.#events = runs * result.eventCount;
     this.#milestone = countsOf(plan);
@@ -149,6 +154,7 @@ export class Search {
         if (next === undefined) break;
         const [{ key, plan, position }, running] = next;
         const result = await running;
+        this.lastResult = result;
         this.#runs++;
         this.#events += result.eventCount;
         const isKept = shows(result, fingerprint);
@@ -178,7 +184,6 @@ export class Search {
   /** The changes that make the plan smaller, each with the noise seeds that have not been tried for it. */
   *#candidatesOf(changes: Iterable<Partial<Plan>>): Generator<Candidate, void> {
     const size = sizeOf(this.#plan, this.schedule);
-    const { noiseSeed: usualSeed } = this.#plan;
     const seen = new Set<string>();
     let position = -1;
     for (const change of changes) {
@@ -187,7 +192,7 @@ export class Search {
       if (!isSmaller(sizeOf(plan, scheduleIn(plan)), size)) continue;
       const digest = digestOf(plan);
       for (let attempt = 0; attempt <= this.retries; attempt++) {
-        const noiseSeed = attempt === 0 ? usualSeed : otherNoise(usualSeed, attempt);
+        const noiseSeed = attempt === 0 ? plan.noiseSeed : otherNoise(plan.noiseSeed, attempt);
         const key = `${digest} ${noiseSeed}`;
         if (this.#failed.has(key) || seen.has(key)) continue;
         seen.add(key);

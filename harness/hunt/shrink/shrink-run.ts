@@ -39,13 +39,15 @@ export const SERVICE_SHRINK_BUDGET = { runs: 600, events: 200_000 } as const;
  */
 const HUNT_PATIENCE = { runs: 40, events: 100_000 } as const;
 
+const SERVICE_HUNT = { isFrugal: true, patience: { runs: 24, events: 0 } } as const;
+
 export function shrinkBudget({ system }: Subject): ShrinkBudget {
   return traitsOf(system).isOpaque ? SERVICE_SHRINK_BUDGET : SHRINK_BUDGET;
 }
 
 /** Shrinks a failing run and saves the result. Failure is returned, not thrown: the original is still useful. */
 export async function shrinkRun(
-  { plan, group }: SavedRun,
+  { plan, group, history }: SavedRun,
   { out, clock, subject, ...options }: ShrinkRunOptions,
 ): Promise<ShrunkRun> {
   if (group === null) return { kind: "failed", why: "the run has no violation" };
@@ -53,8 +55,9 @@ export async function shrinkRun(
   const removePatches = await keepPatches(subject.system);
   try {
     const simulateOne = (candidate: Plan) => simulate(candidate, { subject });
-    const budget = { ...shrinkBudget(subject), patience: HUNT_PATIENCE };
-    const shrunk = await shrink(plan, group, simulateOne, budget, options);
+    const limits = traitsOf(subject.system).isOpaque ? SERVICE_HUNT : { patience: HUNT_PATIENCE };
+    const budget = { ...shrinkBudget(subject), ...limits };
+    const shrunk = await shrink(plan, group, simulateOne, budget, { ...options, history });
     const elapsedMs = (clock.now() - startedNs) / NS_PER_MS;
     // A new start time gives the shrunk run its own folder, next to the original.
     const smaller = { ...shrunk.plan, startedAt: new Date().toISOString() };

@@ -1,10 +1,20 @@
 import { HarnessError } from "../../core/errors.ts";
+import type { History } from "../../core/history/history.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { normalizePlan } from "../../run/normalize-schedule.ts";
 import { shows } from "../fingerprint.ts";
 import { scheduleOf } from "../replay/schedule-of.ts";
 import { type CandidateRunner, resultOf, runCandidate } from "./candidate.ts";
 import { dropClients, dropFaults, dropOperations, pairFaults } from "./contents.ts";
+import {
+  briefFaults,
+  closeAllGaps,
+  dropUnnamedFirst,
+  guessSmallest,
+  keepNear,
+  quietAll,
+  roundAll,
+} from "./guesses.ts";
 import { dropLiveness } from "./liveness.ts";
 import { dropNodes, renumberClients } from "./nodes.ts";
 import { otherNoise, Search, type SearchOptions, type ShrinkBudget } from "./search.ts";
@@ -49,6 +59,8 @@ export interface ShrinkOptions {
   readonly onProgress?: ((progress: ShrinkProgress) => void) | undefined;
   /** Must give the same results as `simulate`. Default: `simulate`, for one candidate at a time. */
   readonly candidates?: CandidateRunner | undefined;
+  /** The history of the plan's run, if it is known to show the failure. Default: the plan is simulated to get it. */
+  readonly history?: History | undefined;
   /** Ends the search with the smallest plan so far. */
   readonly interrupt?: AbortSignal | undefined;
 }
@@ -85,6 +97,10 @@ interface Stage {
   readonly passes: Passes;
   /** Extra noise seeds per candidate: none while candidates often succeed, and more in the stages that matter most. */
   readonly retries: number;
+  /** Default: the passes are repeated until they make no progress. */
+  readonly isOnce?: true;
+  /** Whether the stage ends as soon as the plan is tiny. Default: false. */
+  readonly isForLarge?: true;
 }
 
 const STAGES: readonly Stage[] = [
@@ -92,6 +108,44 @@ const STAGES: readonly Stage[] = [
   { passes: FAULT_PASSES, retries: 8 },
   { passes: PASSES, retries: 2 },
   { passes: [...FAULT_PASSES, ...PASSES], retries: 8 },
+];
+/**
+ * For runs that are costly. A small candidate costs a fraction of the whole run, so guesses come first. Only faults and
+ * operations get retries, and only until the result is about as small as any failure.
+ */
+const FRUGAL_STAGES: readonly Stage[] = [
+  {
+    passes: [...only("outage"), ["operations", (search) => guessSmallest(search, 2)]],
+    retries: 0,
+    isOnce: true,
+  },
+  {
+    passes: [
+      ...only("end"),
+      ["operations", keepNear],
+      ...only("faults"),
+      ["operations", (search) => guessSmallest(search, 6)],
+      ["noise", quietAll],
+      ["operations", dropUnnamedFirst],
+    ],
+    retries: 0,
+    isOnce: true,
+    isForLarge: true,
+  },
+  { passes: [...FAULT_PASSES, ["operations", dropUnnamedFirst]], retries: 3, isForLarge: true },
+  {
+    passes: [
+      ["noise", quietAll],
+      ...only("noise", "faults", "nodes", "fault strengths"),
+      ["durations", briefFaults],
+      ...only("durations"),
+      ["gaps", closeAllGaps],
+      ...only("client numbers", "values"),
+      ["times", roundAll],
+    ],
+    retries: 0,
+    isOnce: true,
+  },
 ];
 /** Removing or moving operations would change the rates that the `recovery` checker compares. */
 const THROUGHPUT_STAGES: readonly Stage[] = [
@@ -115,7 +169,7 @@ export async function shrink(
   fingerprint: string,
   simulate: Simulate,
   budget: ShrinkBudget,
-  { candidates, interrupt, onProgress }: ShrinkOptions = {},
+  { candidates, history, interrupt, onProgress }: ShrinkOptions = {},
 ): Promise<Shrunk> {
   let pass = "";
   const report = (): void =>
@@ -128,21 +182,24 @@ export async function shrink(
     candidates: candidates ?? { lookahead: 1, run: (each) => runCandidate(each, simulate) },
     onRun: report,
   };
-  const search = await begin(plan, options);
+  const search = await begin(plan, options, history);
   let hasStalled = false;
-  const stages = fingerprint.startsWith("recovery/") ? THROUGHPUT_STAGES : STAGES;
-  for (const { passes, retries } of stages) {
+  const usual = budget.isFrugal ? FRUGAL_STAGES : STAGES;
+  const stages = fingerprint.startsWith("recovery/") ? THROUGHPUT_STAGES : usual;
+  for (const { isForLarge, isOnce, passes, retries } of stages) {
     search.retries = retries;
     while (!search.isOver) {
       const { plan: before, milestone } = search;
-      hasStalled = false;
+      if (!isOnce) hasStalled = false;
       for (const [name, run] of passes) {
+        if (isForLarge && isTiny(search.plan)) break;
         pass = name;
         report();
         search.renewPatience();
         await run(search);
         hasStalled ||= search.isStalled;
       }
+      if (isOnce) break;
       // After a stall, another round would be as expensive, so small gains do not justify it.
       if (hasStalled ? search.milestone === milestone : search.plan === before) break;
     }
@@ -153,18 +210,21 @@ export async function shrink(
 }
 
 /** Converts the run to an explicit schedule, and checks that the schedule reproduces the violation. */
-async function begin(plan: Plan, options: SearchOptions): Promise<Search> {
-  const { fingerprint, simulate } = options;
-  const original = await simulate(plan);
-  if (!shows(original, fingerprint)) throw notReproducedError(fingerprint, original);
+async function begin(plan: Plan, options: SearchOptions, history?: History): Promise<Search> {
+  const { candidates, fingerprint, simulate } = options;
+  const original = async (): Promise<Simulated> => {
+    const run = await simulate(plan);
+    if (!shows(run, fingerprint)) throw notReproducedError(fingerprint, run);
+    return run;
+  };
   if (plan.schedule !== null && !plan.schedule.generatesOperations)
-    return new Search(options, normalizePlan(plan), resultOf(original), 1);
-  const schedule = scheduleOf(original.history, plan);
+    return new Search(options, normalizePlan(plan), resultOf(await original()), 1);
+  const schedule = scheduleOf(history ?? (await original()).history, plan);
   for (let attempt = 0; attempt <= MAX_RETRIES; attempt++) {
     const noiseSeed = attempt === 0 ? plan.noiseSeed : otherNoise(plan.noiseSeed, attempt);
     const explicit = normalizePlan({ ...plan, schedule, noiseSeed });
-    const run = await simulate(explicit);
-    if (shows(run, fingerprint)) return new Search(options, explicit, resultOf(run), attempt + 2);
+    const result = await candidates.run(explicit, fingerprint, new AbortController().signal);
+    if (shows(result, fingerprint)) return new Search(options, explicit, result, attempt + 2);
   }
   throw new HarnessError(
     `Replaying the run as an explicit schedule does not reproduce ${fingerprint}`,
@@ -195,4 +255,14 @@ function notReproducedError(fingerprint: string, run: Simulated): HarnessError {
   return new HarnessError(`Expected the plan to reproduce ${fingerprint}, but found ${found}`, {
     hint: "Either the plan comes from another version of Faultline or the system, or the run is not deterministic.",
   });
+}
+
+function only(...names: readonly string[]): Passes {
+  return PASSES.filter(([name]) => names.includes(name));
+}
+
+/** The smallest failures have one operation, one fault, and a second operation that collides with it or reads its effect. */
+function isTiny(plan: Plan): boolean {
+  const { faults, operations } = countsOf(plan);
+  return faults <= 1 && operations <= 2;
 }

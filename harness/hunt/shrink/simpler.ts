@@ -4,7 +4,7 @@ import { canonicalJson, type Json } from "../../core/values/json.ts";
 import { faultNamed } from "../../nemesis/faults/registry.ts";
 import type { Search } from "./search.ts";
 
-const QUIET: readonly Partial<Plan>[] = [
+export const QUIET: readonly Partial<Plan>[] = [
   { latency: { kind: "none", meanMs: 0 } },
   { lossPpm: 0 },
   { duplicatePpm: 0 },

@@ -10,7 +10,7 @@ export async function shortenFaults(search: Search): Promise<void> {
 }
 
 /** A fault is not made shorter than this. */
-const SHORTEST_MS = 2;
+export const SHORTEST_MS = 2;
 
 async function halve(search: Search, at: number): Promise<boolean> {
   const { schedule } = search;
@@ -28,7 +28,7 @@ async function halve(search: Search, at: number): Promise<boolean> {
 }
 
 /** The length that a long gap is reduced to. Gaps of up to twice this length are left alone. */
-const GAP_MS = 20;
+export const GAP_MS = 20;
 const GAPS_TRIED = 8;
 
 /** Shortens the longest gaps in which nothing starts or stops: almost entirely, or else by half. */
@@ -47,7 +47,10 @@ interface Gap {
   readonly lengthMs: number;
 }
 
-function longestGaps({ operations, faults }: Schedule, { timeLimitMs }: Plan): readonly Gap[] {
+export function longestGaps(
+  { operations, faults }: Schedule,
+  { timeLimitMs }: Plan,
+): readonly Gap[] {
   const moments = [
     0,
     timeLimitMs,
@@ -93,7 +96,10 @@ async function roundOperations(search: Search, round: (ms: number) => number): P
   await search.try({ schedule: { ...schedule, operations } });
 }
 
-function mapTimes({ operations, faults }: Schedule, change: (ms: number) => number): Schedule {
+export function mapTimes(
+  { operations, faults }: Schedule,
+  change: (ms: number) => number,
+): Schedule {
   return {
     operations: operations.map((each) => ({ ...each, atMs: change(each.atMs) })),
     faults: faults.map((each) => ({

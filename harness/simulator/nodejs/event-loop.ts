@@ -26,7 +26,7 @@ import { TIMER_PATCHES } from "./timers.ts";
 export const WATCHDOG_VARIABLE = "FAULTLINE_WATCHDOG_SECONDS";
 const DEFAULT_WATCHDOG_S = 20;
 /** After this much real time, yield to the real event loop, so that signals such as Ctrl-C are handled. */
-const BATCH_MS = 50;
+const BATCH_MS = 200;
 
 const PATCHES = [
   ...TIMER_PATCHES,

@@ -1,0 +1,130 @@
+/** Passes that guess the end result of another pass, which would need many runs to get there. */
+import type { ScheduledFault, ScheduledOperation } from "../../core/faults/schedule.ts";
+import { tryEach } from "./contents.ts";
+import { ddminInBatches } from "./ddmin.ts";
+import { otherNoise, type Search } from "./search.ts";
+import { QUIET } from "./simpler.ts";
+import { GAP_MS, longestGaps, mapTimes, SHORTEST_MS } from "./times.ts";
+
+const ALL_QUIET = Object.assign({}, ...QUIET);
+const CRASHES = ["kill", "power-loss", "terminate"];
+/** The number of faults, and of moments for each, that {@link guessSmallest} tries. */
+const AIMS = 2;
+/** A finding with fewer operations needs them all. */
+const MANY_NAMED = 3;
+const TICK_MS = 0.001;
+/** Operations that start this shortly before a fault or the violation are the most likely to be involved. */
+const NEAR_MS = 100;
+
+/**
+ * Runs only the operations that the finding names, first without faults, and then with one crash right after one of
+ * their effects. The crash has to move, because operations are faster once the others are gone. Without a crash, the faults stay.
+ */
+export async function guessSmallest(search: Search, noiseCount: number): Promise<void> {
+  const { plan, runs, schedule } = search;
+  const named = namedOperations(search);
+  const operations = withLast(search, (it) => named.includes(it));
+  const [first] = named;
+  if (first === undefined) return;
+  const crashes = schedule.faults
+    .filter(({ at, fault, startAtMs }) => at || (CRASHES.includes(fault) && startAtMs > first.atMs))
+    .sort((a, b) => Math.abs(a.startAtMs - first.atMs) - Math.abs(b.startAtMs - first.atMs))
+    .slice(0, AIMS);
+  for (let attempt = 0; attempt < noiseCount; attempt++) {
+    const noiseSeed = otherNoise(plan.noiseSeed, runs + attempt);
+    const noise = { ...(attempt % 2 === 0 && ALL_QUIET), noiseSeed };
+    const under = (...faults: ScheduledFault[]) => ({
+      ...noise,
+      schedule: { ...schedule, operations, faults },
+    });
+    const isAimed = attempt === 0 || crashes.length > 0;
+    if (await search.try(isAimed ? under() : under(...schedule.faults))) return;
+    const effects = search.lastResult.effectsAtMs ?? [];
+    const aimed = crashes.flatMap((crash) => {
+      const lengthMs = crash.stopAtMs - crash.startAtMs;
+      const before = effects.filter((ms) => ms < crash.startAtMs + NEAR_MS).slice(-AIMS);
+      const starts = crash.at ? [first.atMs] : before.reverse().map((ms) => ms + TICK_MS);
+      return starts.map((startAtMs) =>
+        under({ ...crash, startAtMs, stopAtMs: startAtMs + lengthMs }),
+      );
+    });
+    if ((await search.tryFirst(aimed)) !== null) return;
+  }
+}
+
+/** Keeps all faults, and only the named operations, or else those just before them, a fault or the violation. */
+export async function keepNear(search: Search): Promise<void> {
+  const { result, schedule } = search;
+  const named = namedOperations(search);
+  const times = [
+    ...named.map(({ atMs }) => atMs),
+    ...schedule.faults.map(({ startAtMs }) => startAtMs),
+    result.violatedAtMs ?? 0,
+  ];
+  const lists = [
+    withLast(search, (it) => named.includes(it)),
+    withLast(search, ({ atMs }) => times.some((ms) => ms - NEAR_MS <= atMs && atMs <= ms)),
+  ];
+  await tryEach(search, lists, (operations) => ({ operations }));
+}
+
+/** Removes the other operations before the named ones, because a large candidate without a named one hardly ever fails. */
+export async function dropUnnamedFirst(search: Search): Promise<void> {
+  for (const isNamed of [false, true]) {
+    const all = search.schedule.operations;
+    const named = namedOperations(search);
+    const isOpen = (it: ScheduledOperation): boolean => named.includes(it) === isNamed;
+    if (isNamed && named.length < MANY_NAMED) return;
+    await ddminInBatches(all.filter(isOpen), (subsets) =>
+      tryEach(search, subsets, (kept) => ({
+        operations: all.filter((it) => !isOpen(it) || kept.includes(it)),
+      })),
+    );
+  }
+}
+
+/** The last operation waits for effects or reads the state, so most failures need it. */
+function withLast({ schedule }: Search, isKept: (it: ScheduledOperation) => boolean) {
+  return schedule.operations.filter((it, at, all) => isKept(it) || at === all.length - 1);
+}
+
+/** An operation starts later than scheduled if its client is busy, so this is only a good guess. */
+function namedOperations({ plan, result, schedule }: Search): readonly ScheduledOperation[] {
+  return (result.named ?? []).flatMap(
+    ({ atMs, process }) =>
+      schedule.operations.findLast(
+        (it) => it.thread === process % plan.concurrency && it.atMs <= atMs,
+      ) ?? [],
+  );
+}
+
+/** Removes all kinds of noise at once. */
+export async function quietAll(search: Search): Promise<void> {
+  await search.try(ALL_QUIET);
+}
+
+/** Makes all faults as short as possible at once. */
+export async function briefFaults(search: Search): Promise<void> {
+  const faults = search.schedule.faults.map((it) => ({
+    ...it,
+    stopAtMs: Math.min(it.stopAtMs, Math.ceil(it.startAtMs) + SHORTEST_MS),
+  }));
+  await search.try({ schedule: { ...search.schedule, faults } });
+}
+
+/** Closes all gaps at once, or else only the one at the start. */
+export async function closeAllGaps(search: Search): Promise<void> {
+  const { plan, schedule } = search;
+  const all = longestGaps(schedule, plan);
+  const changes = [all, all.filter(({ fromMs }) => fromMs === 0)].map((gaps) => {
+    const early = (ms: number): number =>
+      gaps.reduce((it, gap) => (ms > gap.fromMs ? it - Math.floor(gap.lengthMs - GAP_MS) : it), ms);
+    return { timeLimitMs: early(plan.timeLimitMs), schedule: mapTimes(schedule, early) };
+  });
+  await search.tryFirst(changes);
+}
+
+/** Rounds all times to milliseconds at once. */
+export async function roundAll(search: Search): Promise<void> {
+  await search.try({ schedule: mapTimes(search.schedule, Math.round) });
+}
