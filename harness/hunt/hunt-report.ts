@@ -2,6 +2,7 @@ import { NS_PER_MS } from "../core/ids.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { Seed } from "../core/random.ts";
 import { isListedAs } from "../core/verdicts/failure-groups.ts";
+import { storyDocument, storyLines } from "../report/story/story-lines.ts";
 import { asJson } from "../report/text/as-json.ts";
 import { countOf, countText, durationText } from "../report/text/numbers.ts";
 import { unmetGoals } from "../simulator/engine/sometimes.ts";
@@ -164,6 +165,7 @@ function violationLines(
   return [
     `✗ ${group}  seed ${found.plan.seed}`,
     `  ${reason}`,
+    ...storyLines(run.story),
     ...(shrunk === null ? [] : [shrunkLine(shrunk)]),
     ...(report === null ? [] : [`  report  ${report}`]),
     `  replay  npx faultline replay ${folder}/plan.json`,
@@ -198,6 +200,15 @@ function shrunkFacts(result: ShrunkRun): object {
   };
 }
 
-function factsOf({ fingerprint, folder, group, hash, plan, reason }: SavedRun): object {
-  return { fingerprint, group, seed: plan.seed, reason, hash, folder, reproduce: plan.reproduce };
+function factsOf({ fingerprint, folder, group, hash, plan, reason, story }: SavedRun): object {
+  return {
+    fingerprint,
+    group,
+    seed: plan.seed,
+    reason,
+    hash,
+    folder,
+    reproduce: plan.reproduce,
+    story: storyDocument(story),
+  };
 }

@@ -14,7 +14,7 @@ import type { RunFlags } from "../run/plan/run-request.ts";
 import { serverNotes } from "../run/server-notes.ts";
 import { plantedBugDetection } from "./detection/planted-bugs.ts";
 import { assertDeterministic } from "./determinism.ts";
-import { simulate } from "./simulate.ts";
+import { simulate, traceWithSources } from "./simulate.ts";
 import { caseFor, type Subject } from "./subject.ts";
 
 /** The driver of a series of runs with the same options. */
@@ -99,7 +99,9 @@ export async function runCase(
   messageLog?.end();
   onPhase("checking");
   const rates = plantedBugDetection(folder, testCase);
-  const data = await finish(folder, testCase, history, { problems, messages }, rates);
+  const withSources = (hash: string | null) =>
+    traceWithSources(plan, { subject: testCase, realtime: Date.now }, hash);
+  const data = await finish(folder, testCase, history, { problems, messages, withSources }, rates);
   const unsent = await telemetry?.end(data.verdict, history);
   if (unsent) log(`Could not send telemetry: ${unsent}`);
   return { data, folder };

@@ -4,11 +4,13 @@ import type { History } from "../core/history/history.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import { HistoryWriter } from "../history/history-writer.ts";
 import type { RunData } from "../report/run-data.ts";
+import { type Story, storyOf } from "../report/story/story.ts";
+import { TERMINAL_STORY_ROWS } from "../report/story/story-lines.ts";
 import { finish } from "../run/finish.ts";
 import { createRunFolder, type RunFolder } from "../run/folder/run-folder.ts";
 import { plantedBugDetection } from "./detection/planted-bugs.ts";
 import { groupOf } from "./fingerprint.ts";
-import { simulate } from "./simulate.ts";
+import { simulate, traceWithSources } from "./simulate.ts";
 import { caseFor, type Subject } from "./subject.ts";
 
 export interface SavedRun {
@@ -20,6 +22,8 @@ export interface SavedRun {
   readonly group: string | null;
   readonly reason: string;
   readonly hash: string;
+  /** The events that caused the violation. Null if there is none. */
+  readonly story: Story | null;
   /** Errors from writing the run's files. */
   readonly problems: readonly string[];
   /** The run folder, relative to the working directory. */
@@ -28,9 +32,24 @@ export interface SavedRun {
   readonly report: string | null;
 }
 
-/** Simulates a plan and writes a complete run folder for it. @throws HarnessError if the folder cannot be created. */
-export async function saveRun(plan: Plan, out: string, subject: Subject): Promise<SavedRun> {
-  const { data, fingerprint, folder, hash } = await simulateAndSave(plan, out, subject);
+/**
+ * Simulates a plan and writes a complete run folder for it.
+ * @param findsSources whether to repeat a failing run for its lines of code, which is wasted on a run that will be shrunk.
+ * @throws HarnessError if the folder cannot be created.
+ */
+export async function saveRun(
+  plan: Plan,
+  out: string,
+  subject: Subject,
+  findsSources = true,
+): Promise<SavedRun> {
+  const { data, fingerprint, folder, hash } = await simulateAndSave(
+    plan,
+    out,
+    subject,
+    findsSources,
+  );
+  const story = storyOf(data, TERMINAL_STORY_ROWS);
   const { problems, reason } = data.verdict;
   const path = relative(process.cwd(), folder.path);
   const report = existsSync(folder.file("report.html")) ? join(path, "report.html") : null;
@@ -41,6 +60,7 @@ export async function saveRun(plan: Plan, out: string, subject: Subject): Promis
     group: groupOf(data.verdict),
     reason,
     hash,
+    story,
     problems,
     folder: path,
     report,
@@ -52,6 +72,7 @@ export async function simulateAndSave(
   plan: Plan,
   out: string,
   subject: Subject,
+  findsSources = true,
 ): Promise<Pick<SavedRun, "fingerprint" | "hash"> & { data: RunData; folder: RunFolder }> {
   const { fingerprint, hash, history, trace } = await simulate(plan, { subject, trace: true });
   const folder = createRunFolder(out, plan);
@@ -61,6 +82,7 @@ export async function simulateAndSave(
   const unwritten = writer.problem === null ? [] : [writer.problem];
   const recorded = {
     problems: unwritten,
+    withSources: findsSources ? () => traceWithSources(plan, { subject }, hash) : undefined,
     ...(trace?.isOfServices ? { messages: trace } : { trace }),
   };
   const testCase = caseFor(plan, subject);

@@ -105,7 +105,7 @@ export const saveAndShrink: SaveViolation = async (
   workers,
   { interrupt, onShrinking: onProgress, printStatus },
 ) => {
-  const run = await saveRun(plan, out, subject);
+  const run = await saveRun(plan, out, subject, !shrink);
   for (const problem of run.problems.slice(0, 1))
     printStatus(`Could not save the whole run: ${problem}`);
   if (run.hash !== hash) {

@@ -1,6 +1,6 @@
 import type { History } from "../core/history/history.ts";
 import { harnessNotes } from "../core/history/notes.ts";
-import type { Trace } from "../core/history/trace.ts";
+import type { Inspection, Trace } from "../core/history/trace.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 import { analyze, uncheckedVerdict } from "../run/analyze.ts";
@@ -39,6 +39,10 @@ export interface SimulateOptions extends SimSetupOptions {
   readonly interrupt?: AbortSignal;
   /** Records a full trace. This costs time and memory, so use it only for runs that will be inspected. */
   readonly trace?: boolean;
+  /** The wall clock, for a history that starts with a note of the time, as that of `run` does. */
+  readonly realtime?: () => number;
+  /** Adds lines of code to the trace of Node.js programs. */
+  readonly inspection?: Inspection;
   /** Skips the checkers unless an invariant was violated. The verdict is then UNKNOWN. */
   readonly onlyInvariants?: boolean;
 }
@@ -56,19 +60,25 @@ export async function simulate(plan: Plan, options: SimulateOptions): Promise<Si
   const look = (world: World): SimObserver => {
     const messageObserver = options.look?.(world) ?? {};
     if (options.trace !== true) return messageObserver;
-    const recorder = createTraceRecorder(world, { nodes: plan.nodes });
+    const recorder = createTraceRecorder(world, {
+      nodes: plan.nodes,
+      inspection: options.inspection,
+    });
     recorders.push(recorder);
     return bothObservers(messageObserver, recorder.observer);
   };
   const stage = await stageSim(testCase, { ...options, look });
   const [ofProgram] = recorders;
-  const recorder = options.trace ? (ofProgram ?? stage.recordMessages?.()) : undefined;
+  const recorder = options.trace
+    ? (ofProgram ?? stage.recordMessages?.(options.inspection))
+    : undefined;
   const history = await runOnCluster(testCase, stage, {
     interrupt: options.interrupt ?? new AbortController().signal,
     sink: (op) => recorder?.onOp(op),
     onSession: (process, session) => ofProgram?.onSession(process, session),
     onPhase: () => {},
     log: () => {},
+    ...(options.realtime && { realtime: options.realtime }),
   });
   const { world, watch, marks } = stage;
   const { eventCount, nowUs } = world;
@@ -89,6 +99,24 @@ export async function simulate(plan: Plan, options: SimulateOptions): Promise<Si
     breach,
     trace: recorder?.trace() ?? null,
   };
+}
+
+/**
+ * Repeats a run of Node.js programs to find the lines of code behind its events. Returns null if the run does not repeat,
+ * as when a test's client keeps state between runs.
+ */
+export async function traceWithSources(
+  plan: Plan,
+  options: Pick<SimulateOptions, "realtime" | "subject">,
+  hash: string | null,
+): Promise<Trace | null> {
+  const again = await simulate(plan, {
+    ...options,
+    trace: true,
+    inspection: {},
+    onlyInvariants: true,
+  }).catch(() => null);
+  return again !== null && again.hash === hash ? again.trace : null;
 }
 
 function breachOf(history: History): Breach | null {

@@ -13,6 +13,7 @@ export const GROUPS = [
   "Input",
   "Transactions",
   "Shrinking",
+  "Debugging",
   "Output",
   "Measuring bug detection",
 ] as const;

@@ -22,6 +22,8 @@ import { ReproduceSection } from "./html/reproduce-section.tsx";
 import { SystemSection } from "./html/system-section.tsx";
 import { pageBlocks } from "./page/page-blocks.ts";
 import type { RunData } from "./run-data.ts";
+import { storyOf } from "./story/story.ts";
+import { STORY_ROWS, StorySection } from "./story/story-section.tsx";
 import { oneLine, showHidden } from "./text/visible.ts";
 
 /**
@@ -59,11 +61,17 @@ function Report({ data, findings, windows }: ReportProps) {
   const exposures = faultExposures(data, faultWindows(data.history));
   const isInvalid = data.verdict.valid === false;
   const isCoverageLast = isInvalid || data.unchecked !== undefined;
+  const story = data.plan && storyOf(data, STORY_ROWS);
   const coverage = <CoverageSection data={data} exposures={exposures} />;
   return (
     <main>
       <HeadlineSection data={data} findings={findings} />
-      <Contents data={data} hasFinding={findings.length > 0 || isInvalid} />
+      <Contents
+        data={data}
+        hasStory={story !== null}
+        hasFinding={findings.length > 0 || isInvalid}
+      />
+      {story && <StorySection story={story} data={data} />}
       {isCoverageLast ? null : coverage}
       <CounterexampleSection findings={findings} windows={windows} invalid={isInvalid} />
       <MeasurementsSection data={data} />
@@ -84,11 +92,20 @@ function Report({ data, findings, windows }: ReportProps) {
 }
 
 /** The table of contents, in page order. The verdict determines which section comes first. */
-function Contents({ data, hasFinding }: { readonly data: RunData; readonly hasFinding: boolean }) {
+function Contents({
+  data,
+  hasFinding,
+  hasStory,
+}: {
+  readonly data: RunData;
+  readonly hasFinding: boolean;
+  readonly hasStory: boolean;
+}) {
   const coverage = ["effort", "Test coverage"] as const;
   const isInvalid = data.verdict.valid === false;
   const isCoverageLast = isInvalid || data.unchecked !== undefined;
   const sections: readonly (readonly [string, string])[] = [
+    ...(hasStory ? [["story", "Story"] as const] : []),
     ...(isCoverageLast ? [] : [coverage]),
     ...(hasFinding ? [["proof", isInvalid ? "Counterexample" : "Findings"] as const] : []),
     ...(measurementsOf(data).length > 0 ? [["measurements", "Measurements"] as const] : []),

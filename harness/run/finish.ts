@@ -28,6 +28,8 @@ export interface Recorded {
   readonly problems: readonly string[];
   readonly trace?: Trace | null;
   readonly messages?: Trace | null;
+  /** Records the messages of Node.js programs again, with their lines of code. Called only for a violation. */
+  readonly withSources?: ((hash: string | null) => Promise<Trace | null>) | undefined;
 }
 
 /**
@@ -43,6 +45,8 @@ export async function finish(
   plantedBugs: RunData["plantedBugs"] = [],
 ): Promise<RunData> {
   const verdict = await analyze(history, testCase);
+  const isExplained = verdict.valid === false && recorded?.messages?.isOfServices;
+  const explained = isExplained ? await recorded.withSources?.(verdict.hash) : null;
   const uncopied = recorded === null ? [] : errorsOf(() => saveDefinition(folder, testCase));
   const unlogged = recorded?.messages?.isOfServices
     ? writeNodeOutput(folder, recorded.messages)
@@ -53,7 +57,7 @@ export async function finish(
     verdict,
     history,
     trace: recorded?.trace ?? null,
-    messages: recorded === null ? readMessages(folder) : (recorded.messages ?? null),
+    messages: recorded === null ? readMessages(folder) : (explained ?? recorded.messages ?? null),
     nodeLogs: readNodeLogTails(folder, LOG_TAIL_BYTES),
     logLines: readTimedLines(folder),
     runFolder: relative(process.cwd(), folder.path),

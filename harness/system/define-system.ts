@@ -42,7 +42,7 @@ export interface DefinedSystem<Roles extends string = string, Key extends string
    */
   role<Name extends string = never>(
     options?: RoleDefinition<Name> | Readonly<Record<string, SettingValue | readonly Name[]>>,
-  ): Omit<RoleDefinition<Name>, "client">;
+  ): Omit<RoleDefinition<NoInfer<Name>>, "client">;
 }
 
 /**

@@ -44,7 +44,7 @@ export function nodeIncidents(options: NodeIncidentsOptions = {}): Checker {
         return { valid: "unknown", reason: firstLine(unheard.message), details };
       if (first === undefined) return { valid: true, details };
       const how = failed?.message.match(FAILED_ASSERTION)?.[1] ?? firstLine(first.message);
-      const reason = `Node ${first.node} exited unexpectedly: ${how}`;
+      const reason = exitText(first.node, how);
       if (options.isProof !== true && failed === undefined)
         return { valid: "unknown", reason, details };
       const finding = { anomaly: "crash", message: reason, ops: [first.index] };
@@ -61,10 +61,14 @@ function crashesIn(exits: readonly (IncidentNote & { index: number })[]): readon
   const byGroup = new Map<string, Finding>();
   for (const { index, message: output, node } of exits) {
     const group = crashGroup(output);
-    const message = `Node ${node} exited unexpectedly: ${firstLine(output)}`;
+    const message = exitText(node, firstLine(output));
     if (!byGroup.has(group)) byGroup.set(group, { anomaly: "crash", group, message, ops: [index] });
   }
   return [...byGroup.values()];
+}
+
+function exitText(node: string, how: string): string {
+  return how.startsWith(`${node} `) ? `Node ${how}` : `Node ${node} exited unexpectedly: ${how}`;
 }
 
 function explanationOf({ node, cause, message }: IncidentNote): readonly JsonObject[] {

@@ -13,6 +13,7 @@ import { shrinkBudget } from "../../hunt/shrink/shrink-run.ts";
 import { type SimulatedRun, simulate } from "../../hunt/simulate.ts";
 import { caseFor, type Subject, subjectOf } from "../../hunt/subject.ts";
 import { withWorkers } from "../../hunt/worker-pool.ts";
+import { storyDocument, storyLines } from "../../report/story/story-lines.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { countOf } from "../../report/text/numbers.ts";
 import { assertStartable } from "../../run/drivers/assert-startable.ts";
@@ -24,6 +25,7 @@ import { shrinkLine, startHuntProgress } from "../hunt/hunt-progress.ts";
 import { listenForInterrupts } from "../interrupts.ts";
 import { print, printStatus } from "../output.ts";
 import { printProblems } from "../print-summary.ts";
+import { breakAt, printTrace } from "../replay/inspect-run.ts";
 import { declareReplayFlags, parseReplayFlags, type ReplayFlags } from "../replay/replay-flags.ts";
 import { assertShrinkable, shrinkOnNodes } from "../replay/shrink-on-nodes.ts";
 import { printSkippedFaults, runOnce } from "../run-once.ts";
@@ -83,6 +85,8 @@ async function replayInSimulator(
   const { plan, remarks } = replayable(recording, "sim", simCapabilities(system), system);
   for (const remark of remarks) printStatus(remark);
   printSkippedFaults(plan, printStatus);
+  if (flags.trace) return printTrace(plan, subject, flags);
+  if (flags.breakAt !== undefined) return breakAt(plan, subject, flags.breakAt, flags.inspectPort);
   const run = await simulate(plan, { subject });
   const shrunk = flags.shrink ? await shrinkTo(plan, run, subject, flags) : null;
   const kept = await saveRun(asNewRun(shrunk?.plan ?? plan, flags.out), flags.out, subject);
@@ -175,6 +179,7 @@ function textOf(
     `  hash    ${hash}, ${sameAs(sameHash)}`,
     ...(shrunk ? [`  shrunk  ${shrunkText(shrunk)}`] : []),
     `  reason  ${kept.reason}`,
+    ...storyLines(kept.story),
     ...(kept.report === null ? [] : [`  report  ${kept.report}`]),
     `  replay  npx faultline replay ${kept.folder}`,
   ];
@@ -214,6 +219,7 @@ function documentOf(
     recorded: found,
     ...comparison,
     folder: kept.folder,
+    story: storyDocument(kept.story),
     shrunk: shrunkFacts,
   };
 }

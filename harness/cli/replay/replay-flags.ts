@@ -3,7 +3,7 @@ import { UsageError } from "../../core/errors.ts";
 import { MOST } from "../../core/plans/limits.ts";
 import { SERVICE_SHRINK_BUDGET, SHRINK_BUDGET } from "../../hunt/shrink/shrink-run.ts";
 import { SEARCH } from "../../options/hunt-options.ts";
-import { integer, text } from "../../options/kinds.ts";
+import { commaSeparated, integer, number, text } from "../../options/kinds.ts";
 import { inGroup, option, toggle, type ValuesOf } from "../../options/option.ts";
 import { flagsOf, type Given } from "../../options/parse-options.ts";
 import { DRIVER, JSON_FLAG, SUBJECT } from "../../options/run-options.ts";
@@ -37,6 +37,19 @@ const REPLAY_FLAGS = {
     shrinkRuns: option(integer(1), "maximum number of runs to spend on shrinking", budget("runs")),
     jobs: SEARCH.jobs,
   }),
+  ...inGroup("Debugging", {
+    trace: toggle("print every event of the run, with its number and its line of code"),
+    node: option(commaSeparated("api1,db1"), "with --trace: print only the events of these nodes"),
+    from: option(number(0, Infinity), "with --trace: omit the events before this second"),
+    to: option(number(0, Infinity), "with --trace: omit the events after this second"),
+    breakAt: option(
+      integer(0),
+      "wait for a debugger, and stop just before the event with this number",
+    ),
+    inspectPort: option(integer(0, 65_535), "with --break-at: the debugger's port, or 0 for any", {
+      defaultText: "9229",
+    }),
+  }),
   out: SUBJECT.out,
   ...JSON_FLAG,
 };
@@ -46,6 +59,8 @@ export function declareReplayFlags(yargs: Argv): Argv {
   return declareFlags(yargs, REPLAY_FLAGS)
     .example("$0 replay results/latest", "repeat the latest run and compare the result")
     .example("$0 replay results/latest --shrink", "find the smallest run with the same violation")
+    .example("$0 replay results/latest --trace --node api1", "print what one node did")
+    .example("$0 replay results/latest --break-at 42", "stop in a debugger before event 42")
     .example("$0 replay plan.json --on local", "inject the same faults into real processes")
     .example("$0 replay results/latest --shrink --on docker", "shrink a run in containers");
 }
@@ -68,5 +83,29 @@ export function parseReplayFlags(argv: Given): ReplayFlags {
     throw new UsageError("--shrink-time applies only to shrinking on real nodes", {
       hint: "Pass --shrink with --on local or --on docker. In the simulator, use --shrink-runs.",
     });
+  assertInspectable(flags);
   return flags;
+}
+
+function assertInspectable(flags: ReplayFlags): void {
+  const { breakAt, from, inspectPort, node, on, shrink, to, trace } = flags;
+  const refuse = (message: string, hint: string): never => {
+    throw new UsageError(message, { hint });
+  };
+  if (!trace && (node ?? from ?? to) !== undefined)
+    refuse("--node, --from and --to filter a trace", "Add --trace.");
+  if (breakAt === undefined && inspectPort !== undefined)
+    refuse("--inspect-port applies only to --break-at", "Add --break-at EVENT.");
+  if ((from ?? 0) > (to ?? Infinity)) refuse(`--from ${from} is after --to ${to}`, "Swap them.");
+  if (!trace && breakAt === undefined) return;
+  const flag = trace ? "--trace" : "--break-at";
+  if (on !== "sim")
+    refuse(`${flag} does not work with --on ${on}`, "It needs the simulator. Remove --on.");
+  if (shrink)
+    refuse(`${flag} does not work with --shrink`, "Shrink first, and then replay the shrunk run.");
+  if (trace && breakAt !== undefined)
+    refuse(
+      "--trace does not work with --break-at",
+      "Use --trace to find the event's number, and then --break-at.",
+    );
 }

@@ -27,7 +27,7 @@ export class IncidentLog {
 
   /**
    * Records an unexpected exit. `cause` is the fault that caused it, or null. `newTypes` are the message types that the
-   * node had just received for the first time and may not support.
+   * node had just received for the first time and may not support. `error` is what ended it, if that is known.
    */
   exited(
     node: NodeId,
@@ -35,11 +35,12 @@ export class IncidentLog {
     lastOutput: string,
     cause: FaultName | null,
     newTypes: readonly string[] = [],
+    error = "",
   ): void {
     const types = newTypes.map((type) => `'${excerpt(type)}'`).join(", ");
     const trigger = newTypes.length === 0 ? "" : ` when it first received ${types}`;
     const advice = newTypes.length === 0 ? "" : `${UNKNOWN_TYPE}\n`;
-    const message = `${node} ${how} unexpectedly${trigger}.\n${advice}${lastOutput}`;
+    const message = `${node} ${how} unexpectedly${trigger}${error ? `, after ${excerpt(error)}` : "."}\n${advice}${lastOutput}`;
     this.#add({ node, kind: "exited", message, ...(cause && { cause }) });
   }
 

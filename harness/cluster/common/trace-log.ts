@@ -1,6 +1,11 @@
 import { faultRecord } from "../../core/faults/faults.ts";
 import type { Op } from "../../core/history/op.ts";
-import { clientLane, type Trace, type TraceEvent } from "../../core/history/trace.ts";
+import {
+  clientLane,
+  type Inspection,
+  type Trace,
+  type TraceEvent,
+} from "../../core/history/trace.ts";
 import { NEMESIS, type NodeId, type ProcessId } from "../../core/ids.ts";
 import { violationOf, withoutDangling } from "./trace-facts.ts";
 
@@ -10,6 +15,7 @@ export interface TraceLogOptions {
   /** The minimum number of recent events to keep. Older events are dropped. */
   readonly newest: number;
   readonly nowUs: () => number;
+  readonly inspection?: Inspection | undefined;
 }
 
 /** Collects trace events as they happen, including client and nemesis operations. */
@@ -24,7 +30,7 @@ export class TraceLog {
   readonly #responses = new Map<string, number>();
 
   constructor(options: TraceLogOptions) {
-    this.#options = options;
+    this.#options = options.inspection?.keepsAll ? { ...options, newest: Infinity } : options;
   }
 
   nowUs(): number {
@@ -75,6 +81,8 @@ export class TraceLog {
 
   /** Allocates the id and timestamp of the next event. */
   place(): Pick<TraceEvent, "id" | "atUs"> {
+    const pause = this.#options.inspection?.pause;
+    if (pause?.before.id === this.#nextId && pause.before.moment === undefined) pause.run();
     return { id: this.#nextId++, atUs: this.#options.nowUs() };
   }
 

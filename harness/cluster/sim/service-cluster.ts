@@ -282,12 +282,14 @@ export class ServiceCluster extends BaseCluster<Member> {
     member.isDownForDisk = isUnplanned && node.disk.isFull;
     const cause = member.isDownForDisk ? "disk-full" : null;
     const output = node.lastOutput();
+    const error = ending.uncaught && `${ending.uncaught.how}: ${ending.uncaught.error}`;
     Object.assign(member, { adapter: null, isReady: false });
     const notify = (): void => {
       adapter?.close();
       this.sessions.nodeGone(node.name);
       onEnded(ending);
-      if (isUnplanned && isReady) this.incidentLog.exited(node.name, ending.how, output, cause);
+      if (isUnplanned && isReady)
+        this.incidentLog.exited(node.name, ending.how, output, cause, [], error);
     };
     if (ending.by === "itself" || running?.isClient === false)
       this.#client.schedule(0, "exit", notify);

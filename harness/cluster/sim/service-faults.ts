@@ -55,7 +55,7 @@ export const SERVICE_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
       const { lost, kept, oldestLostMs } = disk.losePower(
         deriveSeed(machine.seed, "power", incarnation),
       );
-      machine.observer.onPowerLost?.(name, lost, kept);
+      machine.observer.onPowerLost?.(name, lost, kept, disk.lostChanges);
       return {
         holds,
         evidence: {

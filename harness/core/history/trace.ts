@@ -12,9 +12,54 @@ export interface Trace {
   readonly unwrittenCount?: number;
   /** Set if the nodes are simulated Node.js programs, whose events have no known causes. */
   readonly isOfServices?: true;
+  /** The lines of code to which events refer. Present if the run was repeated to find them. */
+  readonly frames?: readonly Frame[];
 }
 
-interface BaseEvent {
+/** A line of code. */
+export interface Frame {
+  /** Relative to the working directory, or for a package to its `node_modules`. */
+  readonly file: string;
+  readonly line: number;
+  readonly isInPackage: boolean;
+  /** The text of the line and of those around it, starting with the line `firstLine`. */
+  readonly code: readonly string[];
+  readonly firstLine: number;
+}
+
+/** The code behind an event of a Node.js program. */
+export interface Origin {
+  /** Indexes into {@link Trace.frames}, innermost first. They continue across `await`. */
+  readonly stack?: readonly number[];
+  /** The ID of the `sent` or `called` event on whose behalf the code ran. */
+  readonly request?: number | undefined;
+  /** Identifies the program's call in another run of the same plan. */
+  readonly moment?: string;
+}
+
+/** The error that ended a Node.js program. */
+export interface Crash {
+  /** Such as `an unhandled rejection`. */
+  readonly how: string;
+  readonly error: string;
+  /** The frames of the error itself. */
+  readonly stack?: readonly number[];
+  /** Where the rejected promise was created, the socket behind the error was opened, or the callback was scheduled. */
+  readonly created?: {
+    readonly what: "promise" | "socket" | "callback";
+    readonly stack: readonly number[];
+  };
+}
+
+/** Asks for a trace with {@link Trace.frames}, which takes several times as long to record. */
+export interface Inspection {
+  /** Keeps all events, and not only the newest. */
+  readonly keepsAll?: boolean;
+  /** Calls `run` just before an event that an earlier run of the same plan recorded. */
+  readonly pause?: { readonly before: Pick<TraceEvent, "id" | "moment">; run(): void };
+}
+
+interface BaseEvent extends Origin {
   /** Increases in event order, even among events with the same time. */
   readonly id: number;
   /** Microseconds since the run began. */
@@ -38,6 +83,8 @@ interface MessageFacts {
 export interface MessageSent extends BaseEvent, MessageFacts {
   readonly kind: "sent";
   readonly to: string;
+  /** For a response of HTTP, PostgreSQL or Redis: the IDs of its requests. */
+  readonly answers?: readonly number[];
 }
 
 /** A node or a client receives a message. */
@@ -83,11 +130,16 @@ export interface StateChange {
 export type ProcessEvent =
   | (BaseEvent & { readonly kind: "started"; readonly incarnation: number })
   /** `why` is null if the harness stopped the process. */
-  | (BaseEvent & { readonly kind: "ended"; readonly why: string | null })
+  | (BaseEvent & { readonly kind: "ended"; readonly why: string | null; readonly crash?: Crash })
   | (BaseEvent & { readonly kind: "paused" })
   | (BaseEvent & { readonly kind: "resumed" })
-  /** The numbers of unsynced writes that were lost and kept. */
-  | (BaseEvent & { readonly kind: "power-lost"; readonly lost: number; readonly kept: number });
+  /** The numbers of unsynced writes that were lost and kept, and the IDs of the lost file operations. */
+  | (BaseEvent & {
+      readonly kind: "power-lost";
+      readonly lost: number;
+      readonly kept: number;
+      readonly lostEvents?: readonly number[];
+    });
 
 export type TraceEvent =
   | MessageSent
@@ -96,6 +148,9 @@ export type TraceEvent =
   | StateChanged
   | ProcessEvent
   | (BaseEvent & { readonly kind: "synced" })
+  /** A Node.js program makes a system call on a file, one of its timers fires, or one of its sockets ends. */
+  | (BaseEvent &
+      MessageFacts & { readonly kind: "local"; readonly of: "file" | "timer" | "socket" })
   /** A line of the console output of a node. */
   | (BaseEvent & {
       readonly kind: "output";

@@ -62,6 +62,8 @@ function keywordOf(event: TraceEvent): string {
       return "log";
     case "violation":
       return "BREACH";
+    case "local":
+      return event.of;
     case "sent":
     case "lost":
     case "state":
@@ -94,10 +96,12 @@ function detailsOf(event: TraceEvent, byId: ReadonlyMap<number, TraceEvent>): st
       );
       return `${lane} ${oneLine(changes.join(", "), DETAIL_CHARS)}`;
     }
+    case "local":
+      return `${lane} ${messageText(event)}`;
     case "started":
       return `${lane} (incarnation ${event.incarnation})`;
     case "ended":
-      return `${lane} ${event.why === null ? "stopped by Faultline" : `crashed: ${oneLine(event.why, DETAIL_CHARS)}`}`;
+      return `${lane} ${event.why === null ? "stopped by Faultline" : `crashed: ${oneLine(event.crash ? `${event.crash.error} (${event.crash.how})` : event.why, DETAIL_CHARS)}`}`;
     case "power-lost":
       return `${lane} unsynced writes: ${event.lost} lost, ${event.kept} kept`;
     case "paused":

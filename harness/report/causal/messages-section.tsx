@@ -20,7 +20,8 @@ interface MessagesSectionProps {
 /** Messages between nodes, services and clients around the time of the failure. */
 export function MessagesSection({ data, messages }: MessagesSectionProps) {
   const { what, targets } = focusOf(messages, data);
-  const around = eventsAround(messages, targets, MAX_EVENTS);
+  const events = messages.events.filter(({ kind }) => kind !== "local");
+  const around = eventsAround({ ...messages, events }, targets, MAX_EVENTS);
   const names = messageNames(around);
   const logged = { ...around, events: around.events.filter(({ kind }) => kind !== "state") };
   return (

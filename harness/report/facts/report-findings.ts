@@ -49,6 +49,8 @@ export interface ReportFinding {
   readonly faultContext: string | null;
   /** Whether `faultContext` starts with the faults to blame. */
   readonly hasSuspects: boolean;
+  /** The faults that the finding names or blames, each with a time at which it was active. */
+  readonly suspects: readonly { readonly fault: string; readonly atNs: TimeNs }[];
 }
 
 /** All findings, starting with those of checkers that reported invalid. */
@@ -101,6 +103,10 @@ export function reportFindingsOf({ verdict, history }: RunData): readonly Report
       atNs,
       faultContext: finding.blame === undefined ? timing : blameText(finding.blame, history),
       hasSuspects: (finding.blame?.faults.length ?? 0) > 0,
+      suspects: [
+        ...(finding.blame?.faults ?? []).map(({ fault, fromNs }) => ({ fault, atNs: fromNs })),
+        ...nemesisOps.map((op) => ({ fault: faultRecord(op)?.fault ?? "", atNs: op.time })),
+      ],
     };
   });
 }

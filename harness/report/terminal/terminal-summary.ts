@@ -1,6 +1,8 @@
 import { commandsOf } from "../facts/commands.ts";
-import { reportFindingsOf } from "../facts/report-findings.ts";
+import { type ReportFinding, reportFindingsOf } from "../facts/report-findings.ts";
 import type { RunData } from "../run-data.ts";
+import { storyOf } from "../story/story.ts";
+import { storyLines } from "../story/story-lines.ts";
 import { countText } from "../text/numbers.ts";
 import { type Line, type LineOptions, renderLines } from "../text/terminal-line.ts";
 import { counterexampleLines } from "./counterexample-lines.ts";
@@ -14,6 +16,7 @@ export interface TerminalOptions extends LineOptions {
 }
 
 const MAX_ROWS = 25;
+const STORY_ROWS = 10;
 
 /**
  * The summary printed at the end of a run: verdict, counterexample, coverage, and the command to reproduce the run. The
@@ -22,10 +25,11 @@ const MAX_ROWS = 25;
  */
 export function renderTerminalSummary(data: RunData, options: TerminalOptions): string {
   const findings = reportFindingsOf(data);
+  const story = storyLinesOf(data, findings);
   const lines = [
     headLine(data),
     ...verdictLines(data, findings),
-    ...counterexampleLines(data, findings),
+    ...(story.length > 0 ? story : counterexampleLines(data, findings)),
     ...ladderLines(data),
     ...measurementLines(data),
     ...effortLines(data),
@@ -33,6 +37,14 @@ export function renderTerminalSummary(data: RunData, options: TerminalOptions): 
     ...commandLines(data, options),
   ];
   return renderLines(lines, options, MAX_ROWS).join("\n");
+}
+
+/** A counterexample of operations explains itself. A story is for what programs, mocks and faults did in between. */
+function storyLinesOf(data: RunData, [finding]: readonly ReportFinding[]): readonly Line[] {
+  const isOfOperations = finding?.nemesisOps.length === 0 && finding.operations.length > 1;
+  if (data.plan === null || (isOfOperations && !data.messages?.frames)) return [];
+  const lines = storyLines(storyOf(data, STORY_ROWS));
+  return lines.map((text) => ({ label: null, text, isLaidOut: true }));
 }
 
 function measurementLines({ verdict }: RunData): readonly Line[] {

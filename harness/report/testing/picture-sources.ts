@@ -12,6 +12,7 @@ const SOURCES = [
   "harness/report/html-report.tsx",
   "harness/report/page",
   "harness/report/runs",
+  "harness/report/story",
   "harness/report/testing/fixtures.ts",
   "harness/report/testing/run-fixture.ts",
   "harness/report/testing/screenshots-main.ts",

@@ -19,6 +19,8 @@ export interface Line {
   readonly rows?: number;
   /** Never wrap or truncate the text. Used for paths and commands. */
   readonly whole?: boolean;
+  /** The text is already one safe row, whose spaces form columns. */
+  readonly isLaidOut?: boolean;
   /** The line can be dropped if the summary is too long. */
   readonly spare?: boolean;
 }
@@ -58,6 +60,7 @@ export function renderLines(
 /** Renders any text as rows whose only control characters are Faultline's own color codes. */
 export function renderLine(line: Line, options: LineOptions): readonly string[] {
   const { label, text, style, whole, rows = 1 } = line;
+  if (line.isLaidOut) return [text];
   const indent = label === null ? 0 : LABEL_WIDTH + 2;
   const margin = label === null ? "" : `  ${inColumn(oneLine(label, 60), LABEL_WIDTH - 1)} `;
   const room = Math.max(MIN_TEXT_WIDTH, options.width - indent);

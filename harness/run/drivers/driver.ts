@@ -2,7 +2,7 @@ import type { Capabilities, Cluster } from "../../cluster/cluster.ts";
 import type { MessageObserver } from "../../cluster/local/message-observer.ts";
 import type { LogFeed } from "../../core/history/log-lines.ts";
 import type { Op } from "../../core/history/op.ts";
-import type { Trace } from "../../core/history/trace.ts";
+import type { Inspection, Trace } from "../../core/history/trace.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import type { Case } from "../case.ts";
 import type { RunFolder } from "../folder/run-folder.ts";
@@ -42,7 +42,7 @@ export interface ClusterSetup {
   /** Adapts the run's connections to the real world, if the run has its own timers and I/O. */
   readonly bridge?: (real: RunConnections) => RunConnections;
   /** Starts to record the traffic of simulated Node.js programs. Call it before `play`. */
-  readonly recordMessages?: () => { onOp(op: Op): void; trace(): Trace };
+  readonly recordMessages?: (inspection?: Inspection) => { onOp(op: Op): void; trace(): Trace };
   /** Runs `work`, advancing the clock until it completes. @throws whatever `work` throws. */
   play<T>(work: () => Promise<T>): Promise<T>;
 }

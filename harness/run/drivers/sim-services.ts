@@ -22,11 +22,10 @@ export function setUpServices(
 ): ClusterSetup & { readonly watch: Watch; readonly marks: ReadonlyMap<string, number> } {
   const assertions = new Assertions(world, deriveSeed(plan.noiseSeed, "assertions"));
   const logs = new EmittingFeed();
-  const observers: ServiceObserver[] = [
-    observer,
-    // Timers that a listener sets must not belong to the process that logged the line.
-    { onOutput: (node, _, text) => outside(() => logs.write(node, text)) },
-  ];
+  const all: ServiceObserver = {};
+  addObserver(all, observer);
+  // Timers that a listener sets must not belong to the process that logged the line.
+  addObserver(all, { onOutput: (node, _, text) => outside(() => logs.write(node, text)) });
   const { bugs, duplicatePpm, latency, lossPpm, nodes, reorderPpm, settings } = plan;
   const cluster = new ServiceCluster({
     world,
@@ -35,7 +34,7 @@ export function setUpServices(
     settings,
     bugs,
     engines: enginesOf(server, plan, plan.engines ?? {}),
-    observer: allOf(observers),
+    observer: all,
     folder: server.folder ?? process.cwd(),
     seed: deriveSeed(plan.noiseSeed, "cluster"),
     linkConditions: { latency, lossPpm, duplicatePpm, reorderPpm },
@@ -54,9 +53,10 @@ export function setUpServices(
       hash: () => world.hash,
       onBreach: (listener) => assertions.onViolation(plan.ignoresInvariants ? () => {} : listener),
     },
-    recordMessages() {
-      const recorder = new ServiceTraceRecorder(world, cluster.hosts);
-      observers.push(recorder.observer);
+    recordMessages(inspection) {
+      const recorder = new ServiceTraceRecorder(world, cluster.hosts, inspection);
+      for (const each of recorder.observers) addObserver(all, each);
+      stops.push(recorder.start());
       return recorder;
     },
     async play(work) {
@@ -87,21 +87,13 @@ export function setUpServices(
   };
 }
 
-/** Forwards each event to the observers that are in the list at that time. */
-function allOf(observers: readonly ServiceObserver[]): Required<ServiceObserver> {
-  const toAll =
-    (name: keyof ServiceObserver) =>
-    (...args: unknown[]): void => {
-      for (const observer of observers)
-        if (observer[name]) Reflect.apply(observer[name], observer, args);
-    };
-  return {
-    onProcess: toAll("onProcess"),
-    onOutput: toAll("onOutput"),
-    onSent: toAll("onSent"),
-    onReceived: toAll("onReceived"),
-    onLost: toAll("onLost"),
-    onSynced: toAll("onSynced"),
-    onPowerLost: toAll("onPowerLost"),
-  };
+/** Makes `all` call `added` too. An event that nothing observes has no method, and so costs nothing. */
+function addObserver(all: ServiceObserver, added: ServiceObserver): void {
+  for (const [name, listener] of Object.entries(added)) {
+    const earlier = Reflect.get(all, name);
+    Reflect.set(all, name, (...args: unknown[]): void => {
+      earlier?.(...args);
+      listener(...args);
+    });
+  }
 }

@@ -13,7 +13,9 @@ export interface FileHost {
   /** Stops the run because the program used something that is not simulated, such as `fs.watch`. */
   refuse(name: string): never;
   /** Runs a system call that changes a file or makes it durable. A fault can end the process before or after it. */
-  change<T>(call: string, path: string, run: () => T): T;
+  change<T>(call: string, path: string, run: () => T, detail?: Buffer | string): T;
+  /** Reports a system call at which no fault is aimed. Call it just after the call. */
+  onCall?(call: string, path: string, detail?: Buffer): void;
   /** Receives the bytes of each write to a file. */
   onWritten?(bytes: Buffer): void;
   /** Writes to the standard output or the standard error. */

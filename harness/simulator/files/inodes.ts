@@ -52,8 +52,8 @@ export interface FileLoss {
   readonly lost: number;
   readonly kept: number;
   readonly isTorn: boolean;
-  /** The sequence number of the first lost change. */
-  readonly firstLost: number | undefined;
+  /** The sequence numbers of the lost changes. */
+  readonly sequences: readonly number[];
 }
 
 /** A file's current contents, and an undo log of the changes since its last sync. */
@@ -108,7 +108,7 @@ export class File extends Metadata {
     for (const change of lost.slice(1).reverse()) this.#undo(change, 0);
     if (first) this.#undo(first, isTorn ? rng.between(1, first.length - 1) : 0);
     this.#unsynced = [];
-    return { lost: lost.length, kept, isTorn, firstLost: first?.sequence };
+    return { lost: lost.length, kept, isTorn, sequences: lost.map(({ sequence }) => sequence) };
   }
 
   #undo({ position, sizeBefore, replaced }: Change, keptBytes: number): void {

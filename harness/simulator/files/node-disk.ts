@@ -29,13 +29,19 @@ export function createDisk(machine: Machine, projectFolder: string, latencyMs = 
     substitutes(incarnation: Incarnation) {
       syncTimes.restart(deriveSeed(incarnation.seed, "syncs"));
       let fs: ReturnType<typeof createFs> | undefined;
-      const module = () => (fs ??= createFs(volume, hostOf(incarnation, syncTimes, latencyMs)));
+      const module = () =>
+        (fs ??= createFs(volume, hostOf(incarnation, volume, syncTimes, latencyMs)));
       return { fs: module, "fs/promises": () => module().promises };
     },
   });
 }
 
-function hostOf(incarnation: Incarnation, syncTimes: SyncTimes, latencyMs: number): FileHost {
+function hostOf(
+  incarnation: Incarnation,
+  volume: Volume,
+  syncTimes: SyncTimes,
+  latencyMs: number,
+): FileHost {
   const { machine } = incarnation;
   const seed = deriveSeed(incarnation.seed, "io");
   const slowSeed = deriveSeed(seed, "latency");
@@ -43,6 +49,8 @@ function hostOf(incarnation: Incarnation, syncTimes: SyncTimes, latencyMs: numbe
   const extraUs = (): number =>
     drawBelow(slowSeed, 2 * count, 1_000 * latencyMs + 1) >>
     drawBelow(slowSeed, 2 * count + 1, MAX_HALVINGS + 1);
+  const onCall = (call: string, path: string, detail?: Buffer | string): void =>
+    machine.observer.onFile?.(machine.node, { call, path, detail, change: volume.changeCount });
   return {
     cwd: () => incarnation.cwd,
     nowMs: () => machine.wallClockMs(),
@@ -58,8 +66,15 @@ function hostOf(incarnation: Incarnation, syncTimes: SyncTimes, latencyMs: numbe
         run();
       });
     },
-    change: (call, path, run) =>
-      machine.io ? machine.io.onFile(machine.node, call, path, run) : run(),
+    change(call, path, run, detail) {
+      const reported = () => {
+        const result = run();
+        onCall(call, path, detail);
+        return result;
+      };
+      return machine.io ? machine.io.onFile(machine.node, call, path, reported) : reported();
+    },
+    onCall,
     onWritten: (bytes) => machine.contentHash?.addWritten(bytes),
     refuse: (name) => incarnation.refuse(name, REFUSAL_HINT),
     print: (fd, text) =>

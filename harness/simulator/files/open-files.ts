@@ -92,6 +92,7 @@ export class OpenFiles {
     if (open.flags & O_WRONLY) throw new Errno("EBADF");
     if (open.inode.kind !== "file") throw new Errno("EISDIR");
     const bytes = open.inode.read(position ?? open.position, length);
+    this.host.onCall?.("read", open.name, bytes);
     if (position === null) open.position += bytes.length;
     return bytes;
   }
@@ -103,7 +104,7 @@ export class OpenFiles {
     if (device !== undefined) return;
     if (!isWritable(flags) || inode.kind !== "file") throw new Errno("EBADF");
     const start = flags & O_APPEND ? inode.size : (position ?? open.position);
-    this.host.change("write", open.name, () => this.volume.write(inode, start, bytes));
+    this.host.change("write", open.name, () => this.volume.write(inode, start, bytes), bytes);
     this.host.onWritten?.(bytes);
     inode.mtimeMs = this.host.nowMs();
     if (position === null) open.position = start + bytes.length;
@@ -114,6 +115,7 @@ export class OpenFiles {
     if (!isWritable(flags) || inode.kind !== "file" || device !== undefined)
       throw new Errno("EINVAL");
     this.volume.truncate(inode, size);
+    this.host.onCall?.("truncate", this.#get(fd).name);
     inode.mtimeMs = this.host.nowMs();
   }
 
@@ -121,12 +123,16 @@ export class OpenFiles {
   startSync(fd: number): () => void {
     const { inode, name } = this.#get(fd);
     const complete = this.volume.startSync(inode);
+    this.host.onCall?.("start of fsync", name);
     return () => this.host.change("fsync", name, complete);
   }
 
   #openInode(name: string, flags: number, mode: number): Inode {
     const open = (): Inode => this.#inodeToOpen(name, flags, mode);
-    return flags & O_TRUNC ? this.host.change("truncate", name, open) : open();
+    if (flags & O_TRUNC) return this.host.change("truncate", name, open);
+    const inode = open();
+    this.host.onCall?.("open", name);
+    return inode;
   }
 
   #inodeToOpen(name: string, flags: number, mode: number): Inode {

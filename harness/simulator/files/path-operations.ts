@@ -37,6 +37,7 @@ export function mkdir(files: OpenFiles, at: unknown, given?: unknown): Steps<str
   const create = (name: string): void => {
     const directory = new Directory(modeOf(options.mode, 0o777) & ~UMASK, files.host.nowMs());
     files.volume.link(files.find(name, false), directory);
+    files.host.onCall?.("mkdir", name);
   };
   /** Returns the first directory that it creates. */
   const createAll = (name: string): string | undefined => {
@@ -129,7 +130,12 @@ export function rename(files: OpenFiles, from: unknown, to: unknown): Steps<void
       if (target.path.startsWith(`${source.path}/`)) throw new Errno("EINVAL");
       if (target.inode) requireEmptyDirectory(files, target.inode);
     } else if (target.inode?.kind === "directory") throw new Errno("EISDIR");
-    files.host.change("rename", newName, () => files.volume.rename(source, target));
+    files.host.change(
+      "rename",
+      newName,
+      () => files.volume.rename(source, target),
+      `from ${source.path}`,
+    );
   });
 }
 

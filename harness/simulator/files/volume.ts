@@ -46,6 +46,8 @@ interface JournalRecord {
 export class Volume {
   /** While true, whatever needs more space fails with ENOSPC. */
   isFull = false;
+  /** The sequence numbers of the changes that the latest power loss discarded. */
+  lostChanges: number[] = [];
   readonly #options: VolumeOptions;
   readonly #visible: string[];
   readonly #writeListeners = new Set<WriteListener>();
@@ -67,6 +69,11 @@ export class Volume {
     return [...this.#dirty].reduce((sum, file) => sum + file.unsyncedCount, this.#journal.length);
   }
 
+  /** The sequence number of the latest change. */
+  get changeCount(): number {
+    return this.#changedAtUs.length - 1;
+  }
+
   /** Calls `listener` after every write to a file. Returns a function that unsubscribes it. */
   onWritten(listener: WriteListener): () => void {
     this.#writeListeners.add(listener);
@@ -77,16 +84,18 @@ export class Volume {
   losePower(seed: Seed): LostWrites & { readonly oldestLostMs: number } {
     const rng = random(seed, "lost-writes");
     let kept = keptCount(this.#journal.length, rng);
+    this.lostChanges = this.#journal.slice(kept).map(({ sequence }) => sequence);
     let [lost, torn] = [this.#journal.length - kept, 0];
     let oldest = this.#journal[kept]?.sequence ?? Infinity;
     for (const { before } of this.#journal.slice(kept).reverse())
       for (const entry of before) setEntry(entry, entry.inode);
     for (const file of this.#dirty) {
       const loss = file.losePower(rng);
+      this.lostChanges = this.lostChanges.concat(loss.sequences);
       lost += loss.lost;
       kept += loss.kept;
       torn += Number(loss.isTorn);
-      oldest = Math.min(oldest, loss.firstLost ?? Infinity);
+      oldest = Math.min(oldest, loss.sequences[0] ?? Infinity);
     }
     this.#journal = [];
     this.#dirty.clear();
@@ -199,7 +208,7 @@ export class Volume {
 
   /** Starts a sync and returns the function that completes it. Changes made in between stay unsynced. */
   startSync(inode: Inode): () => void {
-    const sequence = this.#changedAtUs.length - 1;
+    const sequence = this.changeCount;
     return () => {
       const last = this.#journal.findLastIndex(
         (record) =>

@@ -5,6 +5,7 @@ import { createContext, Script } from "node:vm";
 import { HarnessError, UsageError } from "../../core/errors.ts";
 import type { World } from "../engine/world.ts";
 import { CLOCK_PATCHES } from "./clocks.ts";
+import { isDebugged } from "./debugger.ts";
 import { ESCAPE_PATCHES } from "./escapes.ts";
 import { FETCH_PATCHES } from "./fetch.ts";
 import { GLOBAL_PATCHES } from "./globals.ts";
@@ -143,7 +144,10 @@ export class EventLoop implements Simulation {
         batchContext ??= createContext({});
         batchContext.batch = batch;
         try {
-          CALL_BATCH.runInContext(batchContext, { timeout, displayErrors: false });
+          CALL_BATCH.runInContext(batchContext, {
+            ...(!isDebugged && { timeout }),
+            displayErrors: false,
+          });
         } catch (thrown) {
           const isStuck = (thrown as { code?: unknown }).code === "ERR_SCRIPT_EXECUTION_TIMEOUT";
           this.fail(isStuck ? this.#busyLoop(timeout) : thrown);

@@ -81,6 +81,8 @@ export interface NodeDisk {
     readonly kept: number;
     readonly oldestLostMs: number;
   };
+  /** The numbers of the changes that the latest power loss discarded. See {@link FileCall.change}. */
+  readonly lostChanges: readonly number[];
   /** While set, writes fail with ENOSPC. */
   isFull: boolean;
   /** Reports each write that is not yet synced. Returns a function that removes the listener. */
@@ -101,9 +103,37 @@ export interface Segment {
   readonly data: Buffer;
 }
 
+/** Something that a process does with a socket, or that it learns from one: `closed`, or an error code. */
+export interface SocketCall {
+  readonly call: "connect" | "write" | "read" | "close" | "closed" | `E${string}`;
+  readonly connection: number;
+  readonly isOpener: boolean;
+  readonly peer: string;
+}
+
+/** A system call on a file. */
+export interface FileCall {
+  readonly call: string;
+  readonly path: string;
+  readonly detail?: Buffer | string | undefined;
+  /** The number of the disk's latest change, which this call made if the number is new. */
+  readonly change: number;
+}
+
+/** The error that ended a process. */
+export interface Uncaught {
+  /** Such as `an unhandled rejection`. */
+  readonly how: string;
+  /** The error's name and the first line of its message. */
+  readonly error: string;
+  /** For an `error` event, the stack of the call that emitted it comes first. */
+  readonly stack: string;
+  readonly promise?: object | undefined;
+}
+
 export type ProcessEvent =
   | { readonly kind: "started"; readonly incarnation: number }
-  | { readonly kind: "ended"; readonly why: string }
+  | { readonly kind: "ended"; readonly why: string; readonly uncaught?: Uncaught | undefined }
   | { readonly kind: "paused" | "resumed" };
 
 /** Observes simulated Node.js processes. It must not modify anything. */
@@ -116,6 +146,16 @@ export interface ServiceObserver {
   onReceived?(segment: Segment): void;
   /** The segment will never be read, because its connection was reset or its receiver exited. */
   onLost?(segment: Segment): void;
+  /** Called on the stack of the program's call, or just before the socket's callbacks run. */
+  onSocket?(node: string, call: SocketCall): void;
+  /** Called just before the callback. @param timer its async resource. */
+  onTimer?(node: string, type: "timeout" | "interval", ms: number, timer: object): void;
+  onFile?(node: NodeId, call: FileCall): void;
   onSynced?(node: NodeId): void;
-  onPowerLost?(node: NodeId, lostWrites: number, keptWrites: number): void;
+  onPowerLost?(
+    node: NodeId,
+    lostWrites: number,
+    keptWrites: number,
+    lostChanges?: readonly number[],
+  ): void;
 }

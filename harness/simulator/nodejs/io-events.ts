@@ -1,7 +1,8 @@
 import { basename } from "node:path";
 import type { IoListener, IoTrap } from "../../cluster/cluster.ts";
 import type { NodeId } from "../../core/ids.ts";
-import { type Traffic, TrafficReader } from "../engine/traffic.ts";
+import type { Traffic } from "../traffic/text.ts";
+import { TrafficReader } from "../traffic/traffic.ts";
 import type { IoHooks, Segment } from "./incarnation.ts";
 
 const NAME_CHARS = 60;

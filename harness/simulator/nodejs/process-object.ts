@@ -4,9 +4,11 @@ import os from "node:os";
 import { Readable, Writable } from "node:stream";
 import { inspect } from "node:util";
 import v8 from "node:v8";
+import type { Uncaught } from "./incarnation.ts";
 import { type Patch, patchFunction } from "./patches.ts";
 import type { SimProcess } from "./sim-process.ts";
 import { userStack } from "./stacks.ts";
+import { explainUncaught } from "./uncaught.ts";
 
 const realProcess = process;
 /** The exit status of Node.js when a top-level `await` can never settle. */
@@ -144,6 +146,7 @@ interface ExitState {
   status?: number;
   /** The uncaught exception of a worker thread, which goes to its parent. */
   crash?: { readonly thrown: unknown };
+  uncaught?: Uncaught;
 }
 
 export function exitState(): ExitState {
@@ -160,8 +163,13 @@ function exit(owner: SimProcess, code?: number, fallback = 0): void {
     state.isExiting = true;
     object.emit("exit", Number(object.exitCode ?? 0));
   } finally {
+    const { uncaught } = state;
     if (owner.isAlive) state.status = Number(object.exitCode ?? fallback);
-    owner.end({ by: "itself", how: `exited with status ${state.status}` });
+    owner.end({
+      by: "itself",
+      how: `exited with status ${state.status}`,
+      ...(uncaught && { uncaught }),
+    });
   }
 }
 
@@ -197,8 +205,11 @@ export function onUncaught(owner: SimProcess, thrown: unknown, promise?: Promise
   } catch (again) {
     fatal = again;
   }
-  if (owner.mainThread === owner) print(owner, "stderr", `${inspect(fatal)}\n`);
-  else owner.local(exitState).crash = { thrown: fatal };
+  if (owner.mainThread === owner) {
+    const { printed, ...uncaught } = explainUncaught(fatal, fatal === thrown ? promise : undefined);
+    owner.local(exitState).uncaught = uncaught;
+    print(owner, "stderr", printed);
+  } else owner.local(exitState).crash = { thrown: fatal };
   try {
     exit(owner, 1);
   } catch {

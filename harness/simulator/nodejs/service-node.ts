@@ -88,16 +88,16 @@ export class ServiceNode {
       node: name,
       seed: deriveSeed(seed, "node", name),
       dataFolder: DATA_FOLDER,
-      observer: {
-        ...observer,
-        onOutput: (node, stream, text) => {
+      // A recorder can add methods to the observer later.
+      observer: Object.assign(Object.create(observer) as ServiceObserver, {
+        onOutput: (node: string, stream: "stdout" | "stderr", text: string) => {
           contentHash?.addPrinted(text);
           this.#output += text;
           if (this.#output.length > 2 * KEPT_OUTPUT_CHARS)
             this.#output = this.#output.slice(-KEPT_OUTPUT_CHARS);
           observer.onOutput?.(node, stream, text);
         },
-      },
+      }),
       nowUs: () => simulation.world.nowUs,
       wallClockMs: () => this.clock.realtime(),
     };
@@ -196,7 +196,11 @@ export class ServiceNode {
         const { status } = started.local(exitState);
         if (status === 0 && later.length > 0) return this.#run(number, later);
         if (status && this.refusal) simulation.fail(this.refusal);
-        machine.observer.onProcess?.(name, { kind: "ended", why: ending.how });
+        machine.observer.onProcess?.(name, {
+          kind: "ended",
+          why: ending.how,
+          uncaught: ending.uncaught,
+        });
         onEnd(ending);
       },
     });

@@ -1,16 +1,19 @@
 import { TraceLog } from "../../cluster/common/trace-log.ts";
 import type { Op } from "../../core/history/op.ts";
-import type { Trace } from "../../core/history/trace.ts";
-import type { NodeId } from "../../core/ids.ts";
-import { TrafficReader } from "../engine/traffic.ts";
+import { clientLane, type Inspection, type Trace } from "../../core/history/trace.ts";
+import { NEMESIS, type NodeId } from "../../core/ids.ts";
 import type { World } from "../engine/world.ts";
+import { TrafficReader } from "../traffic/traffic.ts";
 import type { ProcessEvent, Segment, ServiceObserver } from "./incarnation.ts";
+import { outside, running } from "./sim-process.ts";
+import { SourceRecorder } from "./source-recorder.ts";
 
 /** All clients run in one process, and often share connections, so their traffic has one lane. */
 const CLIENT_LANE = "client";
 const NEWEST_KEPT = 200_000;
 const LINE_CHARS = 500;
-const DETAIL_CHARS = 200;
+const DETAIL_CHARS = 400;
+const RESPONSE = /^(?:\d{3}|OK|ERROR)$/;
 /** How a process ends when a fault stops it. */
 const BY_FAULT = /^(?:was killed|lost power)/;
 
@@ -23,7 +26,9 @@ interface Sent {
 
 /** Records the trace of simulated Node.js programs: their requests and responses, their output, and their crashes. */
 export class ServiceTraceRecorder {
-  readonly observer: ServiceObserver;
+  readonly observers: readonly ServiceObserver[];
+  /** Null unless the trace has lines of code. */
+  readonly #sources: SourceRecorder | null;
   readonly #nodes: readonly NodeId[];
   readonly #log: TraceLog;
   readonly #reader = new TrafficReader();
@@ -33,30 +38,51 @@ export class ServiceTraceRecorder {
   readonly #latest = new Map<string, Sent>();
   /** The receipt of each message, which shares its detail. */
   readonly #receipts = new WeakMap<Sent, { detail: string }>();
+  /** For each connection, the requests that the server has read and not answered. */
+  readonly #unanswered = new Map<number, number[]>();
   #startedUs: number | null = null;
 
-  constructor(world: World, nodes: readonly NodeId[]) {
+  constructor(world: World, nodes: readonly NodeId[], inspection?: Inspection) {
     this.#nodes = nodes;
-    this.#log = new TraceLog({ newest: NEWEST_KEPT, nowUs: () => world.nowUs });
+    this.#log = new TraceLog({ newest: NEWEST_KEPT, nowUs: () => world.nowUs, inspection });
+    this.#sources = inspection ? new SourceRecorder(world, this.#log, inspection) : null;
     this.#addRunning(CLIENT_LANE);
-    this.observer = {
+    const observer: ServiceObserver = {
       onProcess: (node, event) => this.#onProcess(node, event),
       onOutput: (lane, stream, text) => {
+        const origin = this.#sources?.here();
         for (const line of text.split("\n").filter((it) => it.trim() !== ""))
-          this.#log.add({ kind: "output", lane, stream, text: line.slice(0, LINE_CHARS) });
+          this.#log.add({
+            kind: "output",
+            lane,
+            stream,
+            text: line.slice(0, LINE_CHARS),
+            ...origin,
+          });
       },
       onSent: (segment) => this.#onSent(segment),
       onReceived: (segment) => this.#onReceived(segment),
       onLost: (segment) => this.#onLost(segment),
       onSynced: (lane) => this.#log.add({ kind: "synced", lane }),
-      onPowerLost: (lane, lost, kept) => this.#log.add({ kind: "power-lost", lane, lost, kept }),
+      onPowerLost: (lane, lost, kept, changes = []) => {
+        const lostEvents = this.#sources?.eventsOf(lane, changes);
+        this.#log.add({ kind: "power-lost", lane, lost, kept, ...(lostEvents && { lostEvents }) });
+      },
     };
+    this.observers = this.#sources ? [observer, this.#sources.observer] : [observer];
+  }
+
+  /** Call this just before the run. Returns a function to call after it. */
+  start(): () => void {
+    return this.#sources?.sites.start() ?? (() => {});
   }
 
   /** Call this for each history entry as it is recorded. */
   onOp(op: Op): void {
     this.#startedUs ??= this.#log.nowUs() - Math.round(op.time / 1_000);
     this.#log.onOp(op);
+    const isCall = op.type === "invoke" && op.process !== NEMESIS;
+    this.#sources?.onOp(isCall ? this.#log.openCallOf(clientLane(op.process)) : null);
   }
 
   /** Times count from the moment the cluster was up, as in the history. Earlier events get the time zero. */
@@ -64,13 +90,34 @@ export class ServiceTraceRecorder {
     const trace = this.#log.trace([CLIENT_LANE, ...this.#nodes]);
     const shifted = (us: number): number => Math.max(0, us - (this.#startedUs ?? 0));
     const events = trace.events.map((event) => ({ ...event, atUs: shifted(event.atUs) }));
-    return { ...trace, events, isOfServices: true };
+    return {
+      ...trace,
+      events,
+      isOfServices: true,
+      ...(this.#sources && { frames: this.#sources.frames }),
+    };
   }
 
   #onProcess(lane: NodeId, event: ProcessEvent): void {
     if (event.kind !== "ended") this.#log.add({ ...event, lane });
-    else if (event.why !== "was stopped")
-      this.#log.add({ kind: "ended", lane, why: BY_FAULT.test(event.why) ? null : event.why });
+    else if (event.why !== "was stopped") {
+      const { uncaught, why } = event;
+      const crash = uncaught && {
+        how: uncaught.how,
+        error: uncaught.error,
+        ...this.#sources?.originsOf(uncaught),
+      };
+      const isByFault = BY_FAULT.test(why);
+      // A fault at an I/O event ends the process in the middle of its call.
+      const origin = running?.machine.node === lane ? this.#sources?.here() : {};
+      this.#log.add({
+        kind: "ended",
+        lane,
+        why: isByFault ? null : why,
+        ...(crash && { crash }),
+        ...origin,
+      });
+    }
     if (event.kind === "started") this.#addRunning(lane);
   }
 
@@ -80,24 +127,21 @@ export class ServiceTraceRecorder {
   }
 
   #onSent(segment: Segment): void {
-    const { type, detail } = this.#reader.read(segment);
-    const direction = `${segment.connection} ${segment.isFromOpener}`;
+    const { connection, from: lane, isFromOpener, to } = segment;
+    const { type, detail } = outside(() => this.#reader.read(segment));
+    const direction = `${connection} ${isFromOpener}`;
     if (type !== null) {
-      const event = {
-        kind: "sent",
-        lane: segment.from,
-        to: segment.to,
-        type,
-        detail,
-        id: 0,
-      } as const;
+      const isResponse = !isFromOpener && RESPONSE.test(type);
+      const answers = (isResponse && this.#unanswered.get(connection)?.splice(0)) || [];
+      const facts = { lane, to, type, detail, ...(answers.length > 0 && { answers }) };
+      const event = { kind: "sent", ...facts, id: 0 } as const;
       this.#log.add(event);
       this.#sent.set(segment, event);
       this.#latest.set(direction, event);
-      return;
     }
     const message = this.#latest.get(direction);
-    if (message === undefined) return;
+    this.#sources?.onSent(segment, message, type !== null);
+    if (type !== null || message === undefined) return;
     message.detail = `${message.detail} ${detail}`.trim().slice(0, DETAIL_CHARS);
     Object.assign(this.#receipts.get(message) ?? {}, { detail: message.detail });
   }
@@ -106,7 +150,9 @@ export class ServiceTraceRecorder {
     const message = this.#sent.get(segment);
     if (message === undefined) return;
     const { id: sent, type, detail } = message;
-    const { from, to: lane } = segment;
+    const { connection, from, isFromOpener, to: lane } = segment;
+    if (isFromOpener && !this.#unanswered.get(connection)?.push(sent))
+      this.#unanswered.set(connection, [sent]);
     const event = { kind: "received", lane, from, sent, changed: false, type, detail } as const;
     this.#log.add(event);
     this.#receipts.set(message, event);

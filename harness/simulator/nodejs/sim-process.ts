@@ -3,7 +3,7 @@ import { UsageError } from "../../core/errors.ts";
 import { deriveSeed, type Seed } from "../../core/random.ts";
 import type { Cancel } from "../../core/time/clock.ts";
 import { type EventLabel, eventLabel, type World } from "../engine/world.ts";
-import type { Incarnation, Machine } from "./incarnation.ts";
+import type { Incarnation, Machine, Uncaught } from "./incarnation.ts";
 import { LoopPhases } from "./loop-phases.ts";
 import { originOf } from "./stacks.ts";
 
@@ -78,6 +78,8 @@ export interface Ending {
   readonly by: "itself" | "signal" | "power";
   /** Completes the sentence "The node ...": `exited with status 1`. */
   readonly how: string;
+  /** Set if an error ended the process. */
+  readonly uncaught?: Uncaught;
 }
 
 /** The name of the process that runs the clients, the probes and the workload. */
@@ -93,6 +95,8 @@ export class SimProcess implements Incarnation {
   readonly argv: readonly string[];
   readonly startedUs: number;
   readonly isClient: boolean;
+  /** Whether the process runs the user's program, and not the clients or a third-party server. */
+  readonly isProgram: boolean;
   readonly loop: LoopPhases;
   readonly options: ProcessOptions;
   readonly mainThread: SimProcess;
@@ -128,6 +132,7 @@ export class SimProcess implements Incarnation {
     this.argv = argv;
     this.startedUs = simulation.world.nowUs;
     this.isClient = machine.node === CLIENT;
+    this.isProgram = machine.contentHash !== undefined;
     this.#onEnd = onEnd;
     this.loop = new LoopPhases({
       world: simulation.world,

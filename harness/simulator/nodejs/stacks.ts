@@ -8,6 +8,7 @@ export const COMPILED = "?compiled";
 const POSITION = /((?:\/|[A-Z]:\\)[^\n():]*):(\d+):(\d+)/g;
 const FRAME = /^\s+at (?:async )?(?:.*? \()?(.+?:\d+:\d+)\)?$/;
 const MAX_FRAMES = 200;
+const CAPTURED_FRAMES = 40;
 
 /** Maps a line and a column, which count from 0, to a position such as `/app/main.ts:3:8`. */
 export type Locate = (line: number, column: number) => string | null;
@@ -35,16 +36,18 @@ export function syntaxError(file: string, line: number, column: number, text: st
 
 /** Maps a stack to the sources, and removes the frames of the simulator. */
 export function userStack(text: string): string {
-  return withSourcePositions(text)
-    .split("\n")
-    .filter((line) => {
-      if (/^\s+at (Async)?Generator\.next \(<anonymous>\)$/.test(line)) return false;
-      const place = FRAME.exec(line)?.[1];
-      return (
-        place === undefined || !(isOwn(place) || /^node:(vm|async_hooks)|^evalmachine/.test(place))
-      );
-    })
-    .join("\n");
+  const isHidden = (line: string): boolean => {
+    if (/^\s+at \w+\.next \(<anonymous>\)$/.test(line)) return true;
+    const place = FRAME.exec(line)?.[1];
+    return (
+      place !== undefined && (isOwn(place) || /^node:(vm|async_hooks)|^evalmachine/.test(place))
+    );
+  };
+  // The properties of an error start in the line of its last frame.
+  return withSourcePositions(text).replace(
+    /(?:^|\n)(.*?)( \{)?(?=\n|$)/g,
+    (all, line, brace = "") => (isHidden(line) ? brace : all),
+  );
 }
 
 /**
@@ -79,6 +82,51 @@ export function originOf(importers: readonly string[]) {
     line,
     packageName: PACKAGE.exec(places.at(at === -1 ? -1 : Math.max(0, at - 1)) ?? "")?.[1],
   };
+}
+
+/** A line in a source file of the user or of a package. */
+export interface Place {
+  readonly file: string;
+  readonly line: number;
+  readonly isInPackage: boolean;
+  /** True if the function waits in an `await`, and so is not really on the stack. */
+  readonly isAwaiting: boolean;
+}
+
+/** Records the current stack. That is cheap, because V8 formats a stack only when it is read. */
+export function captureStack(): Error {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = CAPTURED_FRAMES;
+  const error = new Error();
+  Error.stackTraceLimit = stackTraceLimit;
+  return error;
+}
+
+/** The places of a stack from {@link captureStack}, innermost first, without those of Node.js and Faultline. */
+export function placesOf(error: Error | null): readonly Place[] {
+  if (error === null) return [];
+  const { prepareStackTrace } = Error;
+  Error.prepareStackTrace = (_, sites) =>
+    sites.flatMap((site) => {
+      const file = site.getFileName();
+      if (!file || file.startsWith("node:")) return [];
+      return placeAt(`${file}:${site.getLineNumber()}:${site.getColumnNumber()}`, site.isAsync());
+    });
+  const places: unknown = error.stack;
+  Error.prepareStackTrace = prepareStackTrace;
+  return Array.isArray(places) ? places : [];
+}
+
+/** The same for a stack in text form. */
+export function placesIn(stack: string): readonly Place[] {
+  return stack.split("\n").flatMap((line) => placeAt(FRAME.exec(line)?.[1] ?? "", false));
+}
+
+function placeAt(position: string, isAwaiting: boolean): readonly Place[] {
+  if (isOwn(position) || position.includes(OWN_UNDICI)) return [];
+  const [, file = "", line] = /^(.*):(\d+):\d+$/.exec(withSourcePositions(pathOf(position))) ?? [];
+  if (!isAbsolute(file)) return [];
+  return [{ file, line: Number(line), isInPackage: PACKAGE.test(file), isAwaiting }];
 }
 
 const ownFormat = Error.prepareStackTrace;

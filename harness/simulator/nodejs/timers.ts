@@ -139,6 +139,9 @@ export class SimTimer {
   #fire(): void {
     this.#stop();
     if (!this._onTimeout) return;
+    const { node, observer } = this.#process.machine;
+    if (this.#kind !== "immediate")
+      observer.onTimer?.(node, this.#kind, this._idleTimeout, this.#context);
     this.#isRunning = true;
     try {
       this.#context.runInAsyncScope(this._onTimeout, this, ...this.#args);

@@ -8,7 +8,7 @@ import {
 } from "../../cluster/common/trace-facts.ts";
 import { TraceLog } from "../../cluster/common/trace-log.ts";
 import type { Op } from "../../core/history/op.ts";
-import type { MessageReceived, Trace } from "../../core/history/trace.ts";
+import type { Inspection, MessageReceived, Trace } from "../../core/history/trace.ts";
 import type { NodeId, ProcessId } from "../../core/ids.ts";
 import type { Message } from "../../node/message.ts";
 import type { World } from "../engine/world.ts";
@@ -20,6 +20,7 @@ export interface TraceOptions {
   readonly nodes: readonly NodeId[];
   /** The minimum number of recent events to keep. Older events are dropped. Default: 200,000. */
   readonly newest?: number;
+  readonly inspection?: Inspection | undefined;
 }
 
 export interface TraceRecorder {
@@ -53,10 +54,10 @@ class Recorder implements TraceRecorder {
   /** The message whose handler is running. */
   #handled: Writable<MessageReceived> | null = null;
 
-  constructor(world: World, { nodes, newest = NEWEST_KEPT }: TraceOptions) {
+  constructor(world: World, { inspection, nodes, newest = NEWEST_KEPT }: TraceOptions) {
     this.#world = world;
     this.#nodes = nodes;
-    this.#log = new TraceLog({ newest, nowUs: () => world.nowUs });
+    this.#log = new TraceLog({ newest, nowUs: () => world.nowUs, inspection });
     this.observer = {
       onHandled: (node) => this.#onHandled(node),
       onSynced: ({ id }) => this.#log.add({ kind: "synced", lane: id }),

@@ -2,6 +2,7 @@ import { readFileSync, statSync } from "node:fs";
 import { SourceMap } from "node:module";
 import { dirname, resolve } from "node:path";
 import { compileFunction } from "node:vm";
+import { isDebugged, sourceMapComment } from "../debugger.ts";
 import { COMPILED, type Locate, registerPositions, syntaxError } from "../stacks.ts";
 import {
   IMPORT,
@@ -126,10 +127,16 @@ function wrapped(kind: Compiled["kind"], code: string, file: string, inSource?: 
   const wrap = ({ code: body, shifts }: Rewritten, parameters: string[], lineOffset: number) => {
     // Programs look for their own path in stacks, so a file keeps its name unless its positions have changed.
     const filename = isTyped || shifts.length > 0 ? file + COMPILED : file;
-    if (filename !== file || inSource)
-      registerPositions(filename, (line, at) =>
-        locate(line, originalColumn(code, shifts, line, at)),
-      );
+    const original: Locate = (line, at) => locate(line, originalColumn(code, shifts, line, at));
+    if (isDebugged && (inSource || body !== code)) {
+      // Debuggers disagree about the source map of a script that does not start in its first line.
+      const shifted: Locate = (line, at) =>
+        line + lineOffset < 0 ? null : original(line + lineOffset, at);
+      registerPositions(file + COMPILED, shifted);
+      const mapped = body + sourceMapComment(body, shifted);
+      return compileFunction(mapped, parameters, { filename: file + COMPILED }) as Wrapper;
+    }
+    if (filename !== file || inSource) registerPositions(filename, original);
     return compileFunction(body, parameters, { filename, lineOffset }) as Wrapper;
   };
   try {

@@ -186,6 +186,7 @@ export class StreamHandle {
     if (this.#isClosed) return;
     const write = this.#write;
     this.#isClosed = true;
+    this.#end?.report("close");
     this.#end?.close();
     this.#process.local(openHandles).delete(this);
     this.#update();
@@ -303,7 +304,9 @@ export class StreamHandle {
     return this.#write && (end.room > 0 || end.error) ? this.#onWritable : null;
   }
 
-  #onConnected({ error, isConnected, remote }: End): void {
+  #onConnected(end: End): void {
+    const { error, isConnected, remote } = end;
+    if (error && !isConnected) end.report(error);
     const request = this.#connect as Request;
     this.#connect = null;
     const code = error === "ECONNREFUSED" && remote.ip === "" ? "ENOENT" : error;
@@ -314,6 +317,7 @@ export class StreamHandle {
     const { kArrayBufferOffset, kReadBytesOrError, streamBaseState } = this.#binding;
     if (!end.hasData) {
       this.#isReading = false;
+      end.report(end.hasReceivedFin ? "closed" : (end.error ?? "closed"));
       streamBaseState[kReadBytesOrError] = errnoOf(end.hasReceivedFin ? "EOF" : `${end.error}`);
       this.onread();
       return;

@@ -1,4 +1,4 @@
-import type { Segment } from "../incarnation.ts";
+import type { Segment, SocketCall } from "../incarnation.ts";
 import type { SimProcess } from "../sim-process.ts";
 import { chunksOf } from "./chunks.ts";
 import { KeepAlive } from "./keep-alive.ts";
@@ -100,6 +100,7 @@ export class End {
   }
 
   connect(process: SimProcess): void {
+    this.report("connect");
     this.#attach(process);
     if (this.#isOpen) this.#send("syn");
   }
@@ -110,6 +111,7 @@ export class End {
     if (io?.isActive && this.#isOpen && data.length > 0)
       io.onWrite(this.#segmentOf(data), this.#written.length === 0);
     if (!this.#isOpen || data.length === 0) return;
+    this.report("write");
     if (this.#written.push(data) === 1) this.#tcp.unflushed.push(this);
     this.#unreadBytes += data.length;
     this.#isWaitingForRoom = this.#unreadBytes === WINDOW_BYTES;
@@ -117,6 +119,7 @@ export class End {
 
   /** Moves received bytes into `target`. Returns their number. */
   read(target: Uint8Array): number {
+    this.report("read");
     let length = 0;
     for (
       let chunk = this.#received[0];
@@ -135,6 +138,12 @@ export class End {
     }
     if (this.#peer) this.#peer.#free(length);
     return length;
+  }
+
+  report(call: SocketCall["call"]): void {
+    const { connection, link } = this;
+    const { observer } = this.#tcp.options;
+    observer.onSocket?.(link.from, { call, connection, isOpener: this.#isOpener, peer: link.to });
   }
 
   /** Sends the end of the stream. The end can still receive. */

@@ -1,0 +1,150 @@
+import { faultBands } from "../../core/faults/fault-bands.ts";
+import { type FaultWindow, faultRecord, faultRecords } from "../../core/faults/faults.ts";
+import { finalPhaseIndex } from "../../core/history/final-phase.ts";
+import type { Operation } from "../../core/history/history.ts";
+import { harnessNote } from "../../core/history/notes.ts";
+import type { Op } from "../../core/history/op.ts";
+import type { ReportFinding } from "../facts/report-findings.ts";
+import type { RunData } from "../run-data.ts";
+import { durationText } from "../text/numbers.ts";
+import { callText, nodeOf, resultText } from "../text/operations.ts";
+import { NO_CODE, type Step, WEIGHTS } from "./step.ts";
+
+const NS_PER_US = 1_000;
+/** A run this small has been shrunk, so all of it matters. */
+const FEW_OPERATIONS = 8;
+const FEW_FAULTS = 4;
+const MAX_OTHER_OPERATIONS = 4;
+const MAX_MENTIONED = 2;
+const VALUE_CHARS = 60;
+const ERROR_LINE = /^\s*(?:[\w.]*(?:Error|Exception)\b|panic|fatal|error).*/im;
+
+const VERBS: Readonly<Record<string, readonly [start: string, end: string]>> = {
+  kill: ["killed", "restarted after"],
+  terminate: ["terminated", "restarted after"],
+  "power-loss": ["lost power", "restarted after"],
+  pause: ["paused", "resumed after"],
+};
+
+/** The operations, faults, calls of mocks and crashes that lead to a finding. Every driver has these. */
+export function historySteps(data: RunData, finding: ReportFinding): readonly Step[] {
+  const operations = operationSteps(data, finding);
+  const notes = finding.nemesisOps.flatMap(noteSteps);
+  const fromUs = Math.min(...[...operations, ...notes].map(({ atUs }) => atUs));
+  return [...operations, ...faultSteps(data, finding, fromUs), ...notes];
+}
+
+/** When the failure was complete. A lost task has no such moment. */
+export function endOf({ nemesisOps, operations }: ReportFinding): number {
+  const lines = [...operations.map((it) => it.completion ?? it.invoke), ...nemesisOps];
+  const last = lines.toSorted((a, b) => a.index - b.index).at(-1);
+  return last === undefined || faultRecord(last) ? Infinity : last.time / NS_PER_US;
+}
+
+function operationSteps({ history }: RunData, finding: ReportFinding): readonly Step[] {
+  const finalAt = finalPhaseIndex(history);
+  const isFinal = ({ invoke }: Operation): boolean => invoke.index > finalAt;
+  const ordinary = finding.operations.filter((it) => !isFinal(it));
+  // All clients make the same final read.
+  const named = [...ordinary, ...finding.operations.filter(isFinal).slice(-1)];
+  const untilUs = endOf(finding);
+  const others = history.operations.filter(
+    (it) =>
+      !isFinal(it) &&
+      it.invoke.time / NS_PER_US <= untilUs &&
+      !named.some(({ invoke }) => invoke.index === it.invoke.index),
+  );
+  const isFew = others.length + named.length <= FEW_OPERATIONS;
+  // A user's check names no operation, but its message usually has the id that one of them submitted.
+  const message = ordinary.length === 0 && named.length > 0 ? (finding.steps[0] ?? "") : "";
+  const words = [...new Set(message.match(/[\w-]+/g))];
+  const mentioned = words.flatMap(
+    (word) =>
+      others.findLast(
+        ({ completion, invoke }) => String(invoke.value ?? completion?.value) === word,
+      ) ?? [],
+  );
+  const main = [...named, ...mentioned.slice(0, MAX_MENTIONED)];
+  // What led to a crash is what the node was doing then.
+  const isPending = ({ completion }: Operation): boolean =>
+    completion?.type !== "ok" || completion.time / NS_PER_US >= untilUs;
+  const context = named.length === 0 ? others.filter(isPending) : isFew ? others : [];
+  const rest = context.filter((it) => !main.includes(it)).slice(-MAX_OTHER_OPERATIONS);
+  return [
+    ...main.map((it) => operationStep(it, isFinal(it) ? WEIGHTS.otherOperation : WEIGHTS.named)),
+    ...rest.map((it) => operationStep(it, WEIGHTS.otherOperation)),
+  ];
+}
+
+function operationStep(operation: Operation, weight: number): Step {
+  const { invoke } = operation;
+  const text = `${callText(invoke, VALUE_CHARS)} → ${resultText(operation, VALUE_CHARS)}`;
+  const step = stepAt(invoke.time, nodeOf(operation) ?? "client", text, "operation", weight);
+  return { ...step, operation: invoke.index };
+}
+
+/** The faults that the finding blames, or else those since the first step, with the ones that stop a node first. */
+function faultSteps(data: RunData, finding: ReportFinding, fromUs: number): readonly Step[] {
+  const untilUs = endOf(finding);
+  const all = faultBands(data.history, data.verdict.driver).filter(
+    ({ fromNs }) => fromNs / NS_PER_US <= untilUs,
+  );
+  const isBlamed = ({ fault, fromNs, toNs }: FaultWindow): boolean =>
+    finding.suspects.some(
+      (it) => it.fault === fault && it.atNs >= fromNs && it.atNs <= (toNs ?? Infinity),
+    );
+  const records = faultRecords(data.history);
+  const blamed = all.filter(isBlamed);
+  const since = all.filter(({ toNs }) => (toNs ?? Infinity) / NS_PER_US >= fromUs);
+  const likely = since.toSorted((a, b) => Number(b.fault in VERBS) - Number(a.fault in VERBS));
+  const chosen = all.length <= FEW_FAULTS ? all : blamed.length > 0 ? blamed : likely;
+  return chosen.slice(0, FEW_FAULTS).map(({ description, fault, fromNs, nodes, toNs }) => {
+    const what = description.replace(`${nodes[0]}: `, "");
+    const [start, end] = VERBS[fault] ?? [what.includes(fault) ? what : `${fault}: ${what}`, "for"];
+    const text = toNs === null ? start : `${start}, ${end} ${durationText(toNs - fromNs)}`;
+    const isOfNodes = nodes.length > 0 && (fault in VERBS || nodes.length === 1);
+    const step = stepAt(
+      fromNs,
+      isOfNodes ? nodes.join(",") : "network",
+      text,
+      "fault",
+      WEIGHTS.fault,
+    );
+    const { at } =
+      records.find(({ op, record }) => op.time === fromNs && record.fault === fault)?.record ?? {};
+    const isTold = at === undefined || !(fault in VERBS);
+    const moment = isTold
+      ? []
+      : [{ text: `just ${at.when} ${at.node} -> ${at.event}`, ...NO_CODE }];
+    return { ...step, remarks: moment };
+  });
+}
+
+function noteSteps(op: Op): readonly Step[] {
+  const note = harnessNote(op);
+  switch (note?.note) {
+    case "call": {
+      const { body, fault, method, path, role, status } = note;
+      const text = `${method} ${path} ${body} → ${fault === "lose-response" ? "response lost" : status}`;
+      return [stepAt(op.time, role, text, "program", WEIGHTS.named)];
+    }
+    case "incident": {
+      const [how = ""] = note.message.replace(`${note.node} `, "").split(/\.?\n/);
+      const text = [how, ...(ERROR_LINE.exec(note.message) ?? [])]
+        .map((it) => it.trim())
+        .join(": ");
+      return [stepAt(op.time, note.node, text, "crash", WEIGHTS.crash)];
+    }
+    case "invariant":
+      return [stepAt(op.time, note.node, note.message, "crash", WEIGHTS.crash)];
+    case "log":
+      return [stepAt(op.time, note.node, `logged: ${note.line}`, "crash", WEIGHTS.crash)];
+    default:
+      return [];
+  }
+}
+
+function stepAt(ns: number, who: string, text: string, kind: Step["kind"], weight: number): Step {
+  const atUs = Math.round(ns / NS_PER_US);
+  return { atUs, event: null, who, text, kind, operation: null, remarks: [], weight, ...NO_CODE };
+}

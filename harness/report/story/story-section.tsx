@@ -1,0 +1,81 @@
+import type { Frame } from "../../core/history/trace.ts";
+import { Notes, Section } from "../html/parts.tsx";
+import type { RunData } from "../run-data.ts";
+import { oneLine } from "../text/visible.ts";
+import { framesText, type Remark, type Step } from "./step.ts";
+import type { Story } from "./story.ts";
+import { secondsText } from "./story-lines.ts";
+
+export const STORY_ROWS = 20;
+const TEXT_CHARS = 300;
+
+/** The events that caused the violation. In a race, each of the two requests has a column. */
+export function StorySection({ data, story }: { readonly data: RunData; readonly story: Story }) {
+  const { race, steps } = story;
+  const sideOf = ({ operation }: Step): string =>
+    race === null || operation === null ? "" : (["left", "right"][race.indexOf(operation)] ?? "");
+  const notes = [
+    ...(race ? ["The two columns are requests that ran at the same time."] : []),
+    ...(data.messages?.frames
+      ? [
+          "Open a line of code to see its context. To stop at a step in a debugger, pass its number to replay --break-at.",
+        ]
+      : []),
+  ];
+  return (
+    <Section id="story" title="Story">
+      <ol class="story">
+        {steps.map((step, at) => (
+          <li key={at} class={`story-${step.kind}`}>
+            <span class="story-time">
+              {secondsText(step.atUs)}
+              {step.event !== null && <small> #{step.event}</small>}
+            </span>
+            <b>{oneLine(step.who, 40)}</b>
+            <div class={`story-what ${sideOf(step)}`}>
+              {[step, ...step.remarks].map((remark, index) => (
+                <Told key={index} remark={remark} />
+              ))}
+            </div>
+          </li>
+        ))}
+      </ol>
+      <Notes notes={notes} />
+    </Section>
+  );
+}
+
+function Told({ remark: { frames, stack, text } }: { readonly remark: Remark }) {
+  const [first] = frames;
+  return (
+    <>
+      <p>{oneLine(text, TEXT_CHARS)}</p>
+      {first && (
+        <details>
+          <summary>
+            <span class="muted">{oneLine(framesText(frames), TEXT_CHARS)}</span>{" "}
+            <code>{first.code[first.line - first.firstLine]?.trim()}</code>
+          </summary>
+          {stack.map((frame, at) => (
+            <Code key={at} frame={frame} />
+          ))}
+        </details>
+      )}
+    </>
+  );
+}
+
+function Code({ frame }: { readonly frame: Frame }) {
+  const { code, firstLine, line } = frame;
+  return (
+    <figure>
+      <figcaption>{oneLine(framesText([frame]), TEXT_CHARS)}</figcaption>
+      <pre>
+        {code.map((text, at) => {
+          const numbered = `${String(firstLine + at).padStart(4)}  ${text}\n`;
+          return firstLine + at === line ? <mark key={at}>{numbered}</mark> : numbered;
+        })}
+      </pre>
+    </figure>
+  );
+}
