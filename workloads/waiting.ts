@@ -1,4 +1,6 @@
 import { UsageError } from "../harness/core/errors.ts";
+import { faultRecords } from "../harness/core/faults/faults.ts";
+import type { History } from "../harness/core/history/history.ts";
 import { NS_PER_MS } from "../harness/core/ids.ts";
 import { durationMs } from "../harness/core/plans/thresholds.ts";
 import { sleep } from "../harness/core/time/waiting.ts";
@@ -43,6 +45,17 @@ export async function poll(
     const pauseMs = Math.min(Math.max(FIRST_PAUSE_MS, Math.round(waitedMs / 2)), longestMs);
     await sleep(clock, pauseMs, interrupt);
   }
+}
+
+/** A lock or a delay that was set under a wrong clock ends later by up to the distance between the run's clocks. */
+export function clockSpreadMs(history: History): number {
+  const offsets = faultRecords(history)
+    .filter(({ record }) => record.fault === "clock")
+    .flatMap(({ record }) =>
+      Object.values<{ offsetMs?: number }>(Object(record.effect).disturbances ?? {}),
+    )
+    .map(({ offsetMs = 0 }) => offsetMs);
+  return Math.ceil(Math.max(0, ...offsets) - Math.min(0, ...offsets));
 }
 
 /** @throws UsageError if a workload that waits is used outside a run. */

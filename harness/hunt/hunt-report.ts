@@ -1,6 +1,7 @@
 import { NS_PER_MS } from "../core/ids.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { Seed } from "../core/random.ts";
+import { spanText } from "../core/time/span-text.ts";
 import { isListedAs } from "../core/verdicts/failure-groups.ts";
 import { storyDocument, storyLines } from "../report/story/story-lines.ts";
 import { asJson } from "../report/text/as-json.ts";
@@ -10,6 +11,7 @@ import { isBuiltIn } from "../system/registry.ts";
 import type { Find, HuntResult } from "./hunt.ts";
 import type { HuntFlags } from "./hunt-request.ts";
 import type { SavedRun } from "./save-run.ts";
+import { lengthOf, outageOf } from "./shrink/outages.ts";
 import type { ShrunkRun } from "./shrink/shrink-run.ts";
 import type { Occurrences, Tally } from "./tally.ts";
 
@@ -167,11 +169,21 @@ function violationLines(
     `  ${reason}`,
     ...storyLines(run.story),
     ...(shrunk === null ? [] : [shrunkLine(shrunk)]),
+    ...outageLines(run.plan),
     ...(report === null ? [] : [`  report  ${report}`]),
     `  replay  npx faultline replay ${folder}/plan.json`,
     ...(shrunk?.kind === "shrunk" ? [] : [`  or      ${found.plan.reproduce}`]),
     ...(isBuiltIn(subject.system) ? [] : [`  known?  ${accept}`]),
   ];
+}
+
+function outageLines(plan: Plan): readonly string[] {
+  const hint = "If your system need not survive that, set toleratedOutage in its definition.";
+  if (plan.longOutage && plan.schedule === null)
+    return [`  This seed has a long outage (${plan.longOutage.fault}). ${hint}`];
+  const outage = outageOf(plan);
+  const length = outage && `${spanText(lengthOf(outage))} (${outage.fault})`;
+  return length ? [`  This failure needs an outage of about ${length}. ${hint}`] : [];
 }
 
 function shrunkLine(result: ShrunkRun): string {
@@ -187,6 +199,7 @@ function shrunkFacts(result: ShrunkRun): object {
   if (result.kind === "failed") return { failed: result.why };
   const { faults, operations, nodes, runs, isMinimal } = result.shrunk;
   const elapsedMs = Math.round(result.elapsedMs);
+  const outage = outageOf(result.run.plan);
   const reproduce = `npx faultline replay ${result.run.folder}/plan.json`;
   return {
     ...factsOf(result.run),
@@ -197,6 +210,7 @@ function shrunkFacts(result: ShrunkRun): object {
     runs,
     elapsedMs,
     isMinimal,
+    ...(outage && { outageMs: Math.round(lengthOf(outage)) }),
   };
 }
 

@@ -4,6 +4,7 @@ import type { Plan } from "../core/plans/plan.ts";
 import { random, type Seed } from "../core/random.ts";
 import { traitsOf } from "../run/drivers/node-traits.ts";
 import type { System } from "../system/system.ts";
+import { LONG_OUTAGE_MS } from "./shrink/outages.ts";
 import { type DrawSettings, swarmPlan } from "./swarm.ts";
 
 /** The default maximum time of a run's faults, in virtual time. */
@@ -19,6 +20,16 @@ const BURST_SIZES = [1, 1, 1, 2, 4, 9] as const;
 /** Races between file operations need calls that take as long as the gaps between requests. */
 const DISK_LATENCIES_MS = [0, 0, 5, 20, 50] as const;
 const RECOVERY_MS = 1_000;
+
+const OUTAGE_EVERY = 4;
+const OUTAGE_FAULTS = ["partition", "kill", "terminate", "power-loss", "pause", "disk-full"];
+/** From 20 seconds to 6 hours. An outage lasts between half of the value and all of it. */
+const OUTAGES_MS = [20, 120, 600, 1_800, 7_200, 21_600].map((seconds) => 1_000 * seconds);
+/** An outage ends early if the programs are busy. 10,000 events take about a second of CPU time. */
+const OUTAGE_EVENTS = [3_000, 3_000, 10_000, 30_000] as const;
+const OUTAGE_RATES = [20, 50] as const;
+/** The fault starts within a fifth of this. */
+const OUTAGE_INTERVAL_MS = 3_000;
 
 /**
  * Like {@link swarmPlan}, for a system whose nodes are Node.js programs. The definition decides the size of the cluster,
@@ -40,7 +51,7 @@ export function servicePlan(
   const recoveryMs = RECOVERY_MS + (system.failoverMs ?? 0) + (system.rejoinMs ?? 0);
   const timeLimitMs = plan.timeLimitMs + recoveryMs;
   const affordable = Math.max(RATES[0], Math.round((1_000 * MAX_OPERATIONS) / timeLimitMs));
-  return {
+  const usual: Plan = {
     ...plan,
     rate: Math.min(stream.pick(RATES), affordable),
     concurrency: Math.max(stream.pick(CLIENTS), traitsOf(system).clientNodes(nodes).length),
@@ -60,6 +71,32 @@ export function servicePlan(
       concurrency: Math.max(base.concurrency, Number(system.runDefaults?.concurrency) || 0),
       lossPpm: 0,
     }),
+  };
+  return seed % OUTAGE_EVERY === OUTAGE_EVERY - 1 ? withLongOutage(usual, base, system) : usual;
+}
+
+/**
+ * Replaces the faults of a plan with one that outlasts timeouts, retries and leases. Runs whose timing the user has
+ * chosen stay as they are.
+ */
+function withLongOutage(plan: Plan, base: Plan, system: System): Plan {
+  const { toleratedOutageMs = Number.POSITIVE_INFINITY } = system;
+  const isTimed = base.aimedFaults?.some((aim) => aim.durationMs ?? aim.after);
+  const faults = base.faults.filter((fault) => OUTAGE_FAULTS.includes(fault));
+  if (isTimed || base.overload || base.timeLimitMs !== SERVICE_RUN_TIME_MS) return plan;
+  if (faults.length === 0 || toleratedOutageMs <= LONG_OUTAGE_MS) return plan;
+  const stream = random(plan.seed, "outage");
+  const fault = stream.pick(faults);
+  const longestMs = stream.pick(OUTAGES_MS);
+  const durationMs = Math.min(stream.between(longestMs / 2, longestMs), toleratedOutageMs);
+  return {
+    ...plan,
+    faults: [fault],
+    faultTargets: base.faultTargets ?? {},
+    longOutage: { fault, durationMs, maxEvents: stream.pick(OUTAGE_EVENTS) },
+    rate: Math.min(plan.rate, stream.pick(OUTAGE_RATES)),
+    nemesisIntervalMs: OUTAGE_INTERVAL_MS,
+    timeLimitMs: plan.recoveryMs,
   };
 }
 

@@ -11,6 +11,7 @@ import type { World } from "../simulator/engine/world.ts";
 import type { SimObserver } from "../simulator/programs/observer.ts";
 import { bothObservers } from "../simulator/programs/observer.ts";
 import { createTraceRecorder, type TraceRecorder } from "../simulator/programs/trace-recorder.ts";
+import { withControlRun } from "./control-run.ts";
 import { fingerprintOf, groupOf } from "./fingerprint.ts";
 import { caseFor, type Subject } from "./subject.ts";
 
@@ -83,10 +84,13 @@ export async function simulate(plan: Plan, options: SimulateOptions): Promise<Si
   const { world, watch, marks } = stage;
   const { eventCount, nowUs } = world;
   const breach = breachOf(history);
-  const verdict =
+  const checked =
     options.onlyInvariants && breach === null
       ? uncheckedVerdict(history, plan, "No invariant was violated, and no checker ran.")
       : await analyze(history, { ...testCase, plan: { ...plan, driver: "sim" } });
+  const verdict = await withControlRun(checked, plan, history, async (control) => {
+    return (await simulate(control, { subject: options.subject })).history;
+  });
   return {
     history,
     verdict,

@@ -61,6 +61,8 @@ export interface NemesisOptions
   readonly targets?: Readonly<Partial<Record<string, readonly string[]>>>;
   /** Restart nodes within milliseconds after about half of the crashes. */
   readonly quickRestarts?: boolean;
+  /** Each fault is injected only once, so no target gets to be first. */
+  readonly injectsOnce?: boolean;
   /** Add faults at rare log lines to the scenarios. `triggers` must watch `rare-log`. */
   readonly usesRareLogs?: boolean;
   /** Start and stop each fault at independent random times, as Jepsen does, instead of taking turns. */
@@ -207,7 +209,14 @@ function withTargets(fault: Fault<string>, options: NemesisOptions): Fault<strin
   const aims = fault.aims ?? options.aims?.filter((aim) => aim.fault === name) ?? [];
   for (const aim of [...targets.map((target) => ({ target })), ...aims])
     checkAim(fault, aim, layout);
-  const limited = { ...fault, aims, targets, otherTargets: [...usual, ...otherTargets] };
+  const firstTargets = options.injectsOnce ? [] : fault.firstTargets;
+  const limited = {
+    ...fault,
+    aims,
+    firstTargets,
+    targets,
+    otherTargets: [...usual, ...otherTargets],
+  };
   // A planted bug can name the roles that expose it.
   if (targets.every((target) => Object.hasOwn(layout.roles ?? {}, target))) return limited;
   return { ...limited, targets: roleTargets(limited, layout) };

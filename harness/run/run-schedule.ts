@@ -69,6 +69,8 @@ export type RunActivity = Pick<
   | "recoveryMs"
   | "recoveryWaitMs"
   | "extensionMs"
+  | "longOutage"
+  | "recovery"
 >;
 
 /** Follows the plan's fixed schedule if it has one. Otherwise generates operations and faults from the seed. */
@@ -100,8 +102,46 @@ export function activityOf(
   const activity =
     schedule === null || schedule.generatesOperations
       ? generated(testCase, setting, options, schedule)
-      : scheduled(plan, schedule, setting);
-  return { ...activity, overload: plan.overload };
+      : scheduled(testCase, schedule, setting, options);
+  // A fixed schedule has its own requests after the last heal, unless it says otherwise.
+  const hasOwnEnd = schedule !== null && !schedule.generatesOperations && !schedule.generatesEnd;
+  const recovery =
+    cluster.driver === "sim" && !hasOwnEnd ? recoveryOf(testCase, options) : undefined;
+  return { ...activity, overload: plan.overload, recovery };
+}
+
+/** Keeps the values of probes apart from those of the workload and of the liveness check. */
+const FIRST_PROBE = 1_000_000;
+
+function recoveryOf(
+  { plan, system, workload }: Case,
+  options: WorkloadOptions,
+): RunActivity["recovery"] {
+  if (system.needsOperator || plan.rate === 0) return undefined;
+  const required = workload.demands ?? workload.requiredOperations;
+  return {
+    timeoutMs: plan.recoveryTimeoutMs ?? system.recoveryTimeoutMs,
+    beyondClaim: plan.faultsBeyondClaim ?? [],
+    toleratedOutageMs: system.toleratedOutageMs,
+    isAlwaysProbed: plan.schedule?.generatesEnd === true,
+    isPerNode: traitsOf(system).isOpaque && !plan.faults.includes("membership"),
+    // Without a recovery period, the last operations say nothing about a healed system.
+    probe:
+      plan.recoveryMs === 0
+        ? null
+        : (n) => required?.call(workload, n, options, FIRST_PROBE + n) ?? [],
+  };
+}
+
+function finalOperations(
+  { plan, system, workload }: Case,
+  options: WorkloadOptions,
+): Pick<RunActivity, "finalGenerator" | "finalTimeoutMs"> {
+  return {
+    finalGenerator: plan.rate === 0 ? null : (history) => workload.finalGenerator(options, history),
+    // The last fault may have hit the leader, so allow time for a failover.
+    finalTimeoutMs: (workload.finalTimeoutMs ?? FINAL_TIMEOUT_MS) + (system.failoverMs ?? 0),
+  };
 }
 
 /** Watches for the events that the run's faults wait for. Null if there are none, as in a fixed schedule. */
@@ -149,9 +189,10 @@ function generated(
         defined,
         aims,
         intervalMs,
-        endNs: () => (faultsMs + extensionMs()) * NS_PER_MS,
+        endNs: () => (faultsMs + (plan.longOutage?.durationMs ?? 0) + extensionMs()) * NS_PER_MS,
         targets,
         quickRestarts,
+        injectsOnce: plan.longOutage !== undefined,
         ioFaults: plan.ioFaults === true,
         usesScenarios,
         usesRareLogs: usesRareLogs(testCase, setting.cluster),
@@ -175,9 +216,8 @@ function generated(
       : operations;
   return {
     generator: atRate(plan, withReads),
-    finalGenerator: plan.rate === 0 ? null : (history) => workload.finalGenerator(options, history),
-    // The last fault may have hit the leader, so allow time for a failover.
-    finalTimeoutMs: (workload.finalTimeoutMs ?? FINAL_TIMEOUT_MS) + (system.failoverMs ?? 0),
+    ...finalOperations(testCase, options),
+    ...(schedule === null && setting.cluster.driver === "sim" && { longOutage: plan.longOutage }),
     ...(plan.overload ? startingAt(plan.overload.windowMs, nemeses) : nemeses),
     extensionMs,
     timeLimitMs,
@@ -203,22 +243,25 @@ function startingAt(
  * heals after its last fault. With a liveness check, faults that outlast the plan's time stay active.
  */
 function scheduled(
-  plan: Plan,
-  { operations, faults }: Schedule,
+  testCase: Case,
+  { operations, faults, generatesEnd }: Schedule,
   setting: FaultSetting,
+  options: WorkloadOptions,
 ): RunActivity {
+  const { plan } = testCase;
+  const recoveryMs = generatesEnd ? plan.recoveryMs : 0;
   const times = [...operations.map(({ atMs }) => atMs), ...faults.map(({ stopAtMs }) => stopAtMs)];
   const lastMs = times.reduce((last, atMs) => Math.max(last, atMs), plan.timeLimitMs);
   return {
     generator: scheduledOperations(operations, plan.timeLimitMs),
-    finalGenerator: null,
+    ...(generatesEnd ? finalOperations(testCase, options) : { finalGenerator: null }),
     nemeses: createScheduledPackages(
       faults,
       setting,
       plan.livenessMs > 0 ? plan.timeLimitMs : undefined,
     ),
-    timeLimitMs: Math.ceil(lastMs) + 1,
-    recoveryMs: 0,
+    timeLimitMs: Math.ceil(lastMs) + 1 + recoveryMs,
+    recoveryMs,
   };
 }
 

@@ -87,7 +87,8 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
   } = definition;
   const defaults = Object.fromEntries(declared?.map((it) => [it.name, it.initial]) ?? []);
   const nodes = serverOf(definition, defaults);
-  const { overload } = definition;
+  const { overload, recoveryTimeout, toleratedOutage } = definition;
+  const { needsOperator = [nodes, ...rolesOf(nodes)].some(({ recover }) => recover) } = definition;
   const longestMs = (field: "failoverTime" | "rejoinTime"): number =>
     1_000 *
     Math.max(...[definition, ...Object.values(definition.roles ?? {})].map((it) => it[field] ?? 0));
@@ -134,6 +135,9 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
     ...(knownFailures && { knownFailures }),
     ...(experimental && { experimental }),
     ...(callTimeout && { callTimeoutMs: Math.ceil(1_000 * callTimeout) }),
+    ...(needsOperator && { needsOperator }),
+    ...(recoveryTimeout && { recoveryTimeoutMs: recoveryTimeout }),
+    ...(toleratedOutage && { toleratedOutageMs: Math.ceil(1_000 * toleratedOutage) }),
     ...(longestMs("failoverTime") > 0 && { failoverMs: longestMs("failoverTime") }),
     ...(longestMs("rejoinTime") > 0 && { rejoinMs: longestMs("rejoinTime") }),
   };

@@ -227,6 +227,12 @@ export interface SystemDefinition<
   readonly versionCommand?: readonly string[];
   /** The faults under which those guarantees hold. Default: all faults. */
   readonly tolerates?: readonly AcceptedFaultName[];
+  /** The longest fault under which they hold, in seconds. It limits the long outages of a hunt. Default: any. */
+  readonly toleratedOutage?: number;
+  /** How long the simulator waits for the system to recover, in seconds. Default: between 10 minutes and 5 hours. */
+  readonly recoveryTimeout?: number;
+  /** The system may stay down until an operator helps, so that is UNKNOWN and not INVALID. Default: whether it has a `recover` hook. */
+  readonly needsOperator?: boolean;
   /** The time that a client waits for a response, after which the outcome is unknown. Default: 1. */
   readonly callTimeout?: number;
   /** Log lines that make a run invalid, in addition to panics and failed assertions. */

@@ -189,6 +189,12 @@ export interface System {
   readonly failoverMs?: number;
   /** Maximum time for a node to rejoin after a fault. The next fault waits this long. Default: 0. */
   readonly rejoinMs?: number;
+  /** Whether the system may stay down until an operator helps. The simulator then reports that as UNKNOWN. */
+  readonly needsOperator?: boolean;
+  /** How long the simulator waits for recovery after the last heal. Default: between 10 minutes and 5 hours. */
+  readonly recoveryTimeoutMs?: number;
+  /** The longest fault under which the guarantees hold. Default: any. */
+  readonly toleratedOutageMs?: number;
   /** The admin operations of a built-in program. Default: the membership never changes. */
   readonly administration?: Administration;
   /** Whether nodes ever report being the leader. Default: true. */

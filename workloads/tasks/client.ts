@@ -1,11 +1,10 @@
 import type { Client, Session } from "../../harness/client/client.ts";
 import { directRoute, perform, type Route } from "../../harness/client/exchange.ts";
-import { faultRecords, faultWindows } from "../../harness/core/faults/faults.ts";
-import type { History } from "../../harness/core/history/history.ts";
+import { faultWindows } from "../../harness/core/faults/faults.ts";
 import { mockCalls } from "../../harness/core/history/mock-calls.ts";
 import { type Completion, errorName } from "../../harness/core/history/op.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
-import { poll, runningTest } from "../waiting.ts";
+import { clockSpreadMs, poll, runningTest } from "../waiting.ts";
 import type { RunningTest, WorkloadOptions } from "../workload.ts";
 import { acceptedTasks, type Delivery, SETTLE, type Settlement } from "./checker.ts";
 
@@ -94,17 +93,6 @@ function limitsOf(
     withinMs: (settings.withinMs ?? defaults.withinMs) + clockSpreadMs(history),
     watchMs: settings.delivery === "exactly-once" ? watchMs : 0,
   };
-}
-
-/** A lock or a delay that was set under a wrong clock ends later by up to the distance between the run's clocks. */
-function clockSpreadMs(history: History): number {
-  const offsets = faultRecords(history)
-    .filter(({ record }) => record.fault === "clock")
-    .flatMap(({ record }) =>
-      Object.values<{ offsetMs?: number }>(Object(record.effect).disturbances ?? {}),
-    )
-    .map(({ offsetMs = 0 }) => offsetMs);
-  return Math.ceil(Math.max(0, ...offsets) - Math.min(0, ...offsets));
 }
 
 /** The ids that have had an effect or were given up, or the failure of the request that lists them. */

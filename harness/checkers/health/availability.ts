@@ -19,6 +19,7 @@ import {
 } from "./availability-outage.ts";
 import { type Recovery, recoveries } from "./availability-recovery.ts";
 import { type FinalRecovery, finalRecovery } from "./did-not-recover.ts";
+import { neverRecovered } from "./never-recovered.ts";
 import { countOutcomes } from "./stats.ts";
 import { usualError } from "./usual-error.ts";
 
@@ -53,11 +54,12 @@ export function availability(options: AvailabilityOptions = {}): Checker {
     name: "availability",
     anomalies: {
       stall: "A healthy, connected majority of nodes did not serve its clients.",
-      "no-recovery": "No operation succeeded after the faults were healed.",
+      "no-recovery": "The system did not serve its clients again after the faults were healed.",
+      "no-restart": "A node could not start again after the faults were healed.",
     },
     async check(history) {
       const details = figuresOf(beforeFinalReads(history), byType, nodes);
-      const stall = stallOf(history);
+      const stall = stallOf(history) ?? neverRecovered(history);
       if (stall) return { ...stall, details };
       const excuse = excuseOf(history);
       if (excuse) return { valid: true, details: { ...details, progressNotOwed: excuse } };

@@ -6,7 +6,10 @@ import { dependenciesOf, roleOf } from "./roles.ts";
 import type { Server } from "./server.ts";
 
 const RESTART_DELAY_MS = 200;
-/** Exits are in a row if each comes less than this after the one before. */
+/** After this many exits in a row without a heal, the delay grows. Each start of a simulated node costs CPU time. */
+const QUICK_RESTARTS = 12;
+const LONGEST_DELAY_MS = 300_000;
+/** Exits are in a row if each comes less than this after the restart. */
 const STABLE_MS = 2_000;
 /** A node that ends the run with this many exits in a row is watched until it is stable, or has exited as often again. */
 const SUSPECT_EXITS = 3;
@@ -17,6 +20,7 @@ interface Exits {
   readonly count: number;
   /** How many of them came after the last fault was healed. */
   readonly unexplained: number;
+  /** When the latest exit happened, plus the back-off that follows it. */
   readonly at: TimeNs;
   readonly incident: Incident;
 }
@@ -38,6 +42,7 @@ export class Supervisor {
   readonly #held = new Set<NodeId>();
   readonly #exits = new Map<NodeId, Exits>();
   readonly #stopped = new AbortController();
+  #healed = new AbortController();
 
   constructor(
     cluster: Cluster,
@@ -106,7 +111,14 @@ export class Supervisor {
 
   /** Call this when a fault has been healed, which explains the exits so far. */
   onHealed(): void {
-    for (const [node, exits] of this.#exits) this.#exits.set(node, { ...exits, unexplained: 0 });
+    for (const [node, exits] of this.#exits)
+      this.#exits.set(node, {
+        ...exits,
+        unexplained: 0,
+        at: Math.min(exits.at, this.#clock.now()),
+      });
+    this.#healed.abort();
+    this.#healed = new AbortController();
   }
 
   /** Call this while the nodes still run. Takes a few seconds if a node may be in a crash loop. */
@@ -118,6 +130,7 @@ export class Supervisor {
       suspects.map(([node, { count }]) => this.#watch(node, count + SUSPECT_EXITS)),
     );
     this.#stopped.abort();
+    this.#healed.abort();
   }
 
   /** A node that exited late in the run may well have recovered, and only more time can tell. */
@@ -163,6 +176,8 @@ export class Supervisor {
     const { processes } = this.#cluster;
     const { signal } = this.#stopped;
     for (;;) {
+      const backOffMs = ((this.#exits.get(node)?.at ?? 0) - this.#clock.now()) / NS_PER_MS;
+      if (backOffMs > 0) await sleep(this.#clock, Math.ceil(backOffMs), this.#healed.signal);
       await sleep(this.#clock, RESTART_DELAY_MS, signal);
       if (signal.aborted || this.#held.has(node) || this.#restarts.has(node)) return;
       if (processes.state(node) !== "down") return;
@@ -176,7 +191,10 @@ export class Supervisor {
     const last = this.#exits.get(incident.node);
     const before = last && this.#isRecent(last.at) ? last : { count: 0, unexplained: 0 };
     const [count, unexplained] = [before.count + 1, before.unexplained + 1];
-    this.#exits.set(incident.node, { count, unexplained, at: this.#clock.now(), incident });
+    const growth = 1.5 ** Math.max(0, unexplained - QUICK_RESTARTS);
+    const backOffMs = Math.round(Math.min(RESTART_DELAY_MS * (growth - 1), LONGEST_DELAY_MS));
+    const at = this.#clock.now() + backOffMs * NS_PER_MS;
+    this.#exits.set(incident.node, { count, unexplained, at, incident });
     return count;
   }
 

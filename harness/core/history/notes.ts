@@ -80,6 +80,21 @@ const noteSchema = z.discriminatedUnion("note", [
   }),
   /** Healing was not enough, so the system's `recover` hook ran. `why` says what was wrong. */
   z.object({ note: z.literal("recover-hook"), why: z.string() }),
+  /** The system has not recovered yet, so the simulator keeps probing it. */
+  z.object({ note: z.literal("recovery-wait") }),
+  /** That wait ended with these nodes down, and these operation types failing. `index` is the latest attempt. */
+  z.object({
+    note: z.literal("unrecovered"),
+    waitedMs: z.number(),
+    /** False if the wait was cut short, because it took too much CPU time. */
+    isLongEnough: z.boolean(),
+    /** Whether the system had served these types, and now executes nothing at all. */
+    hasStopped: z.boolean(),
+    nodes: z.array(z.string()),
+    requests: z.array(
+      z.object({ type: z.string(), node: z.string().exactOptional(), index: z.number() }),
+    ),
+  }),
   /** The final reads start. All earlier operations have completed. */
   z.object({ note: z.literal("final-phase") }),
   /** The workload stopped before the time limit, because a longer history could not have been checked. */

@@ -141,6 +141,17 @@ export const planSchema = z
     livenessMs: z.number().int().nonnegative(),
     /** The maximum wait between healing and the final operations. */
     recoveryMs: z.number().int().nonnegative(),
+    /** Simulator only: replaces the system's `recoveryTimeout`. Shrinking uses it to try candidates quickly. */
+    recoveryTimeoutMs: z.number().int().positive().exactOptional(),
+    /** Simulator only: the run starts with one fault that lasts this long, or until this many events have run. */
+    longOutage: z
+      .object({
+        fault: z.enum(FAULT_NAMES),
+        durationMs: z.number().int().positive(),
+        maxEvents: z.number().int().positive(),
+      })
+      .readonly()
+      .exactOptional(),
     checkerTimeoutMs: z.number().int().positive(),
     /** Whether transactions without a known anomaly are valid even if a model is undecided. Default: false. */
     allowUndecided: z.boolean().exactOptional(),

@@ -1,7 +1,7 @@
-import { type FaultRecord, faultRecord } from "../../core/faults/faults.ts";
+import { type FaultRecord, faultRecord, faultRecords } from "../../core/faults/faults.ts";
 import type { Schedule, ScheduledFault, ScheduledOperation } from "../../core/faults/schedule.ts";
 import type { History } from "../../core/history/history.ts";
-import { harnessNote } from "../../core/history/notes.ts";
+import { harnessNote, notedLines } from "../../core/history/notes.ts";
 import type { Op } from "../../core/history/op.ts";
 import { NEMESIS, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
@@ -17,8 +17,24 @@ import { FAULTS } from "../../nemesis/packages.ts";
  */
 export function scheduleOf(history: History, plan: Plan): Schedule {
   const liveness = history.nemesisOps.find((op) => harnessNote(op)?.note === "liveness");
-  const operations = operationsOf(history, plan.concurrency, liveness?.index);
-  return { operations, faults: faultsOf(history, plan.driver) };
+  const end = generatedEndOf(history);
+  const operations = operationsOf(history, plan.concurrency, liveness?.index ?? end);
+  const faults = faultsOf(history, plan.driver);
+  return { operations, faults, ...(end !== undefined && { generatesEnd: true }) };
+}
+
+/**
+ * Where the wait for recovery starts, if it failed or restarted a node. A replay must then wait and probe again, or it
+ * would fail only because its requests came too early.
+ */
+function generatedEndOf(history: History): number | undefined {
+  const indexOf = (kind: string) =>
+    notedLines(history).find(({ note }) => note.note === kind)?.op.index;
+  const wait = indexOf("recovery-wait");
+  if (wait === undefined) return undefined;
+  const isNeeded =
+    indexOf("unrecovered") ?? faultRecords(history).find(({ op }) => op.index > wait);
+  return isNeeded === undefined ? undefined : Math.min(wait, indexOf("final-phase") ?? wait);
 }
 
 /** The operations invoked before history index `until`. Default: all. */

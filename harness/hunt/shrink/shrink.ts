@@ -17,6 +17,7 @@ import {
 } from "./guesses.ts";
 import { dropLiveness } from "./liveness.ts";
 import { dropNodes, renumberClients } from "./nodes.ts";
+import { BRIEF_WAIT, shortenOutage } from "./outages.ts";
 import { otherNoise, Search, type SearchOptions, type ShrinkBudget } from "./search.ts";
 import { quietNoise, simplifyValues, weakenFaults } from "./simpler.ts";
 import type { Simulate, Simulated } from "./simulated.ts";
@@ -73,6 +74,7 @@ type Passes = readonly (readonly [name: string, pass: (search: Search) => Promis
  */
 const PASSES: Passes = [
   ["liveness", dropLiveness],
+  ["outage", shortenOutage],
   ["end", truncateAfterViolation],
   ["noise", quietNoise],
   ["faults", dropFaults],
@@ -169,7 +171,25 @@ export async function shrink(
   fingerprint: string,
   simulate: Simulate,
   budget: ShrinkBudget,
-  { candidates, history, interrupt, onProgress }: ShrinkOptions = {},
+  options: ShrinkOptions = {},
+): Promise<Shrunk> {
+  if (!fingerprint.startsWith("availability/no-"))
+    return shrinkWith({}, plan, fingerprint, simulate, budget, options);
+  // Each failing candidate costs the whole wait for recovery. A brief wait can mislead, so the result gets the full one.
+  return shrinkWith(BRIEF_WAIT, plan, fingerprint, simulate, budget, options).catch((thrown) => {
+    if (!(thrown instanceof HarnessError)) throw thrown;
+    return shrinkWith({}, plan, fingerprint, simulate, budget, options);
+  });
+}
+
+/** @param shortcut applies during the search, but not to its result. */
+async function shrinkWith(
+  shortcut: Partial<Plan>,
+  plan: Plan,
+  fingerprint: string,
+  simulate: Simulate,
+  budget: ShrinkBudget,
+  { candidates, history, interrupt, onProgress }: ShrinkOptions,
 ): Promise<Shrunk> {
   let pass = "";
   const report = (): void =>
@@ -182,7 +202,7 @@ export async function shrink(
     candidates: candidates ?? { lookahead: 1, run: (each) => runCandidate(each, simulate) },
     onRun: report,
   };
-  const search = await begin(plan, options, history);
+  const search = await begin({ ...plan, ...shortcut }, options, history);
   let hasStalled = false;
   const usual = budget.isFrugal ? FRUGAL_STAGES : STAGES;
   const stages = fingerprint.startsWith("recovery/") ? THROUGHPUT_STAGES : usual;
@@ -206,7 +226,13 @@ export async function shrink(
   }
   const isMinimal = !search.isOver && !hasStalled;
   const isInterrupted = interrupt?.aborted ?? false;
-  return { ...(await verified(search, options)), isMinimal, isInterrupted };
+  const { recoveryTimeoutMs: _, ...smallest } = search.plan;
+  return {
+    ...(await verified(smallest, options)),
+    runs: search.runs + 2,
+    isMinimal,
+    isInterrupted,
+  };
 }
 
 /** Converts the run to an explicit schedule, and checks that the schedule reproduces the violation. */
@@ -235,10 +261,9 @@ async function begin(plan: Plan, options: SearchOptions, history?: History): Pro
 }
 
 async function verified(
-  search: Search,
+  plan: Plan,
   { fingerprint, simulate }: SearchOptions,
-): Promise<Omit<Shrunk, "isMinimal" | "isInterrupted">> {
-  const { plan } = search;
+): Promise<Omit<Shrunk, "runs" | "isMinimal" | "isInterrupted">> {
   const first = await simulate(plan);
   const second = await simulate(plan);
   for (const run of [first, second])
@@ -247,7 +272,7 @@ async function verified(
     throw new HarnessError(`Two runs of the same plan differ: ${first.hash} and ${second.hash}`, {
       hint: "The system or the harness is not deterministic. Use --check-determinism to find where.",
     });
-  return { plan, runs: search.runs + 2, ...countsOf(plan), hash: first.hash };
+  return { plan, ...countsOf(plan), hash: first.hash };
 }
 
 function notReproducedError(fingerprint: string, run: Simulated): HarnessError {

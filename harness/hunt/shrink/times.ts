@@ -96,11 +96,10 @@ async function roundOperations(search: Search, round: (ms: number) => number): P
   await search.try({ schedule: { ...schedule, operations } });
 }
 
-export function mapTimes(
-  { operations, faults }: Schedule,
-  change: (ms: number) => number,
-): Schedule {
+export function mapTimes(schedule: Schedule, change: (ms: number) => number): Schedule {
+  const { operations, faults } = schedule;
   return {
+    ...schedule,
     operations: operations.map((each) => ({ ...each, atMs: change(each.atMs) })),
     faults: faults.map((each) => ({
       ...each,

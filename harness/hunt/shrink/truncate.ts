@@ -23,5 +23,5 @@ function planUntil({ plan, schedule }: Search, endMs: number): Partial<Plan> {
     .filter(({ startAtMs }) => startAtMs < endMs)
     .map((fault) => ({ ...fault, stopAtMs: Math.min(fault.stopAtMs, endMs) }));
   const timeLimitMs = Math.min(plan.timeLimitMs, endMs);
-  return { timeLimitMs, schedule: { operations, faults } };
+  return { timeLimitMs, schedule: { ...schedule, operations, faults } };
 }

@@ -51,6 +51,7 @@ export function setUpServices(
     marks: assertions.marks,
     watch: {
       hash: () => world.hash,
+      eventCount: () => world.eventCount,
       onBreach: (listener) => assertions.onViolation(plan.ignoresInvariants ? () => {} : listener),
     },
     recordMessages(inspection) {

@@ -166,6 +166,7 @@ function watchInvariants(
   return {
     watch: {
       hash: () => world.hash,
+      eventCount: () => world.eventCount,
       onBreach: (listener) => {
         report = listener;
       },

@@ -51,7 +51,7 @@ export function outstandingTypes(history: History): Outstanding | null {
 }
 
 /** Every run ends by healing all fault types, so only the heal of an active fault counts. */
-function lastHealIndex(history: History): number | null {
+export function lastHealIndex(history: History): number | null {
   const active = new Set<string>();
   let last: number | null = null;
   for (const { op, record } of faultRecords(history)) {

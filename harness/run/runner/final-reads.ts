@@ -17,12 +17,14 @@ export interface FinalLimits {
   readonly nextMs: number;
   /** The limit for all reads, in case they never run out. */
   readonly totalMs: number;
+  /** Whether to back off sooner, because a longer wait follows if the reads fail. Default: false. */
+  readonly isBrief?: boolean;
 }
 
 /** Runs the final reads for as long as some succeed, and backs off after each failed attempt. */
 export function patiently(reads: Generator, limits: FinalLimits): Generator {
-  const { firstMs, nextMs, startNs, totalMs } = limits;
-  const laterNs = startNs + LATER_AFTER_MS * NS_PER_MS;
+  const { firstMs, isBrief, nextMs, startNs, totalMs } = limits;
+  const laterNs = startNs + (isBrief ? FIRST_BACKOFF_MS : LATER_AFTER_MS) * NS_PER_MS;
   const backingOff = restAfter(
     (event) => hasFailed(event) && event.time >= laterNs,
     LATER_BACKOFF_MS,

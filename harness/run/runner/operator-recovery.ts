@@ -20,16 +20,12 @@ export function hasServedSinceFaults(history: History): boolean {
 }
 
 /** A generator that can resume after its latest event. Starting it anew would repeat values that must be unique. */
-export function resumable(generator: Generator): {
-  readonly generator: Generator;
-  resume(): Generator;
-} {
+export function resumable(generator: Generator): { resume(): Generator } {
   let latest = generator;
   const remember = (state: Generator): void => {
     latest = state;
   };
-  const resume = (): Generator => new Remembering(remember, latest);
-  return { generator: resume(), resume };
+  return { resume: () => new Remembering(remember, latest) };
 }
 
 class Remembering extends WrappingGenerator {

@@ -308,6 +308,7 @@ test("a nemesis operation in progress is recorded when an invariant violation en
       nemeses: [{ ...package_, nemesis: { ...nemesis, underWay: () => ({ f: "start", record }) } }],
       watch: {
         hash: () => "h",
+        eventCount: () => 0,
         onBreach: (listener) => listener({ name: "broken", message: "broken", node: "n1" }),
       },
     },

@@ -5,6 +5,7 @@ import type { History } from "../../core/history/history.ts";
 import type { Op } from "../../core/history/op.ts";
 import { NEMESIS, type NodeId, NS_PER_MS } from "../../core/ids.ts";
 import type { Overload } from "../../core/plans/overload.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import type { Seed } from "../../core/random.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
@@ -26,7 +27,9 @@ import { patiently } from "./final-reads.ts";
 import { Interpreter } from "./interpreter.ts";
 import { Journal } from "./journal.ts";
 import { type LivenessOptions, requireProgress } from "./liveness.ts";
+import { holdOutage } from "./long-outage.ts";
 import { hasServedSinceFaults, resumable } from "./operator-recovery.ts";
+import { type RecoveryOptions, requireRecovery, type WaitingPhase } from "./require-recovery.ts";
 import { RunClock } from "./run-clock.ts";
 import { until } from "./until.ts";
 import type { LogObserver, LogsRead, Watch } from "./watch.ts";
@@ -83,6 +86,10 @@ export interface RunOptions {
    * nodes stay faulty. Faults then last until the time limit and beyond.
    */
   readonly liveness?: LivenessOptions | null;
+  /** Simulator only: a system that never recovers is a finding. Default: such a run is inconclusive. */
+  readonly recovery?: RecoveryOptions | undefined;
+  /** Simulator only: comes first, and does not count against the time limit. Default: none. */
+  readonly longOutage?: Plan["longOutage"] | undefined;
   /** Checks invariants on the nodes' internal state. The first violation ends the run. */
   readonly watch?: Watch | undefined;
   /** Notes in the history what the nodes log. Default: their logs are not read. */
@@ -190,9 +197,14 @@ async function drive(options: RunOptions, journal: Journal): Promise<void> {
     const { cluster, memoryShort, recover, recoveryMs, recoveryWaitMs = 0 } = options;
     const mayResume = recover || recoveryWaitMs || memoryShort || cluster.settledForMs;
     const clients = mayResume ? resumable(options.generator) : null;
-    const generator = clients?.generator ?? options.generator;
     const stop = memoryShort ? AbortSignal.any([interrupt, memoryShort]) : interrupt;
-    await interpreter.run(mainGenerator({ ...options, generator }), stop);
+    const phase = phaseOf(options, journal, interpreter);
+    const { extensionMs, longOutage } = options;
+    if (clients && longOutage) await holdOutage(phase, longOutage, clients.resume);
+    const outageMs = Math.floor(clock.now() / NS_PER_MS);
+    const later = longOutage && { extensionMs: () => outageMs + (extensionMs?.() ?? 0) };
+    const generator = clients?.resume() ?? options.generator;
+    await interpreter.run(mainGenerator({ ...options, ...later, generator }), stop);
     if (clients && memoryShort?.aborted) await endEarly(options, journal, interpreter, clients);
     const isOver = (): boolean => interpreter.isHalted || stop.aborted || Boolean(options.liveness);
     const hasWaited = await awaitConnections(cluster, recoveryMs, { clock, isOver });
@@ -271,40 +283,55 @@ function recordUnderWay(nemesis: Nemesis, journal: Journal): void {
 
 /** Runs the last phase after the workload ends: healing (after an interrupt), liveness, or the final operations. */
 async function end(options: RunOptions, journal: Journal, interpreter: Interpreter): Promise<void> {
-  const { cluster, interrupt, liveness = null, onPhase } = options;
+  const { interrupt, liveness = null, onPhase, recovery } = options;
   if (interrupt.aborted) {
     onPhase("healing");
     await interpreter.run(healing(options));
   } else if (liveness) {
     onPhase("liveness");
-    const homes = Array.from({ length: options.concurrency }, (_, thread) =>
-      homeOf(options, thread),
-    );
-    const drive = async (generator: Generator): Promise<boolean> => {
-      await interpreter.run(generator, interrupt);
-      return !interpreter.isHalted && !interrupt.aborted;
-    };
-    await requireProgress({ liveness, cluster, journal, homes, drive });
+    await requireProgress({ ...phaseOf(options, journal, interpreter), liveness });
+  } else if (recovery) {
+    const read = (isBrief?: boolean) => readFinalState(options, journal, interpreter, isBrief);
+    const hasReads = () => finalReadsOf(options, journal) !== null;
+    await requireRecovery(phaseOf(options, journal, interpreter), recovery, { hasReads, read });
   } else {
     await readFinalState(options, journal, interpreter);
   }
+}
+
+function phaseOf(options: RunOptions, journal: Journal, interpreter: Interpreter): WaitingPhase {
+  const { concurrency, interrupt, watch } = options;
+  return {
+    ...options,
+    journal,
+    homes: Array.from({ length: concurrency }, (_, thread) => homeOf(options, thread)),
+    eventCount: () => watch?.eventCount() ?? 0,
+    async drive(generator) {
+      await interpreter.run(generator, interrupt);
+      return !interpreter.isHalted && !interrupt.aborted;
+    },
+  };
+}
+
+function finalReadsOf({ finalGenerator }: RunOptions, journal: Journal): Generator | null {
+  return typeof finalGenerator === "function" ? finalGenerator(journal.history()) : finalGenerator;
 }
 
 async function readFinalState(
   options: RunOptions,
   journal: Journal,
   interpreter: Interpreter,
+  isBrief = false,
 ): Promise<void> {
-  const { clock, finalGenerator, finalTimeoutMs = FINAL_TIMEOUT_MS, startMs = 0 } = options;
-  const reads =
-    typeof finalGenerator === "function" ? finalGenerator(journal.history()) : finalGenerator;
+  const { clock, finalTimeoutMs = FINAL_TIMEOUT_MS, startMs = 0 } = options;
+  const reads = finalReadsOf(options, journal);
   if (reads === null) return;
   options.onPhase("final");
   journal.note({ note: "final-phase" });
-  const firstMs = startMs + finalTimeoutMs;
+  const firstMs = (isBrief ? 0 : startMs) + finalTimeoutMs;
   // A longer run writes more keys.
   const totalMs = firstMs + options.timeLimitMs;
-  const limits = { startNs: clock.now(), firstMs, nextMs: finalTimeoutMs, totalMs };
+  const limits = { startNs: clock.now(), firstMs, nextMs: finalTimeoutMs, totalMs, isBrief };
   await interpreter.run(patiently(onLiveNodes(options, reads), limits), options.interrupt);
 }
 

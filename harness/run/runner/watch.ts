@@ -14,6 +14,7 @@ export interface Breach {
 export interface Watch {
   /** A hash of all events so far. */
   hash(): string;
+  eventCount(): number;
   /** `listener` is called once, after the first event that violates an invariant. */
   onBreach(listener: (breach: Breach) => void): void;
 }

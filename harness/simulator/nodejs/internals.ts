@@ -78,6 +78,9 @@ export function releaseParsers(socket: net.Socket): void {
     });
 }
 
+// Node.js closes a parser that does not fit into its pool on a real timer. A long pause leaves thousands of connections.
+http.setMaxIdleHTTPParsers(Number.MAX_SAFE_INTEGER);
+
 export const HTTP_PATCHES: readonly Patch[] = [
   // The `Date` header comes from a private clock, and is cached with a real timer.
   patchFunction(
