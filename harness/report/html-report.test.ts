@@ -73,6 +73,7 @@ describe("the report of a failed run", () => {
   it("puts the sections in reading order", () => {
     const ids = tagsOf(html).filter(({ name, closing }) => name === "section" && !closing);
     expect(ids.map(({ attributes }) => attributes.get("id"))).toEqual([
+      "story",
       "proof",
       "timeline",
       "reproduce",
@@ -101,7 +102,7 @@ describe("the report of a failed run", () => {
     const tags = tagsOf(html);
     const ids = new Set(tags.map(({ attributes }) => attributes.get("id")));
     const links = tags.flatMap(({ attributes }) => attributes.get("href") ?? []);
-    expect(links).toHaveLength(9);
+    expect(links).toHaveLength(10);
     for (const link of links) expect(ids).toContain(link.slice(1));
   });
 });

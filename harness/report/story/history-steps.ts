@@ -19,12 +19,12 @@ const MAX_MENTIONED = 2;
 const VALUE_CHARS = 60;
 const ERROR_LINE = /^\s*(?:[\w.]*(?:Error|Exception)\b|panic|fatal|error).*/im;
 
-const VERBS: Readonly<Record<string, readonly [start: string, end: string]>> = {
-  kill: ["killed", "restarted after"],
-  terminate: ["terminated", "restarted after"],
-  "power-loss": ["lost power", "restarted after"],
-  pause: ["paused", "resumed after"],
-};
+const VERBS = new Map<string, readonly [start: string, end: string]>([
+  ["kill", ["killed", "restarted after"]],
+  ["terminate", ["terminated", "restarted after"]],
+  ["power-loss", ["lost power", "restarted after"]],
+  ["pause", ["paused", "resumed after"]],
+]);
 
 /** The operations, faults, calls of mocks and crashes that lead to a finding. Every driver has these. */
 export function historySteps(data: RunData, finding: ReportFinding): readonly Step[] {
@@ -96,13 +96,16 @@ function faultSteps(data: RunData, finding: ReportFinding, fromUs: number): read
   const records = faultRecords(data.history);
   const blamed = all.filter(isBlamed);
   const since = all.filter(({ toNs }) => (toNs ?? Infinity) / NS_PER_US >= fromUs);
-  const likely = since.toSorted((a, b) => Number(b.fault in VERBS) - Number(a.fault in VERBS));
+  const likely = since.toSorted((a, b) => Number(VERBS.has(b.fault)) - Number(VERBS.has(a.fault)));
   const chosen = all.length <= FEW_FAULTS ? all : blamed.length > 0 ? blamed : likely;
   return chosen.slice(0, FEW_FAULTS).map(({ description, fault, fromNs, nodes, toNs }) => {
     const what = description.replace(`${nodes[0]}: `, "");
-    const [start, end] = VERBS[fault] ?? [what.includes(fault) ? what : `${fault}: ${what}`, "for"];
+    const [start, end] = VERBS.get(fault) ?? [
+      what.includes(fault) ? what : `${fault}: ${what}`,
+      "for",
+    ];
     const text = toNs === null ? start : `${start}, ${end} ${durationText(toNs - fromNs)}`;
-    const isOfNodes = nodes.length > 0 && (fault in VERBS || nodes.length === 1);
+    const isOfNodes = nodes.length > 0 && (VERBS.has(fault) || nodes.length === 1);
     const step = stepAt(
       fromNs,
       isOfNodes ? nodes.join(",") : "network",
@@ -112,7 +115,7 @@ function faultSteps(data: RunData, finding: ReportFinding, fromUs: number): read
     );
     const { at } =
       records.find(({ op, record }) => op.time === fromNs && record.fault === fault)?.record ?? {};
-    const isTold = at === undefined || !(fault in VERBS);
+    const isTold = at === undefined || !VERBS.has(fault);
     const moment = isTold
       ? []
       : [{ text: `just ${at.when} ${at.node} -> ${at.event}`, ...NO_CODE }];

@@ -114,7 +114,7 @@ function shortened(text: string, maxChars: number): string {
 /** Shows an operation as its request to the program, with the line that sent the response. */
 export function withRequest(step: Step, { events }: Trace, index: TraceIndex): Step {
   const called = events.find((it) => it.kind === "called" && it.op.index === step.operation);
-  const requests = events.filter((it) => it.kind === "sent" && it.request === (called?.id ?? -1));
+  const requests = events.filter((it) => it.lane === "client" && it.request === (called?.id ?? -1));
   const [request] = requests;
   const response = request && index.responses.get(request.id);
   const event = (request ?? called)?.id ?? null;

@@ -29,7 +29,8 @@ export function storyOf(data: RunData, maxRows: number): Story | null {
   const steps = heaviest(all, maxRows).toSorted(
     (a, b) => a.atUs - b.atUs || (a.event ?? 0) - (b.event ?? 0),
   );
-  if (steps.length === 0) return null;
+  // A counterexample shows operations better.
+  if (steps.every(({ frames, kind }) => kind === "operation" && frames.length === 0)) return null;
   const busy = new Set(
     steps.flatMap(({ kind, operation }) => (kind === "program" ? (operation ?? []) : [])),
   );

@@ -42,7 +42,7 @@ export function renderTerminalSummary(data: RunData, options: TerminalOptions): 
 /** A counterexample of operations explains itself. A story is for what programs, mocks and faults did in between. */
 function storyLinesOf(data: RunData, [finding]: readonly ReportFinding[]): readonly Line[] {
   const isOfOperations = finding?.nemesisOps.length === 0 && finding.operations.length > 1;
-  if (data.plan === null || (isOfOperations && !data.messages?.frames)) return [];
+  if (data.plan === null || finding?.graph || (isOfOperations && !data.messages?.frames)) return [];
   const lines = storyLines(storyOf(data, STORY_ROWS));
   return lines.map((text) => ({ label: null, text, isLaidOut: true }));
 }

@@ -1,6 +1,7 @@
-import { writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { failingPrograms } from "../../cli/replay/testing/failing-programs.ts";
 import type { RunEntry } from "../../core/verdicts/run-entry.ts";
 import { renderHtmlReport } from "../html-report.tsx";
 import { renderRunsPage } from "../runs/runs-page.tsx";
@@ -18,6 +19,7 @@ try {
   await take("report-failed.png", renderHtmlReport(failingRun()));
   await take("report-passed.png", renderHtmlReport(passingRun()));
   await take("report-timeline.png", renderHtmlReport(failingRun()), "#timeline");
+  await take("report-story.png", await reportOfLostWrite(), "#story");
   await take("runs.png", renderRunsPage(listOfRuns()));
   writeFileSync(join(ROOT, PICTURES_TAKEN), `{ "sources": "${digestOfPictureSources(ROOT)}" }\n`);
 } finally {
@@ -27,10 +29,19 @@ try {
 async function take(name: string, html: string, part?: string): Promise<void> {
   const { page } = await opener.openHtml(html);
   await page.locator(".explorable").waitFor();
+  if (part === "#story") await page.locator("#story summary").nth(1).click();
   const path = join(ROOT, "docs", name);
   if (part === undefined) await page.screenshot({ path });
   else await page.locator(part).screenshot({ path });
   process.stdout.write(`${path}\n`);
+}
+
+async function reportOfLostWrite(): Promise<string> {
+  const { faultline, latest, out } = failingPrograms();
+  await faultline("hunt store --faults power-loss --seeds 20 --jobs 1");
+  const html = readFileSync(join(latest, "report.html"), "utf8");
+  rmSync(out, { recursive: true });
+  return html;
 }
 
 function listOfRuns(): readonly RunEntry[] {

@@ -1,6 +1,8 @@
 import type * as Fs from "node:fs";
 import { createRequire } from "node:module";
+import { inspect } from "node:util";
 import { outside, running, type SimProcess } from "../../nodejs/sim-process.ts";
+import { printable } from "../../traffic/text.ts";
 import { abandonFiles, realLocation } from "./database-files.ts";
 import { callText, type SqlValue, simulateFunctions } from "./functions.ts";
 
@@ -107,7 +109,9 @@ function adopt(process: SimProcess, database: Untyped): void {
     replace(name, (sql: unknown, ...rest: unknown[]) => {
       const [, statement] = OPENS_FILE.exec(String(sql).replace(/--.*/g, "")) ?? [];
       if (statement) process.refuse(`SQLite's ${statement.toUpperCase()}`, FILE_HINT);
-      return original.call(database, sql, ...rest);
+      if (name === "exec") report(process, sql, []);
+      const result = original.call(database, sql, ...rest);
+      return name === "prepare" ? reporting(process, sql, result) : result;
     });
   }
   for (const name of ["backup", "loadExtension"].filter((it) => it in database))
@@ -120,6 +124,32 @@ function adopt(process: SimProcess, database: Untyped): void {
       if ((thrown as NodeJS.ErrnoException).code !== "ERR_INVALID_STATE")
         abandonFiles(process.machine);
     }
+  });
+}
+
+/** Makes a prepared statement appear in the trace each time it runs, if the trace has lines of code. */
+function reporting(process: SimProcess, sql: unknown, statement: Untyped): Untyped {
+  if (process.machine.observer.onFile === undefined) return statement;
+  for (const name of ["run", "get", "all", "iterate"]) {
+    const original = statement[name];
+    const value = (...values: unknown[]): unknown => {
+      report(process, sql, values);
+      return original.apply(statement, values);
+    };
+    if (original)
+      Object.defineProperty(statement, name, { value, configurable: true, writable: true });
+  }
+  return statement;
+}
+
+function report({ machine }: SimProcess, sql: unknown, values: readonly unknown[]): void {
+  const { node, observer } = machine;
+  const shown = () => inspect(values, { breakLength: Infinity, maxStringLength: 40 });
+  observer.onFile?.(node, {
+    call: "SQLite",
+    path: printable(String(sql)),
+    ...(values.length > 0 && { detail: shown() }),
+    change: -1,
   });
 }
 

@@ -1,0 +1,108 @@
+import { expect, test } from "vitest";
+import { History } from "../../core/history/history.ts";
+import { runData } from "../testing/run-fixture.ts";
+import { storyOf } from "./story.ts";
+import { storyLines } from "./story-lines.ts";
+
+const MS = 1_000_000;
+
+/** A run whose lines are 100 ms apart. */
+function failed(lines, finding, messages) {
+  const ops = lines.map((it, index) => ({ index, time: index * 100 * MS, value: null, ...it }));
+  const checkers = { check: { valid: false, findings: [{ anomaly: "lost", ...finding }] } };
+  return { ...runData(new History(ops), { valid: false, checkers }), messages };
+}
+
+const operation = (process, f, value, result = value) => [
+  { process, type: "invoke", f, value },
+  { process, type: "ok", f, value: result, node: "api1" },
+];
+const nemesis = (f, value) => ({ process: "nemesis", type: "info", f, value });
+const fault = (name, node) =>
+  [
+    ["start", "installed"],
+    ["stop", "healed"],
+  ].map(([phase, outcome]) =>
+    nemesis(name, {
+      fault: name,
+      phase,
+      outcome,
+      target: "one",
+      nodes: [node],
+      description: "hit",
+      evidence: null,
+    }),
+  );
+const told = (data, rows = 13) =>
+  storyLines(storyOf(data, rows)).map((it) => it.trim().replace(/ +/g, " "));
+
+test("a lost job on real nodes is told as its submission, the kill after it, and one final read", () => {
+  const lines = [
+    ...["kill", "pause", "clock", "kill"].flatMap((name) => fault(name, "worker2")),
+    ...Array.from({ length: 10 }, (_, id) => operation(0, "submit", id + 10)).flat(),
+    ...fault("kill", "worker1"),
+    nemesis("final-phase", { note: "final-phase" }),
+    ...[0, 1, 2].flatMap((process) => operation(process, "finished", null, [10])),
+  ];
+  expect(told(failed(lines, { message: "Job 19 never ran", ops: [31, 33, 35] }))).toEqual([
+    "2.600 s api1 submit 19 → ok",
+    "2.800 s worker1 killed, restarted after 100 ms",
+    "3.500 s api1 finished → [10]",
+  ]);
+});
+
+test("a race has a column for each request, without the polls and the line that all statements share", () => {
+  const [first, second] = [0, 1].map((process) => operation(process, "buy", process));
+  const lines = [first[0], second[0], first[1], second[1]];
+  const frames = [1, 2, 3, 4].map((line) => ({
+    file: "api.ts",
+    line,
+    isInPackage: false,
+    code: [],
+    firstLine: line,
+  }));
+  const statement = (type, line, request) => ({
+    kind: "sent",
+    lane: "api1",
+    to: "db1",
+    type,
+    detail: "x",
+    stack: [0, line - 1],
+    request,
+  });
+  const events = [
+    ...[0, 1].map((index) => ({ kind: "called", lane: `p${index}`, op: { index } })),
+    ...Array.from({ length: 20 }, () => statement("DELETE", 4)),
+    ...[
+      statement("SELECT", 2, 0),
+      statement("SELECT", 2, 1),
+      statement("UPDATE", 3, 1),
+      statement("UPDATE", 3, 0),
+    ],
+  ].map((event, id) => ({ ...event, id, atUs: 150_000 + id }));
+  const receipts = events.map(({ atUs, id }) => ({
+    kind: "received",
+    lane: "db1",
+    sent: id,
+    id: id + 100,
+    atUs,
+  }));
+  const data = failed(
+    lines,
+    { message: "Oversold", ops: [0, 1, 2, 3] },
+    { events: [...events, ...receipts], frames },
+  );
+  expect(told(data).map((it) => it.replace(/^.* s api1 /, ""))).toEqual([
+    "buy 0 → ok",
+    "│ buy 1 → ok",
+    "SELECT x api.ts:2",
+    "│ SELECT x api.ts:2",
+    "│ UPDATE x api.ts:3",
+    "UPDATE x api.ts:3",
+  ]);
+  expect(told(data, 3)).toHaveLength(3);
+});
+
+test("a run without a violation has no story", () => {
+  expect(storyOf(runData(new History([]), {}), 13)).toBeNull();
+});
