@@ -97,7 +97,8 @@ function faultSteps(data: RunData, finding: ReportFinding, fromUs: number): read
   const blamed = all.filter(isBlamed);
   const since = all.filter(({ toNs }) => (toNs ?? Infinity) / NS_PER_US >= fromUs);
   const likely = since.toSorted((a, b) => Number(VERBS.has(b.fault)) - Number(VERBS.has(a.fault)));
-  const chosen = all.length <= FEW_FAULTS ? all : blamed.length > 0 ? blamed : likely;
+  const isShrunk = Boolean(data.plan?.schedule) && all.length <= FEW_FAULTS;
+  const chosen = isShrunk ? all : blamed.length > 0 ? blamed : likely;
   return chosen.slice(0, FEW_FAULTS).map(({ description, fault, fromNs, nodes, toNs }) => {
     const what = description.replace(`${nodes[0]}: `, "");
     const [start, end] = VERBS.get(fault) ?? [

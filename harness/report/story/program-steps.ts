@@ -139,7 +139,13 @@ export function withLosses(step: Step, { events }: Trace, index: TraceIndex): St
   const remarkOf = (prefix: string, event: TraceEvent | undefined): readonly Remark[] => {
     if (event?.kind !== "sent" && event?.kind !== "local") return [];
     const text = event.kind === "sent" ? requestText(event, index) : localText(event);
-    return [{ text: `${prefix} ${text}`, ...index.codeOf(event.stack) }];
+    // An open is a change only if it creates the file.
+    return [
+      {
+        text: `${prefix} ${prefix === "lost:" ? text.replace(/^open/, "creation of") : text}`,
+        ...index.codeOf(event.stack),
+      },
+    ];
   };
   const remarks = then.flatMap((event) => {
     if (event.kind === "ended" && event.stack)

@@ -53,7 +53,7 @@ function withPrograms(
   const index = new TraceIndex(trace);
   const firstId = trace.events.find(({ kind }) => kind === "called" || kind === "fault")?.id ?? 0;
   const untilUs = endOf(finding);
-  const events = trace.events.filter(({ atUs, id }) => id >= firstId - 2 && atUs <= untilUs + 1);
+  const events = trace.events.filter(({ atUs, id }) => id >= firstId && atUs <= untilUs + 1);
   const ends = events.flatMap((it) => (it.kind === "ended" && it.why !== null ? [it] : []));
   const exit = known.findLast(({ kind }) => kind === "crash");
   const crash = exit ? ends.findLast(({ lane }) => lane === exit.who) : ends.find((it) => it.crash);
