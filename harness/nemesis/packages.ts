@@ -4,6 +4,7 @@ import type { FaultAim, FaultName } from "../core/faults/faults.ts";
 import type { ScheduledFault } from "../core/faults/schedule.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { Generator } from "../generator/generator.ts";
+import { any } from "../generator/index.ts";
 import { aiming, checkAim } from "./aim/aim.ts";
 import { isAimed } from "./aim/fault-list.ts";
 import { roleTargets } from "./aim/role-targets.ts";
@@ -23,7 +24,7 @@ import { pickVictims, victimStream } from "./processes/victims.ts";
 import type { Failovers } from "./scheduler/failovers.ts";
 import type { Policy } from "./scheduler/policy.ts";
 import type { RejoinGate } from "./scheduler/rejoin.ts";
-import { faultScheduler, finalHeal } from "./scheduler/scheduler.ts";
+import { faultScheduler, finalHeal, type Waits } from "./scheduler/scheduler.ts";
 import { needsLeader } from "./targets.ts";
 import { atIoEvents, IO_FAULTS } from "./triggers/io-triggers.ts";
 import type { Triggers } from "./triggers/triggers.ts";
@@ -49,7 +50,8 @@ export interface FaultSetting extends Omit<NemesisContext, "endangered" | "holds
 
 export interface NemesisOptions
   extends FaultSetting,
-    Pick<ScenarioOptions, "failoverMs" | "intervalMs" | "isSharded" | "mayStop" | "rejoinMs"> {
+    Pick<Waits, "operationWaitMs">,
+    Omit<ScenarioOptions, "endNs" | "failovers" | "faults" | "membersChange" | "roleNames"> {
   readonly faults: readonly string[];
   /** Additional user-defined faults. Default: none. */
   readonly defined?: readonly Fault<string>[];
@@ -86,7 +88,7 @@ export function createNemeses(given: NemesisOptions): Nemeses {
   const {
     cluster,
     defined = [],
-    failovers,
+    operationWaitMs = 0,
     roles = {},
     triggers,
     usesRareLogs,
@@ -107,10 +109,15 @@ export function createNemeses(given: NemesisOptions): Nemeses {
     ? pickVictims(cluster.nodes, voters, victimStream(options.seed))
     : [];
   const context = { ...options, holds: new NodeHolds(), endangered };
-  const nemeses = faults.map((fault) =>
-    packageOf(fault, staged.includes(fault) ? null : policyOf(fault, turns, options), context),
+  // A package's own generator sees only its lane, so one that waits for operations joins the scheduler.
+  const waiting = faults.filter(
+    (it) => operationWaitMs > 0 && !it.isAdminOperation && !it.isCrash && !staged.includes(it),
   );
-  if (staged.length === 0) return { nemeses, scheduler: null };
+  const scheduled = [...staged, ...waiting];
+  const nemeses = faults.map((fault) =>
+    packageOf(fault, scheduled.includes(fault) ? null : policyOf(fault, turns, options), context),
+  );
+  if (scheduled.length === 0) return { nemeses, scheduler: null };
   const membersChange =
     voters.length < cluster.nodes.length || faults.some((it) => it.losesMembers);
   const roleNames = Object.keys(roles).length > 1 ? Object.keys(roles) : undefined;
@@ -119,7 +126,8 @@ export function createNemeses(given: NemesisOptions): Nemeses {
     usesRareLogs && triggers
       ? withRareLogs(scenarios(shape), { ...shape, triggers })
       : scenarios(shape);
-  return { nemeses, scheduler: faultScheduler(policy, failovers) };
+  const policies = [policy, ...waiting.map((fault) => policyOf(fault, turns, options))];
+  return { nemeses, scheduler: any(...policies.map((it) => faultScheduler(it, options))) };
 }
 
 /**
@@ -159,7 +167,7 @@ function packageOf(
   return {
     name: fault.name,
     nemesis: nemesisOf(fault, context),
-    generator: policy && faultScheduler(policy, context.failovers),
+    generator: policy && faultScheduler(policy, { failovers: context.failovers ?? null }),
     finalGenerator: finalHeal(fault),
   };
 }

@@ -25,6 +25,7 @@ import type { ClusterSetup } from "./drivers/driver.ts";
 import { traitsOf } from "./drivers/node-traits.ts";
 import { normalizePlan } from "./normalize-schedule.ts";
 import { FINAL_TIMEOUT_MS, type RunOptions } from "./runner/run.ts";
+import { shapeOf } from "./scenario-shape.ts";
 import { scheduledOperations } from "./scheduled-operations.ts";
 import { votersOf } from "./voters.ts";
 import { wantsAllNodes } from "./wants-all-nodes.ts";
@@ -201,6 +202,8 @@ function generated(
         mayStop: (f) => wantsAllNodes(testCase, f),
         failoverMs: system.failoverMs,
         rejoinMs: system.rejoinMs,
+        ...shapeOf(testCase),
+        operationWaitMs: operationWaitMsOf(plan),
         isSharded: system.servesWhenWhole === "all" && workload.requests.includes("txn"),
       });
   const awaitsRecovery = !plan.isOneOfMany && livenessMs === 0 && recoveryMs > 0 && plan.rate > 0;
@@ -224,6 +227,11 @@ function generated(
     recoveryMs,
     recoveryWaitMs: awaitsRecovery ? RECOVERY_WAIT_MS + (system.failoverMs ?? 0) : 0,
   };
+}
+
+/** Several times the usual gap between operations. The runs of a hunt need not test every fault, and do not wait. */
+function operationWaitMsOf({ isOneOfMany, rate }: Plan): number {
+  return isOneOfMany || rate === 0 ? 0 : Math.ceil(Math.max(2_000, 5_000 / rate));
 }
 
 /** Holds all faults back, so that the throughput before an overload is that of a healthy system. */

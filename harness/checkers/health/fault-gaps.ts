@@ -1,12 +1,21 @@
 import { displayFaultName } from "../../api/compat/old-names.ts";
 import { faultCover } from "../../core/faults/fault-cover.ts";
-import { type FaultAim, failovers, faultRecords, faultWindows } from "../../core/faults/faults.ts";
+import {
+  type FaultAim,
+  type FaultWindow,
+  failovers,
+  faultRecords,
+  faultWindows,
+} from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Json } from "../../core/values/json.ts";
 import type { NotTested } from "../../core/verdicts/not-tested.ts";
 import { renderText } from "../../core/verdicts/render.ts";
 import { opRef, text } from "../../core/verdicts/text.ts";
 import { type FaultEvent, faultEvents } from "./nemesis-coverage-events.ts";
+
+/** The faults whose heal starts a new process, which must recover the state of the old one. */
+const RESTARTING: readonly string[] = ["kill", "terminate", "power-loss", "crash-point"];
 
 /** Why the run says nothing about this fault, or null if the fault was tested. */
 export function whyUntested(fault: string, history: History): NotTested | null {
@@ -118,7 +127,7 @@ function droppedTraffic(evidence: Json | undefined): number | null {
 
 /**
  * A correct system may refuse every request during a fault. It is therefore enough that an operation was attempted
- * during the fault, and that some operation succeeded during or after it.
+ * during the fault, and that some operation succeeded during or after it. A restart needs no attempt during the outage.
  */
 function unused(fault: string, history: History): NotTested | null {
   const windows = faultWindows(history).filter((it) => it.fault === fault);
@@ -126,7 +135,10 @@ function unused(fault: string, history: History): NotTested | null {
   const { columns } = history;
   const isAttempted = columns.some((row) => isCovered(columns.startNs(row), columns.endNs(row)));
   const kind = "no-operations";
-  if (!isAttempted) {
+  if (
+    !isAttempted &&
+    !(RESTARTING.includes(fault) && windows.some((it) => isSpanned(it, history)))
+  ) {
     const message = `No operation was attempted while the fault '${displayFaultName(fault)}' was active.`;
     return { kind, fault, message, hint: "Raise --rate, or make the fault last longer." };
   }
@@ -140,4 +152,14 @@ function unused(fault: string, history: History): NotTested | null {
     fault,
     message: `No operation succeeded during or after the fault '${displayFaultName(fault)}'.`,
   };
+}
+
+/** Whether an operation succeeded before the fault, and another one that was invoked after its verified heal. */
+function isSpanned({ fromNs, toNs }: FaultWindow, { columns }: History): boolean {
+  const isOk = (row: number): boolean => columns.outcome(row) === "ok";
+  return (
+    toNs !== null &&
+    columns.some((row) => isOk(row) && columns.endNs(row) <= fromNs) &&
+    columns.some((row) => isOk(row) && columns.startNs(row) >= toNs)
+  );
 }

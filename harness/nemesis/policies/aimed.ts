@@ -42,7 +42,8 @@ export function aimed(
       const named = target ?? targetOf(fault, Math.floor(n / aims.length), options);
       const value = startValueOf(fault, aim, named, atNs, options);
       const healAt = (_: TimeNs, completedNs: TimeNs): TimeNs => completedNs + lastsNs;
-      return inject({ fault, value, atNs, healAt, retries: 3 }, from(n + 1));
+      const hasDuration = durationMs !== undefined;
+      return inject({ fault, value, atNs, healAt, hasDuration, retries: 3 }, from(n + 1));
     },
   });
   /** Gives the turn to the next aim, which may be short enough. */

@@ -66,7 +66,11 @@ export function triggered(
       const start = startValueOf(fault, aim, aim.target ?? firing.node, atNs, options);
       const healAt = (_: TimeNs, completedNs: TimeNs): TimeNs => completedNs + lastsNs;
       const rest = from({ ...state, counts: counts.with(at, count + 1), wasTriggered: true });
-      return inject({ fault, value: triggeredValue(start, firing), atNs, healAt }, rest);
+      const value = triggeredValue(start, firing);
+      return inject(
+        { fault, value, atNs, healAt, hasDuration: aim.durationMs !== undefined },
+        rest,
+      );
     }
     return null;
   };

@@ -68,6 +68,11 @@ export class Failovers {
     return this.#waitedMs;
   }
 
+  /** The duration of the longest failover that a fault waited for. 0 if there was none, or if a wait timed out. */
+  get longestMs(): number {
+    return Number.isFinite(this.#slowestMs) ? this.#slowestMs : 0;
+  }
+
   /** The time that has been added to the run's time limit so far. */
   get extensionMs(): number {
     const { extendsRun, timeoutMs } = this.#options;

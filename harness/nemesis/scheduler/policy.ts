@@ -4,7 +4,7 @@ import type { GeneratorEvent } from "../../generator/generator.ts";
 import type { Fault } from "../fault.ts";
 
 /** The operations that inject and heal a fault. They run on the lane with the fault's name. */
-export type Lane = Pick<Fault<string>, "name" | "start" | "stop" | "isAdminOperation">;
+export type Lane = Pick<Fault<string>, "name" | "start" | "stop" | "isAdminOperation" | "isCrash">;
 
 /** One injection of a fault, as a policy chose it. */
 export interface Injection {
@@ -17,6 +17,8 @@ export interface Injection {
   healAt(invokedNs: TimeNs, completedNs: TimeNs): TimeNs | null;
   /** The number of retries if the fault cannot be injected at the time, as when there is no leader. Default: 0. */
   readonly retries?: number;
+  /** True if the user chose the duration, so the fault does not wait for an operation. */
+  readonly hasDuration?: boolean;
 }
 
 /** An injection and its progress. */
@@ -28,6 +30,8 @@ export interface Step extends Injection {
   readonly invokedNs: TimeNs;
   /** The number of attempts at the current operation that had no effect. */
   readonly attempts: number;
+  /** Whether a client has invoked or completed an operation while the fault was active. */
+  readonly isMet: boolean;
 }
 
 export type Decision =

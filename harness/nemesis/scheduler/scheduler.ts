@@ -13,31 +13,40 @@ const SLOW_HEAL_NS = 15_000 * NS_PER_MS;
 /** After the other faults are healed, a system may need time before it accepts admin requests. */
 const MAX_RESTORE_ATTEMPTS = 20;
 
+/** What keeps a fault active after its time is up. Default: nothing. */
+export interface Waits {
+  readonly failovers?: Failovers | null;
+  /**
+   * How much longer a fault may last until an operation has met it. The scheduler must then see the clients' events.
+   * A crash does not wait, because the operations before and after the restart test it.
+   */
+  readonly operationWaitMs?: number;
+}
+
 /**
  * The fault scheduler. It injects the faults that the policy chooses, reads the verification in each record, retries an
  * injection that was skipped or a heal that failed, and heals each fault when its time is up. An injection that failed
  * is healed too, because it may have had a partial effect.
- * @param failovers keeps a fault that waits for a failover active. Default: no fault waits.
  */
-export function faultScheduler(policy: Policy, failovers: Failovers | null = null): Generator {
-  return new Scheduler(policy, [], failovers);
+export function faultScheduler(policy: Policy, waits: Waits = {}): Generator {
+  return new Scheduler(policy, [], waits);
 }
 
 /** Heals whatever the fault left active, and undoes admin operations. */
 export function finalHeal(fault: Lane): Generator {
   const step = stepOf({ fault, value: null, atNs: 0, healAt: () => 0 });
-  return new Scheduler({ next: () => ({ kind: "done" }) }, [{ ...step, status: "active" }], null);
+  return new Scheduler({ next: () => ({ kind: "done" }) }, [{ ...step, status: "active" }], {});
 }
 
 class Scheduler implements Generator {
   readonly #policy: Policy;
   readonly #steps: readonly Step[];
-  readonly #failovers: Failovers | null;
+  readonly #waits: Waits;
 
-  constructor(policy: Policy, steps: readonly Step[], failovers: Failovers | null) {
+  constructor(policy: Policy, steps: readonly Step[], waits: Waits) {
     this.#policy = policy;
     this.#steps = steps;
-    this.#failovers = failovers;
+    this.#waits = waits;
   }
 
   next(context: Context): Next {
@@ -57,7 +66,7 @@ class Scheduler implements Generator {
   }
 
   update(context: Context, event: GeneratorEvent): Generator {
-    const steps = typeof event.thread === "number" ? this.#steps : this.#after(event, context);
+    const steps = typeof event.thread === "number" ? this.#met(event) : this.#after(event, context);
     const policy = this.#policy.observe?.(event, steps) ?? this.#policy;
     return policy === this.#policy && steps === this.#steps ? this : this.#with(policy, steps);
   }
@@ -80,7 +89,20 @@ class Scheduler implements Generator {
       ? this.#policy.dueNs(this.#steps, at, context.time)
       : step.dueNs;
     if (dueNs === null || status === "due") return dueNs;
-    return Math.max(dueNs, this.#failovers?.heldUntilNs(fault.name, context.time) ?? 0);
+    const heldNs = this.#waits.failovers?.heldUntilNs(fault.name, context.time) ?? 0;
+    const waitMs = this.#awaitsOperation(step) ? (this.#waits.operationWaitMs ?? 0) : 0;
+    return Math.max(dueNs, heldNs, waitMs > 0 ? step.dueNs + waitMs * NS_PER_MS : 0);
+  }
+
+  #awaitsOperation({ attempts, fault, hasDuration, isMet, status }: Step): boolean {
+    return status === "active" && !isMet && attempts === 0 && !hasDuration && !fault.isCrash;
+  }
+
+  #met({ f }: GeneratorEvent): readonly Step[] {
+    const isWaiting = (step: Step): boolean => this.#awaitsOperation(step);
+    if (!this.#waits.operationWaitMs || f === undefined || !this.#steps.some(isWaiting))
+      return this.#steps;
+    return this.#steps.map((step) => (isWaiting(step) ? { ...step, isMet: true } : step));
   }
 
   #invoke(step: Step, at: number, time: TimeNs): Next {
@@ -106,12 +128,13 @@ class Scheduler implements Generator {
   }
 
   #with(policy: Policy, steps: readonly Step[]): Scheduler {
-    return new Scheduler(policy, steps, this.#failovers);
+    return new Scheduler(policy, steps, this.#waits);
   }
 }
 
 function stepOf(injection: Injection): Step {
-  return { ...injection, status: "due", dueNs: injection.atNs, invokedNs: 0, attempts: 0 };
+  const { atNs: dueNs } = injection;
+  return { ...injection, status: "due", dueNs, invokedNs: 0, attempts: 0, isMet: false };
 }
 
 /** An operation without a record (the nemesis threw or timed out) counts as failed. */

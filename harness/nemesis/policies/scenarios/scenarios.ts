@@ -1,16 +1,22 @@
-import { NS_PER_MS, type TimeNs } from "../../../core/ids.ts";
+import { type NodeId, NS_PER_MS, type TimeNs } from "../../../core/ids.ts";
 import { random } from "../../../core/random.ts";
 import type { GeneratorEvent } from "../../../generator/generator.ts";
 import type { Fault } from "../../fault.ts";
 import { type Decision, isOver, type Policy, type Step } from "../../scheduler/policy.ts";
 import type { PolicyOptions } from "../policy-options.ts";
 import { AvailabilityTracker } from "./availability-tracker.ts";
+import { laggingRestart } from "./lagging-restart.ts";
+import { PAUSE } from "./scenario.ts";
 import {
+  failoverScenario,
   type ScenarioStep,
+  type Situation,
   type SystemShape,
+  scenarioMsOf,
   selectScenario,
   spareMs,
   unseenOf,
+  workerScenario,
 } from "./select-scenario.ts";
 
 export interface ScenarioOptions extends PolicyOptions, SystemShape {
@@ -19,11 +25,23 @@ export interface ScenarioOptions extends PolicyOptions, SystemShape {
   readonly failoverMs?: number | undefined;
   /** Operation types that may be unavailable during any fault. Default: none. */
   readonly mayStop?: ((f: string) => boolean) | undefined;
+  /** Groups of nodes in which a majority should be able to serve, by the target that selects a group. Default: none. */
+  readonly replicas?: Readonly<Record<string, readonly NodeId[]>> | undefined;
+  /** Whether the first scenario restarts all nodes while some lag. Default: that comes later. */
+  readonly startsLagging?: boolean | undefined;
+  /** How long a node may take to start. Default: nodes start at once. */
+  readonly startMs?: number | undefined;
 }
 
 interface State {
-  /** The number of scenarios started so far. */
+  /** The number of scenarios that `selectScenario` has chosen so far. */
   readonly count: number;
+  /** The count at which the next restart with lagging nodes is due. */
+  readonly laggingAt: number;
+  readonly needsFailover: boolean;
+  readonly workerCrashes: number;
+  /** When the workers were last restarted. */
+  readonly workersUpNs: TimeNs;
   readonly scenario: readonly ScenarioStep[];
   readonly startedNs: TimeNs;
   /** The time spent waiting for failovers before the scenario started. Such waits do not make a scenario slow. */
@@ -48,13 +66,28 @@ const STARTUP_MS = 3_000;
 const WRITE_WAIT_MS = 100;
 /** An acknowledged write usually reaches all replicas' disks within this time. */
 const MAX_LAG_US = 4_000;
+/** The number of other scenarios before the first restart with lagging nodes, and between two of them. */
+const LAGGING_AFTER = 4;
+/** The least time that this restart waits for a write or a node. */
+const PATIENCE_MS = 5_000;
+/** How many intervals workers run before each crash. The times vary, because the time to their first job is unknown. */
+const WORKER_UPTIMES = [0.8, 1.6, 0.8, 3.2];
 const NEVER = Number.POSITIVE_INFINITY;
 
 /** Runs fault scenarios one after another. Each starts once the previous one has healed and operations succeed again. */
 export function scenarios(options: ScenarioOptions): Policy {
   const none = { count: 0, startedNs: 0, waitedMs: 0, longestMs: 0, hasCrashedAll: false };
-  const tracker = new AvailabilityTracker();
-  const state = { ...none, scenario: [], seen: new Map(), crashesAt: new Map(), tracker };
+  const state = {
+    ...none,
+    laggingAt: options.startsLagging ? 0 : LAGGING_AFTER,
+    needsFailover: options.startsWithFailover === true,
+    workerCrashes: 0,
+    workersUpNs: 0,
+    scenario: [],
+    seen: new Map(),
+    crashesAt: new Map(),
+    tracker: new AvailabilityTracker(),
+  };
   return options.faults.length === 0
     ? { next: () => ({ kind: "done" }) }
     : new Scenarios(options, state);
@@ -73,8 +106,9 @@ class Scenarios implements Policy {
     const untilNs = this.#nextScenarioNs(last);
     if (untilNs > nowNs) return { kind: "wait", untilNs };
     const { endNs, failovers } = this.#options;
-    const { count, hasCrashedAll, seen } = this.#state;
-    const longestMs = Math.max(this.#state.longestMs, count === 0 ? 0 : this.#elapsedMs(nowNs));
+    const { hasCrashedAll, scenario: previous, seen } = this.#state;
+    const elapsedMs = previous.length === 0 ? 0 : this.#elapsedMs(nowNs);
+    const longestMs = Math.max(this.#state.longestMs, elapsedMs);
     const leftMs = (endNs() - nowNs) / NS_PER_MS;
     const situation = {
       ...this.#options,
@@ -85,7 +119,12 @@ class Scenarios implements Policy {
       hasCrashedAll,
       isSecondHalf: 2 * nowNs >= endNs(),
     };
-    const scenario = selectScenario(situation, count);
+    const waitedMs = failovers?.waitedMs ?? 0;
+    const started = { startedNs: nowNs, waitedMs, longestMs, crashesAt: new Map() };
+    const lagging = this.#with({ ...started, scenario: [] }).#laggingRestart(situation, nowNs);
+    if (lagging) return lagging;
+    const chosen = this.#choose(situation, nowNs);
+    const { scenario } = chosen;
     const injections = scenario.map(({ afterMs, fault, lastsMs, target }) => ({
       fault,
       value: failovers?.startValue(fault, target, spareMs(situation, scenario)) ?? { target },
@@ -93,9 +132,40 @@ class Scenarios implements Policy {
       healAt: (_: TimeNs, completedNs: TimeNs) => completedNs + lastsMs * NS_PER_MS,
       retries: 3,
     }));
-    const waitedMs = failovers?.waitedMs ?? 0;
-    const started = { count: count + 1, scenario, startedNs: nowNs, waitedMs, longestMs };
-    return { kind: "inject", injections, rest: this.#with({ ...started, crashesAt: new Map() }) };
+    return { kind: "inject", injections, rest: this.#with({ ...started, ...chosen }) };
+  }
+
+  #choose(situation: Situation, nowNs: TimeNs): Partial<State> & Pick<State, "scenario"> {
+    const { count, needsFailover, workerCrashes, workersUpNs } = this.#state;
+    const failover = needsFailover && failoverScenario(situation);
+    if (failover) return { scenario: failover, needsFailover: false };
+    const uptimeNs = this.#partNs(WORKER_UPTIMES[workerCrashes % WORKER_UPTIMES.length] ?? 0);
+    const crash = nowNs >= workersUpNs + uptimeNs && workerScenario(situation, workerCrashes);
+    if (crash) return { scenario: crash, workerCrashes: workerCrashes + 1 };
+    return { scenario: selectScenario(situation, count), count: count + 1 };
+  }
+
+  /** Null if that scenario is not due, or does not suit the system or the run's faults. */
+  #laggingRestart(situation: Situation, nowNs: TimeNs): Decision | null {
+    const { failoverMs = 0, failovers, faults, replicas = {}, seed, startMs = 0 } = this.#options;
+    const { count, laggingAt } = this.#state;
+    if (count < laggingAt || situation.membersChange || situation.rejoinMs) return null;
+    const isNeeded = unseenOf(situation).some((it) => !it.isLasting);
+    if (count > 0 && (isNeeded || situation.leftMs < 2 * scenarioMsOf(situation))) return null;
+    const stream = random(seed, "lagging", count);
+    for (const [target, nodes] of stream.shuffle(Object.entries(replicas))) {
+      const usable = stream.shuffle(faults).filter(({ targets }) => targets.includes(target));
+      const pause = usable.find(({ name }) => PAUSE.some((it) => it === name));
+      const crash = usable.find(({ name }) => name === "kill" || name === "power-loss");
+      if (nodes.length < 3 || !pause || !crash) continue;
+      const waits = {
+        writeWaitMs: Math.max(PATIENCE_MS, failoverMs, 2 * (failovers?.longestMs ?? 0)),
+        restartWaitMs: Math.max(PATIENCE_MS, Math.round(startMs / 4)),
+      };
+      const rest = this.#with({ laggingAt: count + LAGGING_AFTER });
+      return laggingRestart({ pause, crash, replicas: nodes, ...waits }, stream, nowNs, rest);
+    }
+    return null;
   }
 
   dueNs(steps: readonly Step[], at: number, nowNs: TimeNs): TimeNs | null {
@@ -139,10 +209,14 @@ class Scenarios implements Policy {
     const { hasCrashedAll, scenario, seen, tracker } = this.#state;
     const at = steps.findIndex(({ fault, status }) => fault.name === thread && status === "active");
     const begun = steps[at]?.attempts === 0 ? scenario[at] : undefined;
-    if (begun === undefined)
-      return steps.some(({ dueNs, fault }) => fault.name === thread && dueNs === time)
-        ? this.#with({ tracker: tracker.afterHeal() })
-        : this;
+    if (begun === undefined) {
+      const ended = steps.findIndex(({ dueNs, fault }) => fault.name === thread && dueNs === time);
+      if (ended < 0) return this;
+      const { fault, target = "" } = scenario[ended] ?? {};
+      const hitWorkers = target === "all" || this.#options.workerRoles?.includes(target);
+      const restarted = fault?.isCrash && hitWorkers && { workersUpNs: time };
+      return this.#with({ tracker: tracker.afterHeal(), ...restarted });
+    }
     const { fault, target } = begun;
     return this.#with({
       seen: new Map(seen).set(fault.name, (seen.get(fault.name) ?? 0) + 1),
@@ -165,12 +239,13 @@ class Scenarios implements Policy {
 
   /** Once operations succeed again, or after the failover timeout if they do not. */
   #nextScenarioNs(last: readonly Step[]): TimeNs {
-    const { count, startedNs, tracker } = this.#state;
+    const { startedNs, tracker } = this.#state;
+    const isFirst = startedNs === 0;
     const { faults, rejoinMs = 0 } = this.#options;
     const quietNs = Math.max(startedNs, ...last.map(({ dueNs }) => dueNs));
-    const timeoutNs = Math.max(count === 0 ? STARTUP_MS * NS_PER_MS : 0, this.#failoverNs());
+    const timeoutNs = Math.max(isFirst ? STARTUP_MS * NS_PER_MS : 0, this.#failoverNs());
     const backNs = quietNs + (tracker.isBack() ? this.#partNs(SHORTEST_QUIET) : timeoutNs);
-    if (count === 0) return backNs;
+    if (isFirst) return backNs;
     const kinds = new Set(last.map(({ fault }) => fault.name)).size;
     const pacedNs = startedNs + this.#partNs((PACE * kinds) / faults.length);
     return Math.max(backNs, pacedNs, quietNs + rejoinMs * NS_PER_MS);

@@ -1,7 +1,7 @@
 import { type Random, random, type Seed } from "../../../core/random.ts";
 import type { Fault } from "../../fault.ts";
 import { takesOutLeader } from "../../targets.ts";
-import { LEADER_SCENARIOS } from "./leader-scenarios.ts";
+import { LEADER_ISOLATED, LEADER_SCENARIOS } from "./leader-scenarios.ts";
 import { LEADERLESS_SCENARIOS } from "./leaderless-scenarios.ts";
 import { REPLICA_SCENARIOS, SHARD_SCENARIOS } from "./power-loss-scenarios.ts";
 import { type FaultScenario, RESTARTED, type Span, type StepTemplate } from "./scenario.ts";
@@ -25,6 +25,10 @@ export interface SystemShape {
   readonly rejoinMs?: number | undefined;
   /** True if each node holds different data and transactions span nodes. Default: nodes are replicas. */
   readonly isSharded?: boolean | undefined;
+  /** True if a failover may take so long that the run has time for only one. */
+  readonly startsWithFailover?: boolean | undefined;
+  /** The roles that work in the background, and may look ready long before they take work. Default: none. */
+  readonly workerRoles?: readonly string[] | undefined;
 }
 
 export interface Situation extends SystemShape {
@@ -52,9 +56,7 @@ export function selectScenario(given: Situation, n: number): readonly ScenarioSt
   // Damaged nodes may never return, so permanent damage waits for the other faults, or for the end of the run.
   const mayCorrupt = unseen.length <= 1 || given.leftMs <= 1.2 * scenarioMsOf(given);
   const situation = { ...given, faults: given.faults.filter((it) => mayCorrupt || !it.isLasting) };
-  const isSlow = (given.rejoinMs ?? 0) > 0;
-  if (unseen.length > 0 && (isSlow || spareMs(given, []) < 0))
-    return gentleScenario(situation, stream);
+  if (mustBeGentle(given)) return gentleScenario(situation, stream);
   // Some bugs show only when no node survives, so every run that has the time kills all nodes.
   if (
     given.isSecondHalf &&
@@ -77,6 +79,26 @@ export function selectScenario(given: Situation, n: number): readonly ScenarioSt
   return scenario ? stepsOf(scenario, situation, stream) : randomScenario(situation, stream);
 }
 
+/** The scenario that isolates the leader until a failover. Null if the run cannot have it now. */
+export function failoverScenario(situation: Situation): readonly ScenarioStep[] | null {
+  if (mustBeGentle(situation) || !isPossible(LEADER_ISOLATED, situation)) return null;
+  return stepsOf(LEADER_ISOLATED, situation, random(situation.seed, "failover"));
+}
+
+/** The n-th crash of workers, whose roles take turns. Null if no fault can crash them. */
+export function workerScenario(situation: Situation, n: number): readonly ScenarioStep[] | null {
+  const { faults, seed, workerRoles = [] } = situation;
+  const role = workerRoles[n % workerRoles.length] ?? "";
+  const stream = random(seed, "workers", n);
+  const crash = stream.shuffle(faults).find((it) => it.isCrash && it.targets.includes(role));
+  return crash ? [stepOf(crash, [role], { lasts: [100, 600] }, situation, stream)] : null;
+}
+
+function mustBeGentle(situation: Situation): boolean {
+  const isSlow = (situation.rejoinMs ?? 0) > 0;
+  return unseenOf(situation).length > 0 && (isSlow || spareMs(situation, []) < 0);
+}
+
 /** The time left after `scenario` and gentle scenarios for all faults that would still be missing. */
 export function spareMs(situation: Situation, scenario: readonly ScenarioStep[]): number {
   const missing = unseenOf(situation).filter((it) => scenario.every(({ fault }) => fault !== it));
@@ -92,7 +114,7 @@ export function unseenOf({
   return faults.filter(({ name }) => !seen.has(name));
 }
 
-function scenarioMsOf({ intervalMs, longestMs }: Situation): number {
+export function scenarioMsOf({ intervalMs, longestMs }: Situation): number {
   return Math.max((SHORTEST_SCENARIO_MS * intervalMs) / USUAL_INTERVAL_MS, longestMs);
 }
 
@@ -127,7 +149,7 @@ function gentleScenario(situation: Situation, stream: Random): readonly Scenario
   });
 }
 
-/** Hits each role, and the leader, with each fault. Crashes come first, and then the faults and roles alternate. */
+/** Hits each role, and the leader, with each fault. Crashes come first, except those of workers. */
 function roleScenario(
   situation: Situation,
   roleNames: readonly string[],
@@ -139,8 +161,9 @@ function roleScenario(
   const faults = order.shuffle(situation.faults);
   const crash = faults.find(({ isCrash }) => isCrash);
   const others = faults.filter((fault) => fault !== crash);
+  const crashed = roleNames.filter((role) => !situation.workerRoles?.includes(role));
   const pairs = [
-    ...(crash ? order.shuffle(roleNames).map((group) => ({ fault: crash, group })) : []),
+    ...(crash ? order.shuffle(crashed).map((group) => ({ fault: crash, group })) : []),
     ...others.flatMap((_, turn) =>
       groups.map((group, at) => ({ fault: others[(turn + at) % others.length], group })),
     ),
