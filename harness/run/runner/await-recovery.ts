@@ -15,6 +15,10 @@ import type { Generator, GeneratorEvent } from "../../generator/generator.ts";
 
 /** A type that clients have not sent since the last heal may be rare, so the run waits only this long for it. */
 const UNSENT_WAIT_MS = 2_000;
+/** At a low rate, it also waits for this many operations. */
+const UNSENT_WAIT_OPERATIONS = 40;
+/** A type that failed only this often, and never succeeded, may have met nothing but faults. */
+const FEW_FAILURES = 3;
 
 /** Longer than the longest wait for a retransmission. */
 const MAX_SETTLING_MS = 130_000;
@@ -33,20 +37,25 @@ export function outstandingTypes(history: History): Outstanding | null {
   const known = new Set<string>();
   const sent = new Set<string>();
   const executed = new Set<string>();
+  const tries = new Map<string, number>();
   const { columns, lines } = history;
   for (let row = 0; row < columns.count; row++) {
     const invoke = columns.invoke(row);
     const completion = columns.completion(row);
     const type = operationTypeAt(lines, invoke);
+    tries.set(type, (tries.get(type) ?? 0) + 1);
     if (history.indexAt(invoke) > heal) sent.add(type);
     if (completion !== OPEN && wasExecutedAt(lines, completion))
       (history.indexAt(completion) > heal ? executed : known).add(type);
   }
   const left = [...known].filter((type) => !executed.has(type));
-  if (left.length === 0) return null;
+  const unlucky = [...tries].flatMap(([type, count]) =>
+    count <= FEW_FAILURES && !known.has(type) && !executed.has(type) ? [type] : [],
+  );
+  if (left.length + unlucky.length === 0) return null;
   return {
     failing: new Set(left.filter((type) => sent.has(type))),
-    unsent: new Set(left.filter((type) => !sent.has(type))),
+    unsent: new Set([...left.filter((type) => !sent.has(type)), ...unlucky]),
   };
 }
 
@@ -70,19 +79,20 @@ export function untilRecovered(
   outstanding: Outstanding,
   { limitMs, startNs }: { readonly limitMs: number; readonly startNs: TimeNs },
 ): Generator {
-  const around = (g: Generator, left: Outstanding): Generator => ({
+  const around = (g: Generator, left: Outstanding, count: number): Generator => ({
     next(context) {
-      const waitMs = left.failing.size > 0 ? limitMs : left.unsent.size > 0 ? UNSENT_WAIT_MS : 0;
+      const unsentMs = count < UNSENT_WAIT_OPERATIONS ? limitMs : UNSENT_WAIT_MS;
+      const waitMs = left.failing.size > 0 ? limitMs : left.unsent.size > 0 ? unsentMs : 0;
       const endNs = startNs + waitMs * NS_PER_MS;
       if (context.time >= endNs) return { kind: "done" };
       const next = g.next(context);
       if (next.kind === "done" || (next.kind === "op" && next.op.time >= endNs))
         return { kind: "done" };
-      return { ...next, rest: around(next.rest, left) };
+      return { ...next, rest: around(next.rest, left, count + (next.kind === "op" ? 1 : 0)) };
     },
-    update: (context, event) => around(g.update(context, event), after(event, left)),
+    update: (context, event) => around(g.update(context, event), after(event, left), count),
   });
-  return around(clients, outstanding);
+  return around(clients, outstanding, 0);
 }
 
 function after(event: GeneratorEvent, left: Outstanding): Outstanding {

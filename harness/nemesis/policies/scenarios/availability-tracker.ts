@@ -28,6 +28,11 @@ export class AvailabilityTracker {
     return this.#successes >= BUSY && [...this.#used].every((f) => this.#since.has(f));
   }
 
+  /** Whether any operation has succeeded since the last heal. */
+  hasServed(): boolean {
+    return this.#successes > 0;
+  }
+
   isServedUnder(fault: string): boolean {
     return [...this.#used].every((f) => this.#under.get(fault)?.has(f) === true);
   }

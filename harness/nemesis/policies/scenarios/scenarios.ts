@@ -60,6 +60,8 @@ const SHORTEST_QUIET = 0.03;
 const PACE = 0.8;
 /** A survivable fault is extended by this much if operations have not succeeded yet, to allow for an election. */
 const LONGER = 0.25;
+/** The time that is kept for each fault that has not been injected yet. */
+const PER_FAULT = 0.6;
 const ELECTION_MS = 1_000;
 /** How long the first scenario waits for the cluster to become available. */
 const STARTUP_MS = 3_000;
@@ -67,7 +69,7 @@ const WRITE_WAIT_MS = 100;
 /** An acknowledged write usually reaches all replicas' disks within this time. */
 const MAX_LAG_US = 4_000;
 /** The number of other scenarios before the first restart with lagging nodes, and between two of them. */
-const LAGGING_AFTER = 4;
+const LAGGING_AFTER = { first: 2, next: 5 };
 /** The least time that this restart waits for a write or a node. */
 const PATIENCE_MS = 5_000;
 /** How many intervals workers run before each crash. The times vary, because the time to their first job is unknown. */
@@ -79,7 +81,7 @@ export function scenarios(options: ScenarioOptions): Policy {
   const none = { count: 0, startedNs: 0, waitedMs: 0, longestMs: 0, hasCrashedAll: false };
   const state = {
     ...none,
-    laggingAt: options.startsLagging ? 0 : LAGGING_AFTER,
+    laggingAt: options.startsLagging ? 0 : LAGGING_AFTER.first,
     needsFailover: options.startsWithFailover === true,
     workerCrashes: 0,
     workersUpNs: 0,
@@ -148,10 +150,10 @@ class Scenarios implements Policy {
   /** Null if that scenario is not due, or does not suit the system or the run's faults. */
   #laggingRestart(situation: Situation, nowNs: TimeNs): Decision | null {
     const { failoverMs = 0, failovers, faults, replicas = {}, seed, startMs = 0 } = this.#options;
-    const { count, laggingAt } = this.#state;
+    const { count, laggingAt, longestMs, tracker } = this.#state;
     if (count < laggingAt || situation.membersChange || situation.rejoinMs) return null;
-    const isNeeded = unseenOf(situation).some((it) => !it.isLasting);
-    if (count > 0 && (isNeeded || situation.leftMs < 2 * scenarioMsOf(situation))) return null;
+    const fits = spareMs(situation, []) >= scenarioMsOf(situation);
+    if (count > 0 && !(fits && tracker.hasServed())) return null;
     const stream = random(seed, "lagging", count);
     for (const [target, nodes] of stream.shuffle(Object.entries(replicas))) {
       const usable = stream.shuffle(faults).filter(({ targets }) => targets.includes(target));
@@ -160,9 +162,9 @@ class Scenarios implements Policy {
       if (nodes.length < 3 || !pause || !crash) continue;
       const waits = {
         writeWaitMs: Math.max(PATIENCE_MS, failoverMs, 2 * (failovers?.longestMs ?? 0)),
-        restartWaitMs: Math.max(PATIENCE_MS, Math.round(startMs / 4)),
+        restartWaitMs: Math.max(PATIENCE_MS, Math.round(Math.min(longestMs, 0.4 * startMs))),
       };
-      const rest = this.#with({ laggingAt: count + LAGGING_AFTER });
+      const rest = this.#with({ laggingAt: count + LAGGING_AFTER.next });
       return laggingRestart({ pause, crash, replicas: nodes, ...waits }, stream, nowNs, rest);
     }
     return null;
@@ -189,7 +191,8 @@ class Scenarios implements Policy {
     // No operation can succeed while a node fault affects a majority.
     const isSurvivable = fault.between !== undefined || (target !== "all" && target !== "majority");
     if (!isSurvivable || tracker.isServedUnder(fault.name)) return dueNs;
-    return dueNs + Math.max(this.#partNs(LONGER), this.#failoverNs());
+    const longerNs = Math.max(this.#partNs(LONGER), this.#failoverNs());
+    return Math.max(dueNs, Math.min(dueNs + longerNs, this.#latestNs()));
   }
 
   observe(event: GeneratorEvent, steps: readonly Step[]): Policy {
@@ -241,14 +244,27 @@ class Scenarios implements Policy {
   #nextScenarioNs(last: readonly Step[]): TimeNs {
     const { startedNs, tracker } = this.#state;
     const isFirst = startedNs === 0;
-    const { faults, rejoinMs = 0 } = this.#options;
+    const { endNs, faults, rejoinMs = 0 } = this.#options;
     const quietNs = Math.max(startedNs, ...last.map(({ dueNs }) => dueNs));
     const timeoutNs = Math.max(isFirst ? STARTUP_MS * NS_PER_MS : 0, this.#failoverNs());
-    const backNs = quietNs + (tracker.isBack() ? this.#partNs(SHORTEST_QUIET) : timeoutNs);
+    // At a low rate, a short run would be over before the system counts as back.
+    const latestNs = Math.min(this.#latestNs(), isFirst ? endNs() / 3 : NEVER, quietNs + timeoutNs);
+    const mayHurry = tracker.hasServed() || !isFirst;
+    const waitedNs = mayHurry ? latestNs : Math.min(timeoutNs, endNs() / 2);
+    const soonestNs = quietNs + this.#partNs(SHORTEST_QUIET);
+    const backNs = tracker.isBack() ? soonestNs : Math.max(soonestNs, wholeMs(waitedNs));
     if (isFirst) return backNs;
     const kinds = new Set(last.map(({ fault }) => fault.name)).size;
     const pacedNs = startedNs + this.#partNs((PACE * kinds) / faults.length);
     return Math.max(backNs, pacedNs, quietNs + rejoinMs * NS_PER_MS);
+  }
+
+  /** The latest end of a wait for operations that leaves time for the faults that have not been injected yet. */
+  #latestNs(): TimeNs {
+    const { endNs, faults } = this.#options;
+    const { length } = unseenOf({ faults, seen: this.#state.seen });
+    const eachNs = Math.min(this.#partNs(PER_FAULT), endNs() / (faults.length + 1));
+    return length === 0 ? NEVER : wholeMs(endNs() - length * eachNs);
   }
 
   /** The faults to choose from: all of them, or only unused ones (if any) after a scenario longer than an interval. */
@@ -275,6 +291,10 @@ class Scenarios implements Policy {
   #with(change: Partial<State>): Scenarios {
     return new Scenarios(this.#options, { ...this.#state, ...change });
   }
+}
+
+function wholeMs(timeNs: TimeNs): TimeNs {
+  return Math.floor(timeNs / NS_PER_MS) * NS_PER_MS;
 }
 
 /**
