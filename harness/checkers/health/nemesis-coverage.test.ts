@@ -111,11 +111,22 @@ test("a missing failover is listed, and does not change the result", async () =>
 });
 
 test("a fault injected by hand is listed if no operation ran during it", async () => {
-  const byHand = [ok("read", 0), installed("kill", 100), healed("kill", 200), ok("read", 300)];
+  const byHand = [ok("read", 0), installed("pause", 100), healed("pause", 200), ok("read", 300)];
   expect(await check(byHand, [])).toMatchObject({
     valid: true,
-    notTested: [{ kind: "no-operations", fault: "kill" }],
+    notTested: [{ kind: "no-operations", fault: "pause" }],
   });
+});
+
+test("a restart without an operation during the outage needs a success before it and one after it", async () => {
+  const restart = [installed("kill", 100), healed("kill", 200)];
+  const validOf = async (...happenings) => (await check(happenings, ["kill"])).valid;
+  const failed = (atMs) => ({ ...ok("write", atMs), type: "fail" });
+  expect(await validOf(ok("write", 0), ...restart, ok("read", 300))).toBe(true);
+  expect(await validOf(...restart, ok("read", 300))).toBe("unknown");
+  expect(await validOf(ok("write", 0), ...restart)).toBe("unknown");
+  expect(await validOf(failed(0), ...restart, ok("read", 300))).toBe("unknown");
+  expect(await validOf(ok("write", 0), ...restart, failed(300))).toBe("unknown");
 });
 
 test("a recover hook counts as the heal of a kill if operations succeed after it", async () => {

@@ -12,6 +12,12 @@ import { Triggers } from "../triggers/triggers.ts";
 import type { FakeCluster } from "./fake-cluster.ts";
 
 interface Setup extends Partial<Pick<NemesisOptions, "roles" | "seed">> {
+  /** More options for the scheduler. */
+  readonly more?: Partial<NemesisOptions>;
+  /** The mean time between two client operations. Default: 20 ms. */
+  readonly gapMs?: number;
+  /** Default: every operation succeeds. */
+  readonly serves?: () => boolean;
   /** Default: the system has no leaders. */
   readonly failover?: Pick<FailoverOptions, "extendsRun" | "timeoutMs">;
   /** Default: the nodes log nothing. */
@@ -21,7 +27,7 @@ interface Setup extends Partial<Pick<NemesisOptions, "roles" | "seed">> {
   readonly onTick?: (timeMs: number) => void;
 }
 
-/** Runs a fault list for the 20 s of a default run in virtual time, with a client whose operations all succeed. */
+/** Runs a fault list for the 20 s of a default run in virtual time, with one client that writes. */
 export async function runFaults(cluster: FakeCluster, list: string, setup: Setup = {}) {
   const { failover, logs = { onLine() {} }, onTick, roles, seed = 1, usesRareLogs = false } = setup;
   const clock = new VirtualClock();
@@ -45,17 +51,17 @@ export async function runFaults(cluster: FakeCluster, list: string, setup: Setup
   };
   const invoke = async () => {
     onTick?.(clock.now() / NS_PER_MS);
-    return { type: "ok" } as const;
+    return { type: setup.serves?.() === false ? "fail" : "ok" } as const;
   };
   const history = await clock.runUntil(
     runPlan({
-      ...createNemeses({ ...timing, aims, cluster, faults, roles, seed, targets }),
+      ...createNemeses({ ...timing, aims, cluster, faults, roles, seed, targets, ...setup.more }),
       ...{ clock, cluster, extensionMs, log, seed, concurrency: 1, finalGenerator: null },
       ...{ timeLimitMs: 20_000, recoveryMs: 3_000, opTimeoutMs: 1_000 },
       generator: clients(
         stagger(
           seed,
-          20,
+          setup.gapMs ?? 20,
           emitEach(() => ({ f: "write" })),
         ),
       ),

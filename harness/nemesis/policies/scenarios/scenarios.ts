@@ -72,6 +72,8 @@ const MAX_LAG_US = 4_000;
 const LAGGING_AFTER = { first: 2, next: 5 };
 /** The least time that this restart waits for a write or a node. */
 const PATIENCE_MS = 5_000;
+/** A fraction of `startMs` that ends before the timeout of the readiness probe. */
+const RESTART_WAIT = 0.4;
 /** How many intervals workers run before each crash. The times vary, because the time to their first job is unknown. */
 const WORKER_UPTIMES = [0.8, 1.6, 0.8, 3.2];
 const NEVER = Number.POSITIVE_INFINITY;
@@ -142,7 +144,9 @@ class Scenarios implements Policy {
     const failover = needsFailover && failoverScenario(situation);
     if (failover) return { scenario: failover, needsFailover: false };
     const uptimeNs = this.#partNs(WORKER_UPTIMES[workerCrashes % WORKER_UPTIMES.length] ?? 0);
-    const crash = nowNs >= workersUpNs + uptimeNs && workerScenario(situation, workerCrashes);
+    // Even a slow run, which repeats no fault, crashes its workers.
+    const withAll = { ...situation, faults: this.#options.faults };
+    const crash = nowNs >= workersUpNs + uptimeNs && workerScenario(withAll, workerCrashes);
     if (crash) return { scenario: crash, workerCrashes: workerCrashes + 1 };
     return { scenario: selectScenario(situation, count), count: count + 1 };
   }
@@ -150,7 +154,7 @@ class Scenarios implements Policy {
   /** Null if that scenario is not due, or does not suit the system or the run's faults. */
   #laggingRestart(situation: Situation, nowNs: TimeNs): Decision | null {
     const { failoverMs = 0, failovers, faults, replicas = {}, seed, startMs = 0 } = this.#options;
-    const { count, laggingAt, longestMs, tracker } = this.#state;
+    const { count, laggingAt, tracker } = this.#state;
     if (count < laggingAt || situation.membersChange || situation.rejoinMs) return null;
     const fits = spareMs(situation, []) >= scenarioMsOf(situation);
     if (count > 0 && !(fits && tracker.hasServed())) return null;
@@ -162,7 +166,7 @@ class Scenarios implements Policy {
       if (nodes.length < 3 || !pause || !crash) continue;
       const waits = {
         writeWaitMs: Math.max(PATIENCE_MS, failoverMs, 2 * (failovers?.longestMs ?? 0)),
-        restartWaitMs: Math.max(PATIENCE_MS, Math.round(Math.min(longestMs, 0.4 * startMs))),
+        restartWaitMs: Math.max(PATIENCE_MS, Math.round(RESTART_WAIT * startMs)),
       };
       const rest = this.#with({ laggingAt: count + LAGGING_AFTER.next });
       return laggingRestart({ pause, crash, replicas: nodes, ...waits }, stream, nowNs, rest);
