@@ -20,6 +20,9 @@ const BURST_SIZES = [1, 1, 1, 2, 4, 9] as const;
 /** Races between file operations need calls that take as long as the gaps between requests. */
 const DISK_LATENCIES_MS = [0, 0, 5, 20, 50] as const;
 const RECOVERY_MS = 1_000;
+const LAGGING_EVERY = 8;
+/** Time for six elections, and enough clients that some still write while others wait for a paused node. */
+const LAGGING_RUN = { scenes: true, timeLimitMs: 8_000, rate: 40, concurrency: 9, readers: false };
 
 const OUTAGE_EVERY = 4;
 const OUTAGE_FAULTS = ["partition", "kill", "terminate", "power-loss", "pause", "disk-full"];
@@ -72,6 +75,7 @@ export function servicePlan(
       lossPpm: 0,
     }),
   };
+  if (seed % LAGGING_EVERY === LAGGING_EVERY / 2) return withLaggingRestart(usual, base, system);
   return seed % OUTAGE_EVERY === OUTAGE_EVERY - 1 ? withLongOutage(usual, base, system) : usual;
 }
 
@@ -97,6 +101,28 @@ function withLongOutage(plan: Plan, base: Plan, system: System): Plan {
     rate: Math.min(plan.rate, stream.pick(OUTAGE_RATES)),
     nemesisIntervalMs: OUTAGE_INTERVAL_MS,
     timeLimitMs: plan.recoveryMs,
+  };
+}
+
+/** Replaces the faults of a replicated system's plan with the scenario that restarts all nodes while some lag. */
+function withLaggingRestart(plan: Plan, base: Plan, system: System): Plan {
+  const groups = Object.values(plan.roles ?? { all: plan.nodes });
+  const crashes = base.faults.filter((fault) => fault === "kill" || fault === "power-loss");
+  const isChosen = base.aimedFaults ?? base.overload ?? base.timeLimitMs !== SERVICE_RUN_TIME_MS;
+  if (isChosen || groups.every(({ length }) => length < 3)) return plan;
+  if (crashes.length === 0 || !base.faults.includes("pause")) return plan;
+  if (
+    system.rejoinMs ||
+    (system.toleratedOutageMs ?? Number.POSITIVE_INFINITY) < LAGGING_RUN.timeLimitMs
+  )
+    return plan;
+  return {
+    ...plan,
+    ...LAGGING_RUN,
+    diskLatencyMs: 0,
+    faults: [random(plan.seed, "lagging").pick(crashes), "pause"],
+    faultTargets: base.faultTargets ?? {},
+    timeLimitMs: LAGGING_RUN.timeLimitMs + plan.recoveryMs,
   };
 }
 

@@ -1,10 +1,13 @@
 import { describe, expect, test } from "vitest";
 import type { FaultOutcome, FaultRecord } from "../../core/faults/faults.ts";
+import { faultWindows } from "../../core/faults/faults.ts";
 import type { Op } from "../../core/history/op.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import { concat } from "../../generator/index.ts";
 import { until } from "../../run/runner/until.ts";
 import { type FaultPlan, inRounds, roundOf } from "../policies/rounds.ts";
+import { FakeCluster } from "../testing/fake-cluster.ts";
+import { runFaults } from "../testing/run-faults.ts";
 import { driveLanes, type VirtualLane } from "../testing/virtual-lanes.ts";
 import { faultScheduler, finalHeal } from "./scheduler.ts";
 
@@ -222,4 +225,20 @@ describe("the final heal", () => {
     const ops = await driveLanes([heal(["failed", "no-record", "failed"])], 60_000);
     expect(begun(ops).map(atMs)).toEqual(["0 restart", "501 restart", "1002 restart"]);
   });
+});
+
+test.each([
+  ["pause", true],
+  ["partition:target=one", true],
+  ["partition:target=one:duration=10ms", false],
+  ["kill:target=one", false],
+])("with one operation a second, %s waits for an operation: %s", async (list, waits) => {
+  const more = { intervalMs: 100, operationWaitMs: 5_000 };
+  const { history } = await runFaults(new FakeCluster(3), list, { gapMs: 1_000, more });
+  const isMet = ({ fromNs, toNs }) =>
+    history.operations.some(({ invoke }) => fromNs <= invoke.time && invoke.time <= toNs);
+  // The end of the run heals the last fault.
+  const windows = faultWindows(history).slice(0, -1);
+  expect(windows.length).toBeGreaterThan(2);
+  expect(windows.every(isMet)).toBe(waits);
 });
