@@ -59,8 +59,8 @@ export function huntPlans(flags: HuntFlags, startedAt: Date): (seed: Seed) => Pl
   return (seed) => {
     const plan = { ...withinClaim(drawn(seed), system), ...(latency && { latency }), ...ending };
     const reproduce = reproduceCommand({ ...flags, run, runTimeMs }, seed, defaultMs);
-    const ioFaults =
-      isService && flags.ioFaults && !plan.longOutage && random(seed, "io-faults").chance(1, 2);
+    const mayWait = isService && flags.ioFaults && !plan.longOutage && !plan.scenes;
+    const ioFaults = mayWait && random(seed, "io-faults").chance(1, 2);
     return { ...withFixedOptions(plan, usual, flags), ...(ioFaults && { ioFaults }), reproduce };
   };
 }

@@ -4,7 +4,7 @@ import { traitsOf } from "./drivers/node-traits.ts";
 
 type Shape = Pick<
   ScenarioOptions,
-  "replicas" | "startMs" | "startsLagging" | "startsWithFailover" | "workerRoles"
+  "replicas" | "startMs" | "laggingAfter" | "startsWithFailover" | "workerRoles"
 >;
 
 /** What the definition of a system says about the scenarios that suit it. */
@@ -21,7 +21,8 @@ export function shapeOf({ plan, system }: Case): Shape {
   return {
     startMs,
     replicas: system.servesWhenWhole === "all" ? {} : hasRoles ? roles : { majority: nodes },
-    startsLagging: isOneOfMany,
+    // A server that restarts slowly has time for few scenarios.
+    laggingAfter: isOneOfMany ? 0 : server ? 2 : undefined,
     startsWithFailover: canFailOver && !isOneOfMany,
     // A simulated process starts at once.
     workerRoles: hasRoles && driver !== "sim" ? workers.map(([name]) => name) : [],

@@ -8,7 +8,7 @@ const running = ({ nodes, states }) => nodes.filter((node) => states.get(node) =
 /** The faults of the first scenario, in a cluster that serves while a majority runs. */
 async function run(nodeCount, serves = (cluster) => 2 * running(cluster).length > nodeCount) {
   const cluster = new FakeCluster(nodeCount);
-  const more = { replicas: { majority: cluster.nodes }, startsLagging: true };
+  const more = { replicas: { majority: cluster.nodes }, laggingAfter: 0 };
   const setup = { more, gapMs: 100, serves: () => serves(cluster) };
   const { history } = await runFaults(cluster, "kill,pause", setup);
   const windows = faultWindows(history);
@@ -61,7 +61,7 @@ test("paused nodes resume if a restart waits for them", async () => {
   const onTick = () => {
     if (![...cluster.states.values()].includes("paused")) for (const go of waiting.splice(0)) go();
   };
-  const more = { replicas: { majority: cluster.nodes }, startsLagging: true };
+  const more = { replicas: { majority: cluster.nodes }, laggingAfter: 0 };
   const { history } = await runFaults(cluster, "kill,pause", { more, onTick, gapMs: 100 });
   const { fromNs, toNs } = faultWindows(history).find(({ fault }) => fault === "kill");
   expect((toNs - fromNs) / 1e9).toBeCloseTo(5, 0);

@@ -27,8 +27,8 @@ export interface ScenarioOptions extends PolicyOptions, SystemShape {
   readonly mayStop?: ((f: string) => boolean) | undefined;
   /** Groups of nodes in which a majority should be able to serve, by the target that selects a group. Default: none. */
   readonly replicas?: Readonly<Record<string, readonly NodeId[]>> | undefined;
-  /** Whether the first scenario restarts all nodes while some lag. Default: that comes later. */
-  readonly startsLagging?: boolean | undefined;
+  /** The number of scenarios before the first restart with lagging nodes. Default: as many as between two of them. */
+  readonly laggingAfter?: number | undefined;
   /** How long a node may take to start. Default: nodes start at once. */
   readonly startMs?: number | undefined;
 }
@@ -68,8 +68,8 @@ const STARTUP_MS = 3_000;
 const WRITE_WAIT_MS = 100;
 /** An acknowledged write usually reaches all replicas' disks within this time. */
 const MAX_LAG_US = 4_000;
-/** The number of other scenarios before the first restart with lagging nodes, and between two of them. */
-const LAGGING_AFTER = { first: 2, next: 5 };
+/** The number of other scenarios between two restarts with lagging nodes. */
+const LAGGING_AFTER = 5;
 /** The least time that this restart waits for a write or a node. */
 const PATIENCE_MS = 5_000;
 /** A fraction of `startMs` that ends before the timeout of the readiness probe. */
@@ -83,7 +83,7 @@ export function scenarios(options: ScenarioOptions): Policy {
   const none = { count: 0, startedNs: 0, waitedMs: 0, longestMs: 0, hasCrashedAll: false };
   const state = {
     ...none,
-    laggingAt: options.startsLagging ? 0 : LAGGING_AFTER.first,
+    laggingAt: options.laggingAfter ?? LAGGING_AFTER,
     needsFailover: options.startsWithFailover === true,
     workerCrashes: 0,
     workersUpNs: 0,
@@ -168,7 +168,7 @@ class Scenarios implements Policy {
         writeWaitMs: Math.max(PATIENCE_MS, failoverMs, 2 * (failovers?.longestMs ?? 0)),
         restartWaitMs: Math.max(PATIENCE_MS, Math.round(RESTART_WAIT * startMs)),
       };
-      const rest = this.#with({ laggingAt: count + LAGGING_AFTER.next });
+      const rest = this.#with({ laggingAt: count + LAGGING_AFTER });
       return laggingRestart({ pause, crash, replicas: nodes, ...waits }, stream, nowNs, rest);
     }
     return null;
