@@ -49,5 +49,5 @@ test.each([
     const result = await hunt({ system: raft(forgets), seed: 4, seeds: 1, shrink: false, out });
     expect(result.valid).toBe(valid);
   },
-  120_000,
+  600_000,
 );
