@@ -18,12 +18,12 @@ const UNSENT_WAIT_MS = 2_000;
 /** At a low rate, it also waits for this many operations. */
 const UNSENT_WAIT_OPERATIONS = 40;
 /** A type that failed only this often, and never succeeded, may have met nothing but faults. */
-const FEW_FAILURES = 3;
+const FEW_FAILURES = 5;
 
 /** Longer than the longest wait for a retransmission. */
 const MAX_SETTLING_MS = 130_000;
 
-/** The operation types that the system executed before the last heal, and not since. */
+/** The operation types that the system has not executed since the last heal, although it probably can. */
 export interface Outstanding {
   /** Clients have sent these since the heal. */
   readonly failing: ReadonlySet<string>;
@@ -81,7 +81,7 @@ export function untilRecovered(
 ): Generator {
   const around = (g: Generator, left: Outstanding, count: number): Generator => ({
     next(context) {
-      const unsentMs = count < UNSENT_WAIT_OPERATIONS ? limitMs : UNSENT_WAIT_MS;
+      const unsentMs = Math.max(UNSENT_WAIT_MS, count < UNSENT_WAIT_OPERATIONS ? limitMs : 0);
       const waitMs = left.failing.size > 0 ? limitMs : left.unsent.size > 0 ? unsentMs : 0;
       const endNs = startNs + waitMs * NS_PER_MS;
       if (context.time >= endNs) return { kind: "done" };
