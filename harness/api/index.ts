@@ -27,6 +27,11 @@ export { matchers } from "./matchers.ts";
 export { type RecordingOptions, recordHistory } from "./record-history.ts";
 export type { Recorder, RecordOptions } from "./recorder.ts";
 export { type ReplayOptions, replay } from "./replay.ts";
+export {
+  type ReplayNearbyOptions,
+  type ReplayNearbyResult,
+  replayNearby,
+} from "./replay-nearby.ts";
 export { run } from "./run.ts";
 export type { RunOptions } from "./run-options.ts";
 export type { RunResult } from "./run-result.ts";

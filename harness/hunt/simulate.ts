@@ -1,3 +1,4 @@
+import type { IoEvent } from "../cluster/cluster.ts";
 import type { History } from "../core/history/history.ts";
 import { harnessNotes } from "../core/history/notes.ts";
 import type { Inspection, Trace } from "../core/history/trace.ts";
@@ -32,6 +33,8 @@ export interface SimulatedRun {
   readonly breach: Breach | null;
   /** Null unless `trace` was set. */
   readonly trace: Trace | null;
+  /** Empty unless `ioEvents` was set. The times are those of the history. */
+  readonly ioEvents: readonly (IoEvent & { readonly atMs: number })[];
 }
 
 /** Observers must not affect the run. */
@@ -44,6 +47,8 @@ export interface SimulateOptions extends SimSetupOptions {
   readonly realtime?: () => number;
   /** Adds lines of code to the trace of Node.js programs. */
   readonly inspection?: Inspection;
+  /** Records the socket writes and file changes of Node.js programs. */
+  readonly ioEvents?: boolean;
   /** Skips the checkers unless an invariant was violated. The verdict is then UNKNOWN. */
   readonly onlyInvariants?: boolean;
 }
@@ -73,6 +78,12 @@ export async function simulate(plan: Plan, options: SimulateOptions): Promise<Si
   const recorder = options.trace
     ? (ofProgram ?? stage.recordMessages?.(options.inspection))
     : undefined;
+  const seen: (readonly [IoEvent, number])[] = [];
+  if (options.ioEvents)
+    stage.cluster.watchIo?.((event) => {
+      seen.push([event, stage.world.nowUs]);
+      return null;
+    });
   const history = await runOnCluster(testCase, stage, {
     interrupt: options.interrupt ?? new AbortController().signal,
     sink: (op) => recorder?.onOp(op),
@@ -84,6 +95,9 @@ export async function simulate(plan: Plan, options: SimulateOptions): Promise<Si
   const { world, watch, marks } = stage;
   const { eventCount, nowUs } = world;
   const breach = breachOf(history);
+  // The last line of the history was written just now.
+  const originUs = seen.length === 0 ? 0 : nowUs - (history.ops.at(-1)?.time ?? 0) / 1_000;
+  const timed = seen.map(([event, atUs]) => ({ ...event, atMs: (atUs - originUs) / US_PER_MS }));
   const checked =
     options.onlyInvariants && breach === null
       ? uncheckedVerdict(history, plan, "No invariant was violated, and no checker ran.")
@@ -101,6 +115,7 @@ export async function simulate(plan: Plan, options: SimulateOptions): Promise<Si
     hash: watch.hash(),
     virtualMs: Math.round(nowUs / US_PER_MS),
     breach,
+    ioEvents: timed.filter(({ atMs }) => atMs >= 0),
     trace: recorder?.trace() ?? null,
   };
 }

@@ -13,6 +13,7 @@ import { shrinkBudget } from "../../hunt/shrink/shrink-run.ts";
 import { type SimulatedRun, simulate } from "../../hunt/simulate.ts";
 import { caseFor, type Subject, subjectOf } from "../../hunt/subject.ts";
 import { withWorkers } from "../../hunt/worker-pool.ts";
+import { shellWord } from "../../options/command-line.ts";
 import { storyDocument, storyLines } from "../../report/story/story-lines.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { countOf } from "../../report/text/numbers.ts";
@@ -27,6 +28,7 @@ import { print, printStatus } from "../output.ts";
 import { printProblems } from "../print-summary.ts";
 import { breakAt, printTrace } from "../replay/inspect-run.ts";
 import { declareReplayFlags, parseReplayFlags, type ReplayFlags } from "../replay/replay-flags.ts";
+import { assertCanSaveTest, needsShrinking, saveTest } from "../replay/save-test.ts";
 import { assertShrinkable, shrinkOnNodes } from "../replay/shrink-on-nodes.ts";
 import { printSkippedFaults, runOnce } from "../run-once.ts";
 
@@ -40,6 +42,7 @@ export const replayCommand: Command = {
 async function replay(flags: ReplayFlags): Promise<ExitCode> {
   const recording = readRecording(flags.run);
   assertWritable(flags.out);
+  assertCanSaveTest(recording, flags);
   const subject = await subjectOf(recording.plan, SYSTEMS);
   if (flags.on === "sim") return replayInSimulator(recording, subject, flags);
   if (flags.shrink) assertShrinkable(recording);
@@ -88,14 +91,17 @@ async function replayInSimulator(
   if (flags.trace) return printTrace(plan, subject, flags);
   if (flags.breakAt !== undefined) return breakAt(plan, subject, flags.breakAt, flags.inspectPort);
   const run = await simulate(plan, { subject });
-  const shrunk = flags.shrink ? await shrinkTo(plan, run, subject, flags) : null;
+  const shrinks = flags.shrink || needsShrinking(plan, run, flags);
+  const shrunk = shrinks ? await shrinkTo(plan, run, subject, flags) : null;
   const kept = await saveRun(asNewRun(shrunk?.plan ?? plan, flags.out), flags.out, subject);
   const comparison = compare(recording, run);
+  const test = await saveTest(shrunk?.plan ?? plan, run, subject, flags);
   print(
     flags.json
-      ? asJson(documentOf(recording, run, comparison, kept, shrunk))
+      ? asJson({ ...documentOf(recording, run, comparison, kept, shrunk), ...(test && { test }) })
       : textOf(run, comparison, kept, shrunk),
   );
+  if (test && !flags.json) print(`  test    npx vitest run ${shellWord(test)}\n`);
   printProblems(kept);
   return worstExitCode([exitCodeOf(run.verdict), kept.problems.length > 0 ? 255 : 0]);
 }

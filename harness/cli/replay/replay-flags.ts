@@ -49,6 +49,10 @@ const REPLAY_FLAGS = {
     inspectPort: option(integer(0, 65_535), "with --break-at: the debugger's port, or 0 for any", {
       defaultText: "9229",
     }),
+    saveTest: option(
+      text("a path"),
+      "write a vitest test to this file that fails until the violation is fixed; shrinks the run first if needed",
+    ),
   }),
   out: SUBJECT.out,
   ...JSON_FLAG,
@@ -61,6 +65,7 @@ export function declareReplayFlags(yargs: Argv): Argv {
     .example("$0 replay results/latest --shrink", "find the smallest run with the same violation")
     .example("$0 replay results/latest --trace --node api1", "print what one node did")
     .example("$0 replay results/latest --break-at 42", "stop in a debugger before event 42")
+    .example("$0 replay results/latest --save-test bug.test.ts", "write a regression test")
     .example("$0 replay plan.json --on local", "inject the same faults into real processes")
     .example("$0 replay results/latest --shrink --on docker", "shrink a run in containers");
 }
@@ -103,6 +108,8 @@ function assertInspectable(flags: ReplayFlags): void {
     refuse(`${flag} does not work with --on ${on}`, "It needs the simulator. Remove --on.");
   if (shrink)
     refuse(`${flag} does not work with --shrink`, "Shrink first, and then replay the shrunk run.");
+  if (flags.saveTest !== undefined)
+    refuse(`${flag} does not work with --save-test`, "Run them one after the other.");
   if (trace && breakAt !== undefined)
     refuse(
       "--trace does not work with --break-at",

@@ -18,7 +18,7 @@ export interface Replayable {
  * @throws UsageError if a server's recorded engine is not installed.
  */
 export function replayable(
-  { plan: recorded, history }: Recording,
+  { plan: recorded, history }: Pick<Recording, "history" | "plan">,
   driver: Plan["driver"],
   capabilities: Capabilities,
   system?: System,

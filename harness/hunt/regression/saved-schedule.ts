@@ -1,0 +1,83 @@
+import { UsageError } from "../../core/errors.ts";
+import type { ScheduledFault, ScheduledOperation } from "../../core/faults/schedule.ts";
+import { type Plan, planSchema } from "../../core/plans/plan.ts";
+import { groupName, isListedAs } from "../../core/verdicts/failure-groups.ts";
+import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
+import type { Given } from "../../options/parse-options.ts";
+import { simCapabilities } from "../../run/drivers/sim.ts";
+import { normalizePlan } from "../../run/normalize-schedule.ts";
+import { planOf } from "../../run/plan/plan.ts";
+import { runFlagsOf } from "../../run/plan/run-request.ts";
+import { replayable } from "../replay/replayable.ts";
+import type { Subject } from "../subject.ts";
+import { type ScheduledPlan, SETTLE_MS, timesOf } from "./nearby.ts";
+
+/** A failing run as a regression test states it. */
+export interface SavedSchedule {
+  /** The options that choose the workload, the settings and the planted bugs. */
+  readonly named: Given;
+  readonly operations: readonly ScheduledOperation[];
+  readonly faults: readonly ScheduledFault[];
+  /** The fields in which the plan differs from that of a default run. */
+  readonly plan: Given;
+}
+
+/**
+ * Builds the plan of a regression test. It ends as a generated run does, with a wait for recovery and the workload's
+ * final operations, because a fixed program may need more time than the failing one took.
+ * @throws UsageError for an invalid field, or if a server's engine is not installed.
+ */
+export function planOfSaved(saved: SavedSchedule, { system, workload }: Subject): ScheduledPlan {
+  const { faults, named, operations } = saved;
+  const flags = runFlagsOf({ ...named, system: system.name, on: "sim", faults: "none" }, system);
+  const capabilities = simCapabilities(system);
+  const usual = planOf(flags, 1, new Date(), capabilities, system, workload);
+  const settleMs = SETTLE_MS + (system.failoverMs ?? 0) + (system.rejoinMs ?? 0);
+  const given = {
+    ...usual,
+    concurrency: Math.max(1, ...operations.map(({ thread }) => thread + 1 || 1)),
+    timeLimitMs: Math.ceil(timesOf(saved).at(-1) || 0) + settleMs,
+    recoveryMs: 0,
+    isOneOfMany: true,
+    scenes: false,
+    // A failure that is known to a hunt must still fail its test.
+    knownFailures: [],
+    ...saved.plan,
+    schedule: { operations, faults, generatesEnd: !saved.plan.livenessMs },
+  };
+  const { data: plan, error } = planSchema.unwrap().strict().safeParse(given);
+  if (plan === undefined) {
+    const problems = error.issues.map(
+      ({ message, path }) => `${path.join(".") || "plan"}: ${message}`,
+    );
+    throw new UsageError(`The schedule is invalid. ${problems.join("; ")}`, {
+      hint: "Correct the test, or write it again with faultline replay --save-test.",
+    });
+  }
+  assertNodesExist(plan, faults);
+  const recording = { plan: normalizePlan(plan), history: null };
+  return replayable(recording, "sim", capabilities, system).plan as ScheduledPlan;
+}
+
+/** A fault on a node that has been renamed would be dropped, and the test would pass without it. */
+function assertNodesExist(plan: Plan, faults: readonly ScheduledFault[]): void {
+  const alone = (fault: ScheduledFault) => ({
+    ...plan,
+    schedule: { operations: [], faults: [fault] },
+  });
+  const lost = faults.find((fault) => normalizePlan(alone(fault)).faults.length === 0);
+  if (lost === undefined) return;
+  throw new UsageError(`This fault has no node or no duration: ${JSON.stringify(lost)}`, {
+    hint: `The nodes are ${plan.nodes.join(", ")}, and stopAtMs must be later than startAtMs.`,
+  });
+}
+
+/** @param violation as in `knownFailures`. Default: any. */
+export function hasViolation({ checkers }: VerdictDocument, violation?: string): boolean {
+  return Object.entries(checkers).some(([checker, { findings = [], valid }]) => {
+    const names = (findings.length > 0 ? findings : [undefined]).map((it) =>
+      groupName(checker, it),
+    );
+    return valid === false && names.some((name) => isListedAs(violation ?? "*", name));
+  });
+}
