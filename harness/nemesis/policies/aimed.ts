@@ -11,6 +11,7 @@ const FIRST_DELAY = [100, 400] as const;
 const USUAL = { lasts: [200, 400], gap: [500, 1_000] } as const;
 /** Only the moment of a crash interrupts work, so crashes are short and frequent. */
 const CRASH = { lasts: [40, 160], gap: [100, 400] } as const;
+const DROP_NS = 10_000;
 
 /**
  * Repeats a fault for the whole run, taking its aims in turn, independently of all other faults. A fault with a
@@ -57,10 +58,13 @@ export function atChosenIo(fault: Fault<string>, options: PolicyOptions): Policy
     next(nowNs) {
       const stream = random(options.seed, fault.name, "io", n);
       const { gapNs, lastsNs } = timesOf({ ...fault, isCrash: true }, {}, stream, options);
-      const atNs = nowNs + gapNs;
+      // Without a pause, the next fault can hit the recovery from this one, such as the handshake of a new connection.
+      const atNs = nowNs + (stream.chance(1, 2) ? 0 : gapNs);
       const withinMs = Math.floor((options.endNs() - atNs) / NS_PER_MS);
       if (withinMs <= 0) return { kind: "done" };
-      const healAt = (_: TimeNs, completedNs: TimeNs): TimeNs => completedNs + lastsNs;
+      // A reset also refuses new connections, and a client that retries at once should often get through.
+      const briefNs = !fault.isCrash && stream.chance(1, 2) ? DROP_NS : lastsNs;
+      const healAt = (_: TimeNs, completedNs: TimeNs): TimeNs => completedNs + briefNs;
       return inject({ fault, value: { withinMs }, atNs, healAt }, from(n + 1));
     },
   });
