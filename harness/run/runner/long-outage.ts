@@ -1,14 +1,14 @@
 import { faultWindows, isFaultRecord } from "../../core/faults/faults.ts";
-import { NS_PER_MS } from "../../core/ids.ts";
+import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { sleep } from "../../core/time/waiting.ts";
 import { followedBy } from "../../generator/followed-by.ts";
 import type { Generator } from "../../generator/generator.ts";
-import { any, limit, nothing, onLane, timeLimit } from "../../generator/index.ts";
+import { any, nothing, onLane, pendingUntilEvent, timeLimit } from "../../generator/index.ts";
 import type { WaitingPhase } from "./require-recovery.ts";
 
 /** Clients work at their usual rate for this long around the injection, and after the heal. */
-const BUSY_MS = 1_200;
+const BUSY_MS = 1_500;
 /** No request is sent this soon before the heal, because its timeout would delay the heal. */
 const LAST_REQUEST_MS = 5_000;
 /** A program that backs off exponentially resumes as late as the outage was long, up to a limit of its own. */
@@ -20,14 +20,16 @@ const LONGEST_REST_MS = 120_000;
  * @param clients continues the clients' operations.
  */
 export async function holdOutage(
-  { clock, drive, eventCount, interrupt, journal, nemeses }: WaitingPhase,
+  { clock, drive, eventCount, homes, interrupt, journal, nemeses }: WaitingPhase,
   { durationMs, fault, maxEvents }: NonNullable<Plan["longOutage"]>,
   clients: () => Generator,
 ): Promise<void> {
   const { finalGenerator, generator } = nemeses.find(({ name }) => name === fault) ?? {};
   if (!generator || !finalGenerator) return;
+  const requests = (count: number): Generator =>
+    someOf(clients(), count, clock.now() + BUSY_MS * NS_PER_MS, homes.length);
   const whileBusy = (faults: Generator) =>
-    drive(any(timeLimit(BUSY_MS, clients()), onLane(fault, faults)));
+    drive(any(requests(Number.POSITIVE_INFINITY), onLane(fault, faults)));
   if (!(await whileBusy(timeLimit(BUSY_MS, untilInjected(generator))))) return;
   const fromNs = faultWindows(journal.history())[0]?.fromNs;
   const heldMs = (): number => Math.ceil((clock.now() - (fromNs ?? 0)) / NS_PER_MS);
@@ -35,10 +37,28 @@ export async function holdOutage(
   while (fromNs !== undefined && heldMs() < durationMs && eventCount() < lastEvent) {
     await sleep(clock, Math.min(Math.ceil(heldMs() / 3), durationMs - heldMs()), interrupt);
     const isLate = heldMs() + LAST_REQUEST_MS > durationMs;
-    if (!(await drive(limit(isLate ? 0 : 1, clients())))) return;
+    if (!(await drive(requests(isLate ? 0 : 1)))) return;
   }
   const restMs = Math.min(heldMs(), LONGEST_REST_MS);
   if (await whileBusy(finalGenerator)) await sleep(clock, restMs, interrupt);
+}
+
+/** At most `count` operations before `endNs`. Unlike with `limit`, the clients see all completions, so they can resume. */
+function someOf(clients: Generator, count: number, endNs: TimeNs, threads: number): Generator {
+  const self: Generator = {
+    next(context) {
+      const next = count > 0 && context.time < endNs ? clients.next(context) : null;
+      if (next?.kind === "pending" || (next?.kind === "op" && next.op.time < endNs))
+        return followedBy(
+          next,
+          someOf(next.rest, count - Number(next.kind === "op"), endNs, threads),
+        );
+      const isIdle = Array.from({ length: threads }).every((_, thread) => context.isFree(thread));
+      return isIdle ? { kind: "done" } : pendingUntilEvent(self);
+    },
+    update: (context, event) => someOf(clients.update(context, event), count, endNs, threads),
+  };
+  return self;
 }
 
 /** An injection is skipped if its target cannot have the fault. The lane then tries another target. */

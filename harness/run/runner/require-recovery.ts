@@ -159,10 +159,12 @@ function isExcused({ cluster, journal }: WaitingPhase, options: RecoveryOptions)
  * @param attempt receives the history index at which the wait began. Returns null if the run has ended.
  */
 async function lostAfterWait(
-  { clock, eventCount, interrupt, journal }: WaitingPhase,
-  { timeoutMs }: RecoveryOptions,
+  phase: WaitingPhase,
+  options: RecoveryOptions,
   attempt: (since: number) => Promise<Outstanding | null>,
 ): Promise<Lost | null> {
+  const { clock, eventCount, interrupt, journal } = phase;
+  const { timeoutMs } = options;
   journal.note({ note: "recovery-wait" });
   const since = journal.history().lineCount - 1;
   const [startNs, eventsBefore] = [clock.now(), eventCount()];
@@ -171,7 +173,8 @@ async function lostAfterWait(
   for (;;) {
     const waitedMs = Math.round((clock.now() - startNs) / NS_PER_MS);
     const left = await attempt(since);
-    if (left === null || left.nodes.length + left.requests.length === 0) return null;
+    if (left === null || isExcused(phase, options)) return null;
+    if (left.nodes.length + left.requests.length === 0) return null;
     const events = eventCount() - eventsBefore;
     const isLongEnough = waitedMs >= (events < EVENTS.enough ? mostMs : leastMs);
     if (isLongEnough || (timeoutMs === undefined && events >= EVENTS.most))
