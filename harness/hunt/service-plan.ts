@@ -25,7 +25,19 @@ const LAGGING_EVERY = 8;
 const LAGGING_RUN = { scenes: true, timeLimitMs: 8_000, rate: 40, concurrency: 9, readers: false };
 
 const OUTAGE_EVERY = 4;
-const OUTAGE_FAULTS = ["partition", "kill", "terminate", "power-loss", "pause", "disk-full"];
+/** A value that is listed twice is twice as likely. */
+const OUTAGE_FAULTS = [
+  "partition",
+  "partition",
+  "kill",
+  "kill",
+  "terminate",
+  "terminate",
+  "power-loss",
+  "pause",
+  "pause",
+  "disk-full",
+] as const;
 /** From 20 seconds to 6 hours. An outage lasts between half of the value and all of it. */
 const OUTAGES_MS = [20, 120, 600, 1_800, 7_200, 21_600].map((seconds) => 1_000 * seconds);
 /** An outage ends early if the programs are busy. 10,000 events take about a second of CPU time. */
@@ -86,17 +98,23 @@ export function servicePlan(
 function withLongOutage(plan: Plan, base: Plan, system: System): Plan {
   const { toleratedOutageMs = Number.POSITIVE_INFINITY } = system;
   const isTimed = base.aimedFaults?.some((aim) => aim.durationMs ?? aim.after);
-  const faults = base.faults.filter((fault) => OUTAGE_FAULTS.includes(fault));
+  const faults = OUTAGE_FAULTS.filter((fault) => base.faults.includes(fault));
   if (isTimed || base.overload || base.timeLimitMs !== SERVICE_RUN_TIME_MS) return plan;
   if (faults.length === 0 || toleratedOutageMs <= LONG_OUTAGE_MS) return plan;
   const stream = random(plan.seed, "outage");
   const fault = stream.pick(faults);
   const longestMs = stream.pick(OUTAGES_MS);
   const durationMs = Math.min(stream.between(longestMs / 2, longestMs), toleratedOutageMs);
+  // Timeouts and retries run out in the nodes that wait for the faulty one.
+  const roles = Object.values(traitsOf(system).server?.roles ?? {});
+  const dependencies = Object.keys(plan.roles ?? {}).filter((name) =>
+    roles.some(({ dependsOn }) => dependsOn?.includes(name)),
+  );
+  const isAtDependency = dependencies.length > 0 && fault !== "disk-full" && stream.chance(1, 2);
   return {
     ...plan,
     faults: [fault],
-    faultTargets: base.faultTargets ?? {},
+    faultTargets: { ...(isAtDependency && { [fault]: dependencies }), ...base.faultTargets },
     longOutage: { fault, durationMs, maxEvents: stream.pick(OUTAGE_EVENTS) },
     rate: Math.min(plan.rate, stream.pick(OUTAGE_RATES)),
     nemesisIntervalMs: OUTAGE_INTERVAL_MS,
