@@ -64,13 +64,16 @@ function reproduceLines(
     projectFiles.length > 0 ? ", and any packages and programs that the project's files use" : "";
   const lines = [`Install Faultline ${code(data.plan?.versions.faultline ?? "")}${packages}.`];
   if (canCheck) lines.push("In this folder, check the history again:", `    ${check}`);
-  if (replay === null || omitted.length > 0) {
-    const missing = replay === null ? "the test that made it" : `files such as ${listOf(omitted)}`;
+  if (replay === null)
     return [
       ...lines,
-      `This archive cannot repeat the run, because it lacks ${missing}. The run was started in its project with ${code(reproduce, COMMAND_CHARS)}.${replay === null ? "" : " If you have the project, copy its files into this folder and pass the folder to `replay`."}`,
+      `Only the test that made this run can repeat it: ${code(reproduce, COMMAND_CHARS)}.`,
     ];
-  }
+  if (omitted.length > 0)
+    return [
+      ...lines,
+      `This archive cannot repeat the run, because it lacks the project's files, such as ${listOf(omitted)}. If you have them, copy them into this folder. Then ${code(replay)} replays the run${reproduce === replay ? "" : `, and ${code(reproduce, COMMAND_CHARS)} starts a new one`}.`,
+    ];
   lines.push("Replay the same operations and faults:", `    ${replay}`);
   if (reproduce !== replay)
     lines.push("Or start a new run with the same options:", `    ${reproduce}`);

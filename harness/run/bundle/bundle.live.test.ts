@@ -87,6 +87,8 @@ test("every command in a bundle's README works in an empty folder, and no secret
 
   const bundle = "npx faultline bundle results/latest --json --out ../bug.tar.gz";
   expect(JSON.parse((await shell(project, bundle)).stdout).omitted).toEqual(["test/server.mjs"]);
+  // Earlier releases did not write this file.
+  rmSync(join(project, "results/latest/system.json"));
   const { stderr, stdout } = await shell(project, `${bundle} --include test/server.mjs`);
   const { files, kept, omitted, redacted } = JSON.parse(stdout);
   expect([omitted, kept]).toEqual([[], ["POSTGRES_PASSWORD", "auth"]]);

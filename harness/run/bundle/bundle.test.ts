@@ -29,7 +29,13 @@ test("a bundle has the run, and no file in it has a secret, not even in compress
   const all = `saw ${secrets.join(" and ")}`;
   const config = join(root, "faultline.config.ts");
   writeFileSync(config, `export default { env: { SIGNING_KEY: "${secrets[4]}" } };\n`);
-  const definition = { name: "own", command: ["own"], count: 1, workloads: ["register"] };
+  const definition = {
+    name: "own",
+    command: ["own"],
+    count: 1,
+    workloads: ["register"],
+    settings: { "api-key": "", fsync: "always" },
+  };
   const system = {
     ...defineSystem({ ...definition, env: () => ({ DB_PASSWORD: secrets[1] }) }),
     config,
@@ -102,7 +108,13 @@ test("a bundle has the run, and no file in it has a secret, not even in compress
   expect(blocks.join()).toContain("saw [redacted]");
   for (const text of [...files.map(read), ...blocks]) expect(LEAK.exec(text)?.[0]).toBeUndefined();
   expect(redacted).toEqual(expect.arrayContaining(["SERVICE_TOKEN", "DB_PASSWORD", "SIGNING_KEY"]));
-  for (const part of ["INVALID", "`1.2.3`", "own --password '[redacted]'", "npx faultline run own"])
+  for (const part of [
+    "INVALID",
+    "`1.2.3`",
+    "`fsync=always`",
+    "own --password '[redacted]'",
+    "npx faultline run own",
+  ])
     expect(read("README.md")).toContain(part);
 });
 

@@ -25,7 +25,9 @@ import { renderBugReport } from "../../report/bug-report.ts";
 import { renderHtmlReport } from "../../report/html-report.tsx";
 import type { RunData } from "../../report/run-data.ts";
 import { asJson } from "../../report/text/as-json.ts";
+import { loadConfig } from "../../system/load-config.ts";
 import type { Registry } from "../../system/registry.ts";
+import type { System } from "../../system/system.ts";
 import { analyze } from "../analyze.ts";
 import { recordedCase, recordedSystem, SEED_VARIABLE } from "../case.ts";
 import { LOG_TAIL_BYTES } from "../finish.ts";
@@ -78,10 +80,14 @@ export async function writeBundle(
   const partial = `${path}.${process.pid}.partial`;
   try {
     const project = projectOf(folder, plan, include);
-    const declared = declaredIn(folder, { plan, system: recordedSystem(plan, registry) });
+    const declared = declaredIn(folder, { plan, system: await systemOf(folder, plan, registry) });
     const { needed, removable } = await findSecrets(folder, plan, project, declared, extra);
     const redactor = new Redactor(removable, needed);
-    const ofRun = [...bundledFiles(folder), "verdict.json"];
+    const rewritten = ["plan.json", "system.json", "history.jsonl"];
+    const copied = [...bundledFiles(folder), "verdict.json"].filter(
+      (it) => !rewritten.includes(it),
+    );
+    const ofRun = [...rewritten, ...copied];
     const generated = ["README.md", "report.html"];
     const projectFiles = [...project.files.keys()].filter(
       (it) => ![...generated, ...ofRun].includes(it),
@@ -89,8 +95,8 @@ export async function writeBundle(
     const warnings = copyProject(project, projectFiles, copy, redactor);
     const bundledPlan = redactedPlan(plan, project.config, redactor);
     writeWhole(copy.file("plan.json"), asJson(bundledPlan));
-    for (const file of ofRun.filter((it) => it !== "plan.json" && it !== "history.jsonl"))
-      await copyRedacted(folder, copy, file, redactor);
+    writeWhole(copy.file("system.json"), redactor.json(asJson(declared), "settings"));
+    for (const file of copied) await copyRedacted(folder, copy, file, redactor);
     const inHistory = await copyHistory(folder, copy, redactor, registry);
     const listed = (names: Iterable<string>) =>
       [...new Set([...names].map((it) => redactor.text(it)))].sort();
@@ -130,6 +136,13 @@ export async function writeBundle(
   }
 }
 
+/** Runs of earlier releases did not store their system's default settings. The configuration in this folder may have them. */
+async function systemOf(folder: RunFolder, plan: Plan, registry: Registry): Promise<System> {
+  const isNeeded = plan.service !== undefined && !existsSync(folder.file("system.json"));
+  const config = isNeeded ? await loadConfig().catch(() => null) : null;
+  return config?.systems[plan.system] ?? recordedSystem(plan, registry);
+}
+
 /** @returns warnings. */
 function copyProject(
   project: Project,
@@ -138,7 +151,10 @@ function copyProject(
   redactor: Redactor,
 ): string[] {
   return [...project.files].flatMap(([file, { bytes, mode }]) => {
-    if (!files.includes(file)) return [];
+    if (!files.includes(file))
+      return file.startsWith("definition/")
+        ? []
+        : `Your ${file} was left out, because the archive has its own.`;
     const text = isUtf8(bytes) ? redactor.text(String(bytes), kindOf(file)) : null;
     makeFolder(dirname(join(to.path, file)));
     writeFileSync(join(to.path, file), text ?? bytes, { mode });
@@ -150,11 +166,7 @@ function copyProject(
 
 async function copyRedacted(from: RunFolder, to: RunFolder, file: string, redactor: Redactor) {
   const [source, target] = [join(from.path, file), join(to.path, file)];
-  const kind = file.startsWith("definition/")
-    ? "source"
-    : file === "system.json"
-      ? "settings"
-      : "log";
+  const kind = file.startsWith("definition/") ? "source" : "log";
   const redacted = (text: string): string => {
     try {
       if (/\.jsonl?$/.test(file)) return redactor.json(text, kind);
@@ -179,12 +191,13 @@ async function copyHistory(
   redactor: Redactor,
   registry: Registry,
 ): Promise<Iterable<string>> {
-  const ofResults = redactor.fresh();
+  const [probe, ofResults] = [redactor.fresh(), redactor.fresh()];
   const copy = async (results: boolean) => {
     const finder = redactor.fresh();
     let hasChangedResults = false;
     await copyLines(from.file("history.jsonl"), to.file("history.jsonl"), (line) => {
       try {
+        if (probe.json(line) === line) return line;
         const careful = redactedLine(line, redactor, false);
         const redacted = results ? redactedLine(careful, ofResults, true) : careful;
         hasChangedResults ||= redacted !== careful;
