@@ -16,6 +16,8 @@ import type { Candidate } from "../../hunt/live/trials.ts";
 import type { Recording } from "../../hunt/replay/recording.ts";
 import type { Subject } from "../../hunt/subject.ts";
 import type { RunData } from "../../report/run-data.ts";
+import { storyOf } from "../../report/story/story.ts";
+import { storyLines } from "../../report/story/story-lines.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { countOf } from "../../report/text/numbers.ts";
 import type { Driver } from "../../run/drivers/driver.ts";
@@ -24,6 +26,8 @@ import { listenForInterrupts } from "../interrupts.ts";
 import { print, printStatus } from "../output.ts";
 import { printProblems } from "../print-summary.ts";
 import { LIVE_SHRINK_SECONDS, type ReplayFlags } from "./replay-flags.ts";
+
+const STORY_ROWS = 10;
 
 type Tried = Candidate<LiveFailure>;
 
@@ -160,6 +164,7 @@ function textOf(
     `  search  ${countOf(runs, "run")} in ${seconds(tookMs)}; ${ENDS[end]}`,
     ...others,
     `  reason  ${kept.verdict.reason}`,
+    ...storyLines(storyOf(kept, STORY_ROWS)),
     `  report  ${kept.runFolder}/report.html`,
     `  replay  ${smallest.failure?.plan.reproduce}`,
   ]);
