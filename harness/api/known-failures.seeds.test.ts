@@ -76,14 +76,14 @@ test("a known loss of unsynced writes does not hide the loss of old data", async
   expect(appending.neverOccurred).toEqual(["EPIPE"]);
 }, 120_000);
 
-test("crashes are grouped by their line, and a hunt passes once all of them are known", async () => {
+test("crashes are grouped and shrunk by their line, and a hunt passes once all of them are known", async () => {
   const options = { ...SHORT, system: store("crashes"), seeds: 12, faults: "none" };
   const groups = [11, 12].map((line) => `nodes/crash: Error: bad id * at store.mjs:${line}`);
-  const all = await hunt({ ...options, keepGoing: true, shrink: false });
+  const all = await hunt({ ...options, keepGoing: true });
   expect(all.finds.map(({ group }) => group).sort()).toEqual(groups);
-  const next = await hunt({ ...options, knownFailures: groups[0] });
+  const next = await hunt({ ...options, knownFailures: groups[0], shrink: false });
   expect(next.finds).toMatchObject([{ fingerprint: "nodes/crash", group: groups[1] }]);
-  expect(next.summary.trimEnd().split("\n").length).toBeLessThanOrEqual(25);
+  expect(next.summary).toContain(`add "${groups[1]}" to knownFailures`);
   await expect(hunt({ ...options, knownFailures: groups })).toBeValid();
 }, 120_000);
 

@@ -118,6 +118,10 @@ export {
 } from "../core/values/persistent-list.ts";
 export {
   /** @internal */
+  plural,
+} from "../core/values/plural.ts";
+export {
+  /** @internal */
   START_BALANCE,
 } from "../core/verdicts/accounts.ts";
 export {

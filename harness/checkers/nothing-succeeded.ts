@@ -7,7 +7,7 @@ export function whyNothingIsProven(history: History): string | null {
   const { operations } = history;
   return operations.length === 0
     ? "The history has no operations, so nothing was tested."
-    : `None of ${operations.length} operations is known to have succeeded, so nothing was tested.${usualError(operations)}`;
+    : `${operations.length === 1 ? "No operation" : `None of ${operations.length} operations`} is known to have succeeded, so nothing was tested.${usualError(operations)}`;
 }
 
 /** A failed compare-and-set that reports the value it found counts as a read. */

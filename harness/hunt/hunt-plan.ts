@@ -47,6 +47,8 @@ export function huntPlans(flags: HuntFlags, startedAt: Date): (seed: Seed) => Pl
     ...withTargets(withCopies(usual, system), planted),
     timeLimitMs: runTimeMs,
     scenes: false,
+    // The user of a hunt has chosen the simulator, and each seed uses only some faults anyway.
+    leftOutFaults: usual.optionalFaults ? [] : usual.leftOutFaults,
   };
   const latency = planted.find((bug) => bug.latency)?.latency;
   const drawSettings = settingsSampler(base, system);

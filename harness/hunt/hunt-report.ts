@@ -13,7 +13,7 @@ import type { HuntFlags } from "./hunt-request.ts";
 import type { SavedRun } from "./save-run.ts";
 import { lengthOf, outageOf } from "./shrink/outages.ts";
 import type { ShrunkRun } from "./shrink/shrink-run.ts";
-import type { Occurrences, Tally } from "./tally.ts";
+import type { Occurrences } from "./tally.ts";
 
 /** A violation that has been saved in run folders. */
 export interface SavedViolation {
@@ -73,10 +73,10 @@ export function neverOccurred({ planOf, result }: HuntFindings, flags: HuntFlags
 }
 
 function remarks(findings: HuntFindings, flags: HuntFlags): readonly string[] {
-  const { catches, examples, planOf, result } = findings;
+  const { examples, planOf, result } = findings;
   const { limits, tally } = result;
   const all = countOf(tally.seeds, "seed");
-  const listed = (heading: string, kinds: Tally["known"], textOf: Describe): readonly string[] => {
+  const listed = (heading: string, kinds: Kinds, textOf: Describe): readonly string[] => {
     const entries = [...kinds].sort(([, a], [, b]) => b.seeds - a.seeds || a.seed - b.seed);
     const shown = entries.slice(0, MAX_LISTED).flatMap(([name, it]) => {
       const folder = examples.get(it.seed);
@@ -88,6 +88,7 @@ function remarks(findings: HuntFindings, flags: HuntFlags): readonly string[] {
     const more = entries.length > MAX_LISTED ? [`  and ${entries.length - MAX_LISTED} more`] : [];
     return entries.length === 0 ? [] : [heading, ...shown, ...more];
   };
+  const thin = Math.max(tally.idle, tally.starved);
   const neverHeld = unmetGoals(tally.marks);
   const goals = `Not tested: ${countOf(neverHeld.length, "`sometimes` assertion")} never held in ${all}:`;
   return [
@@ -97,9 +98,11 @@ function remarks(findings: HuntFindings, flags: HuntFlags): readonly string[] {
         `The known failure '${entry}' never occurred in ${all}. If it is fixed, remove it from the list.`,
     ),
     ...(tally.isAllCutShort ? [ALL_CUT_SHORT] : []),
-    ...(tally.idle > 0 ? [idleLine(tally, catches.length > 0)] : []),
+    ...(thin > 0 && !tally.hasTooManyIdle
+      ? [`Not tested: ${countText(thin)} of ${all}, in which too few operations succeeded.`]
+      : []),
     ...listed(
-      `${countOf(tally.unknown, "run")} ended with verdict UNKNOWN:`,
+      `${countOf(tally.unknown + (tally.hasTooManyIdle ? tally.idle : 0), "run")} ended with verdict UNKNOWN:`,
       tally.unknownKinds,
       (_, { run }) => run.reason,
     ),
@@ -113,13 +116,14 @@ function remarks(findings: HuntFindings, flags: HuntFlags): readonly string[] {
   ];
 }
 
+type Kinds = ReadonlyMap<string, Occurrences>;
 type Describe = (name: string, occurrences: Occurrences) => string;
 
 /** Formats a hunt's result as JSON. */
 export function huntDocument(findings: HuntFindings, flags: HuntFlags): string {
   const { catches, examples, planOf, result } = findings;
   const { tally, elapsedMs, limits } = result;
-  const listed = (kinds: Tally["known"]) =>
+  const listed = (kinds: Kinds) =>
     [...kinds].map(([name, { seed, seeds }]) => {
       return { name, seeds, seed, reproduce: planOf(seed).reproduce, folder: examples.get(seed) };
     });
@@ -147,13 +151,6 @@ export function huntDocument(findings: HuntFindings, flags: HuntFlags): string {
       shrunk: shrunk === null ? null : shrunkFacts(shrunk),
     })),
   });
-}
-
-function idleLine({ hasTooManyIdle, idle, seeds }: Tally, hasFailed: boolean): string {
-  const count = `${countText(idle)} of ${countOf(seeds, "seed")}`;
-  return hasTooManyIdle && !hasFailed
-    ? `UNKNOWN: too few operations succeeded in ${count}. Raise --run-time, or choose fewer faults.`
-    : `Not tested: ${count}, in which the faults let too few operations succeed.`;
 }
 
 /** Shows the shrunk run if there is one, and otherwise the run that was found. */

@@ -26,6 +26,8 @@ export const runSummarySchema = z
     operationCount: z.number(),
     /** Whether the run is unknown only because no operation succeeded while its faults lasted. Default: false. */
     isIdle: z.boolean().exactOptional(),
+    /** Whether the system served almost no requests. Default: false. */
+    isStarved: z.boolean().optional(),
     /** What the simulator could not show about the system. Default: nothing. */
     limits: z
       .array(

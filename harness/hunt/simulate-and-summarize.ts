@@ -47,6 +47,7 @@ function summarize({ verdict, history, marks, ...run }: SimulatedRun, cpuMs: num
     cpuMs,
     operationCount: history.columns.count,
     isIdle: isIdle(verdict),
+    isStarved: verdict.notTested?.some(({ kind }) => kind === "few-successes"),
     ...(limits.length > 0 && { limits }),
     faultCount: faults.reduce((sum, [, { installed }]) => sum + installed, 0),
     marks: {

@@ -51,10 +51,12 @@ export class Tally {
   cutShort = 0;
   /** The known failures that occurred, by group. */
   readonly known = new Map<string, Occurrences>();
-  /** The runs with an unknown result, by their reason without its values. */
-  readonly unknownKinds = new Map<string, Occurrences>();
+  /** Runs in which the system served almost no requests. */
+  starved = 0;
   /** The operations that failed while no fault was active, by their error. */
   readonly unprovoked = new Map<string, Occurrences>();
+  readonly #unknownKinds = new Map<string, Occurrences>();
+  readonly #idleKinds = new Map<string, Occurrences>();
   readonly #fingerprints = new Set<string>();
   readonly #unknownRuns: UnknownRun[] = [];
   /** The number of runs in which each coverage mark occurred. */
@@ -67,17 +69,23 @@ export class Tally {
     this.virtualMs += run.virtualMs;
     this.cpuMs += run.cpuMs;
     this.operations += run.operationCount;
+    if (run.isStarved) this.starved++;
     if (run.valid === false) this.violations++;
     if (run.fingerprint !== null) this.#fingerprints.add(run.group ?? run.fingerprint);
     for (const group of run.known ?? []) count(this.known, group, seed, run);
     for (const error of run.unprovoked ?? []) count(this.unprovoked, error, seed, run);
     if (run.valid === "unknown" && run.known?.some(stopsTheSystem)) this.cutShort++;
-    else if (run.isIdle) this.idle++;
+    else if (run.isIdle) this.#addIdle(seed, run);
     else if (run.valid === "unknown") this.#addUnknown(seed, run);
     for (const [mark, count] of Object.entries(run.marks))
       this.#marks.set(mark, (this.#marks.get(mark) ?? 0) + Number(count > 0));
     for (const [model, holds] of Object.entries(run.models))
       this.#countModel(model, holds, { seed, anomaly: run.brokenBy[model] ?? null });
+  }
+
+  /** The runs that make the hunt inconclusive, by their reason without its values. */
+  get unknownKinds(): ReadonlyMap<string, Occurrences> {
+    return new Map([...this.#unknownKinds, ...(this.hasTooManyIdle ? this.#idleKinds : [])]);
   }
 
   get hasTooManyIdle(): boolean {
@@ -124,11 +132,16 @@ export class Tally {
     });
   }
 
+  #addIdle(seed: Seed, run: RunSummary): void {
+    this.idle++;
+    count(this.#idleKinds, "too few operations succeeded", seed, run);
+  }
+
   #addUnknown(seed: Seed, run: RunSummary): void {
     const { reason } = run;
     this.unknown++;
     // Later sentences, and the description of a fault, have details that vary.
-    count(this.unknownKinds, withoutValues(reason.replace(/ \(.*|\. .*/s, "")), seed, run);
+    count(this.#unknownKinds, withoutValues(reason.replace(/ \(.*|\. .*/s, "")), seed, run);
     if (this.#unknownRuns.length < MAX_UNKNOWN_RUNS) this.#unknownRuns.push({ seed, reason });
   }
 }

@@ -9,7 +9,7 @@ import { type ReportFinding, reportFindingsOf } from "./facts/report-findings.ts
 import { skippedOperationTexts } from "./facts/skipped-operations.ts";
 import type { RunData } from "./run-data.ts";
 import { code } from "./text/markdown.ts";
-import { countText, shareText } from "./text/numbers.ts";
+import { countOf, shareText } from "./text/numbers.ts";
 import { callText, resultText, whereText } from "./text/operations.ts";
 
 const MAX_OBJECTIONS = 3;
@@ -82,5 +82,5 @@ function coverageLine({ verdict }: RunData): string {
     );
   const more = all.length > shown.length ? [`${all.length - shown.length} more`] : [];
   const faults = all.length === 0 ? "no faults" : [...shown, ...more].join(", ");
-  return `- ${countText(invoked)} operations, ${okShareText(verdict)} ok, ${shareText(indeterminate, invoked)} indeterminate; ${faults}`;
+  return `- ${countOf(invoked, "operation")}, ${okShareText(verdict)} ok, ${shareText(indeterminate, invoked)} indeterminate; ${faults}`;
 }

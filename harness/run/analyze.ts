@@ -21,6 +21,7 @@ import { type HarnessNote, harnessNotes } from "../core/history/notes.ts";
 import { NS_PER_MS } from "../core/ids.ts";
 import { CHECKER_MEMORY_MB } from "../core/plans/limits.ts";
 import type { Plan } from "../core/plans/plan.ts";
+import { plural } from "../core/values/plural.ts";
 import type { CheckerResult, Validity } from "../core/verdicts/verdict.ts";
 import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 import { aimsOf, type Case } from "./case.ts";
@@ -30,6 +31,7 @@ import { withAgeOfLoss } from "./explain/age-of-loss.ts";
 import { explainViolation } from "./explain/explain.ts";
 import { withServerDataLoss } from "./explain/server-data-loss.ts";
 import { withoutKnownFailures } from "./known-failures.ts";
+import { leadershipOf } from "./leadership.ts";
 import { matchingResponsesNeeded } from "./matching-responses.ts";
 import { notTestedIn } from "./not-tested.ts";
 
@@ -191,17 +193,8 @@ function coverageOf(testCase: Case): CoverageOptions {
     mayStay: livenessMs > 0,
     mayBeSilent: traitsOf(system).binary !== null,
     listsGaps: !isOneOfMany,
-    hasLeaders: system.hasLeaders === true && !hasOnlySimulatedLeaders(testCase),
+    leadership: leadershipOf(testCase),
   };
-}
-
-/** The simulator runs a server as one node, which cannot fail over. */
-function hasOnlySimulatedLeaders({ plan: { engines }, system }: Case): boolean {
-  const { server } = traitsOf(system);
-  if (engines === undefined || server === null) return false;
-  return Object.entries(server.roles ?? { [system.name]: server }).every(
-    ([role, { isLeader }]) => isLeader === undefined || role in engines,
-  );
 }
 
 function notesOf<K extends HarnessNote["note"]>(notes: readonly HarnessNote[], kind: K) {
@@ -234,8 +227,9 @@ function reasonOf(
   if (valid === true) {
     const checkerNames = Object.keys(results)
       .filter((name) => !ROUTINE_CHECKERS.includes(name))
+      .map((name) => (name === "ladder" ? "consistency models" : name))
       .join(", ");
-    return `No violation found in ${history.columns.count} operations${checkerNames === "" ? "" : ` (${checkerNames})`}.`;
+    return `No violation found in ${plural(history.columns.count, "operation")}${checkerNames === "" ? "" : ` (${checkerNames})`}.`;
   }
   const { availability, nodes } = results;
   // A node that exited or a system that did not recover may have caused the other unknown results, so they come first.

@@ -5,9 +5,10 @@ import { faultRecords } from "../core/faults/faults.ts";
 import { finalPhaseIndex } from "../core/history/final-phase.ts";
 import type { History } from "../core/history/history.ts";
 import { harnessNotes, notedLines } from "../core/history/notes.ts";
-import { wasExecuted } from "../core/history/operation-types.ts";
+import { wasExecuted, wasExecutedAt } from "../core/history/operation-types.ts";
 import { NS_PER_S } from "../core/ids.ts";
 import type { Plan } from "../core/plans/plan.ts";
+import { plural } from "../core/values/plural.ts";
 import type { NotTested } from "../core/verdicts/not-tested.ts";
 import type { CheckerResult } from "../core/verdicts/verdict.ts";
 import { engineLimits } from "./drivers/sim-engines.ts";
@@ -25,9 +26,10 @@ export function notTestedIn(
     plan.faults.length > 0 ||
     faultRecords(history).length > 0 ||
     noticed.some(({ fault }) => fault !== undefined);
-  return [
+  const all = [
     ...earlyStop(history, plan),
     ...(hasFaults ? [] : [NO_FAULTS]),
+    ...fewSuccesses(history, hasFaults),
     ...noticed,
     ...unfinishedFinalReads(history, plan),
     ...[...unsupportedKinds(history)].map(unsupported),
@@ -36,9 +38,36 @@ export function notTestedIn(
     ...programLimits(history),
     ...caughtRefusals(history),
   ];
+  if (plan.schedule === null) return all;
+  // A replay takes no flags that could close a gap, and a shrunk failure lacks only what it did not need.
+  const hasFailed = Object.values(results).some(({ valid }) => valid === false);
+  return all.flatMap((gap) => {
+    if (gap.kind === "simulator-limit" || gap.kind === "fault-unavailable") return gap;
+    const { hint: _, ...fact } = gap;
+    return hasFailed || gap.kind === "no-failover" ? [] : fact;
+  });
 }
 
 const NO_FAULTS: NotTested = { kind: "no-faults", message: "No faults were injected." };
+
+/** With a smaller share of executed operations, the checkers see little of the system. */
+const MIN_EXECUTED_SHARE = 0.2;
+const MIN_OPERATIONS = 20;
+const SAMPLED_ERRORS = 1_000;
+
+function fewSuccesses(history: History, hasFaults: boolean): readonly NotTested[] {
+  const { columns, lines } = history;
+  const isExecuted = (row: number): boolean =>
+    columns.outcome(row) !== "open" && wasExecutedAt(lines, columns.completion(row));
+  let executed = 0;
+  for (let row = 0; row < columns.count; row++) executed += Number(isExecuted(row));
+  if (columns.count < MIN_OPERATIONS || executed >= MIN_EXECUTED_SHARE * columns.count) return [];
+  const step = Math.ceil(columns.count / SAMPLED_ERRORS);
+  const error = usualError(history.operationsWhere((row) => row % step === 0 && !isExecuted(row)));
+  const message = `The system served only ${executed} of ${columns.count} requests, so the checkers saw little of it.${error}`;
+  const hint = "Run with --faults none to see whether the faults are the cause.";
+  return [{ kind: "few-successes", message, ...(hasFaults && { hint }) }];
+}
 
 function earlyStop(history: History, { timeLimitMs }: Plan): readonly NotTested[] {
   return notedLines(history).flatMap(({ note, op }) => {
@@ -61,7 +90,7 @@ function unfinishedFinalReads(history: History, { concurrency }: Plan): readonly
     .map((row) => history.operationAt(row))
     .filter(({ completion }) => completion !== null && !wasExecuted(completion));
   if (failed.length === 0) return [];
-  const message = `The final reads of ${failed.length} of ${last.size} clients did not succeed.${usualError(failed)}`;
+  const message = `The final reads of ${failed.length} of ${plural(last.size, "client")} did not succeed.${usualError(failed)}`;
   return [{ kind: "final-reads", message }];
 }
 

@@ -1,3 +1,4 @@
+import { plural } from "../core/values/plural.ts";
 import { plainNameOf } from "../core/verdicts/anomaly-names.ts";
 import { countOf, countText } from "../report/text/numbers.ts";
 import type { SuiteRunResult, TaskResult } from "./evaluate-suite-run.ts";
@@ -75,7 +76,7 @@ export function hitText({
   hits,
   tries,
 }: Pick<TrackRecord, "hits" | "tries" | "hitRate">): string {
-  return `${hits} of ${tries} runs (${percent(hitRate.low)} to ${percent(hitRate.high)})`;
+  return `${hits} of ${plural(tries, "run")} (${percent(hitRate.low)} to ${percent(hitRate.high)})`;
 }
 
 function percent(rate: number): string {

@@ -1,3 +1,4 @@
+import { plural } from "../core/values/plural.ts";
 import { code } from "../report/text/markdown.ts";
 import { oneLine } from "../report/text/visible.ts";
 import type { SuiteRunResult, TaskResult } from "./evaluate-suite-run.ts";
@@ -99,7 +100,10 @@ function fitted(
   const shownTail = shown.slice(0, tail.length);
   const shownRows = shown.slice(tail.length);
   const left = rows.length - shownRows.length;
-  const more = left === 0 ? [] : ["", `${left} more jobs are listed in the artifacts.`];
+  const more =
+    left === 0
+      ? []
+      : ["", `${plural(left, "more job is", "more jobs are")} listed in the artifacts.`];
   return `${[...head, ...shownRows, ...more, ...shownTail].join("\n")}\n`;
 }
 

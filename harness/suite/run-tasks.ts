@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import type { Clock } from "../core/time/clock.ts";
+import { plural } from "../core/values/plural.ts";
 import { jobCommand } from "./job-command.ts";
 import type { JobAttempt, JobResult, JobRunner, Outcome } from "./job-result.ts";
 import type { SuiteJob } from "./jobs.ts";
@@ -192,7 +193,7 @@ function applyExpectation(
       ? { outcome: "passed", reason: `the planted bug was found: ${reason}` }
       : {
           outcome: "unknown",
-          reason: `the canary was missed: ${runs} runs did not find the planted bug ${bug}`,
+          reason: `the canary was missed: ${plural(runs, "run")} did not find the planted bug ${bug}`,
         };
   }
   if (!isFound)

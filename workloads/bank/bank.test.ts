@@ -64,7 +64,7 @@ test("reads before and after a transfer are valid, and a failed transfer explain
   ];
   const { findings } = await bankChecker(null).check(historyOf(...transfer, ...wrong), BUDGET);
   expect(findings?.[0]?.ops).toEqual([2, 3]);
-  expect(findings?.[0]?.message).toContain("any of the 0 transfers");
+  expect(findings?.[0]?.message).toContain("the 0 transfers");
 });
 
 test("sums of large integers and decimals are exact, and balances may be an array", async () => {

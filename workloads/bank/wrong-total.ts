@@ -1,4 +1,5 @@
 import { canonicalJson } from "../../harness/core/values/json.ts";
+import { plural } from "../../harness/core/values/plural.ts";
 import type { DraftFinding } from "../../harness/core/verdicts/render.ts";
 import { joinText, opRef, type Text, text } from "../../harness/core/verdicts/text.ts";
 import { amountText } from "./amounts.ts";
@@ -25,7 +26,7 @@ export function explainWrongTotal(
   const named = [...new Set([...both(concurrent, fits), ...concurrent, ...[...fits].reverse()])];
   const sentences = [
     text`The read at ${opRef(read.invokedAt)} found a total of ${amountText(total)}, ${amountText(size)} ${difference < 0n ? "less" : "more"} than the ${amountText(expected.amount)} that ${expected.origin}: ${canonicalJson(read.value)}.`,
-    `It may have observed any of the ${possible.length} transfers that were invoked before it completed and did not fail; ${concurrent.length} of them were concurrent with it.`,
+    `It may have observed the ${plural(possible.length, "transfer that was", "transfers that were")} invoked before it completed and did not fail; ${plural(concurrent.length, "of them was", "of them were")} concurrent with it.`,
     ...named
       .slice(0, MAX_NAMED)
       .map((transfer) => describe(transfer, difference, concurrent.includes(transfer))),

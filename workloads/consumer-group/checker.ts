@@ -1,6 +1,7 @@
 import type { Checker } from "../../harness/checkers/checker.ts";
 import { withLostWrites } from "../../harness/checkers/findings.ts";
 import type { NamedChecker } from "../../harness/checkers/named-checker.ts";
+import { plural } from "../../harness/core/values/plural.ts";
 import type { ClaimedModel } from "../../harness/core/verdicts/consistency.ts";
 import { opRef, text } from "../../harness/core/verdicts/text.ts";
 import { type BrokerModel, isClaimed, type ModelFinding, resultByClaim } from "../by-claim.ts";
@@ -60,7 +61,10 @@ export function groupChecker(claimed: readonly ClaimedModel[] | null): Checker {
           name: "messages",
           text: `${acknowledged} acknowledged, ${lost} lost, ${duplicated} appended twice${hasTransactions ? `, ${abortedReads} read although aborted` : ""}`,
         },
-        { name: "redelivered", text: `${redelivered} messages, after rebalances of the group` },
+        {
+          name: "redelivered",
+          text: `${plural(redelivered, "message")}, after rebalances of the group`,
+        },
       ];
       const skipped = count("group-skip") + count("poll-skip");
       const survey = {
@@ -92,7 +96,7 @@ export function groupChecker(claimed: readonly ClaimedModel[] | null): Checker {
 function whyInconclusive(acknowledged: number, undecided: number): string | null {
   if (acknowledged === 0) return "No message was acknowledged.";
   if (undecided === 0) return null;
-  return `No consumer saw ${undecided} of the ${acknowledged} acknowledged messages, but no final scan shows that they are lost.`;
+  return `No consumer saw ${undecided} of the ${plural(acknowledged, "acknowledged message")}, but no final scan shows that they are lost.`;
 }
 
 function findingsOf(partition: Partition, isDurable: boolean): readonly ModelFinding[] {

@@ -1,4 +1,5 @@
 import { canonicalJson } from "../../harness/core/values/json.ts";
+import { plural } from "../../harness/core/values/plural.ts";
 import type { DraftFinding } from "../../harness/core/verdicts/render.ts";
 import { opRef, text } from "../../harness/core/verdicts/text.ts";
 import type { Read } from "../final-reads/final-state.ts";
@@ -63,7 +64,7 @@ function wrongTotals(
   return [
     {
       anomaly: "wrong-total",
-      message: text`The final read of key ${canonicalJson(key)} returned ${canonicalJson(completion.value)}\n(process ${completion.process} at ${completion.node ?? "the cluster"}, ${opRef(completion.index)}),\nbut ${certain.length} acknowledged adds sum to ${acknowledged}, ${indeterminate}.`,
+      message: text`The final read of key ${canonicalJson(key)} returned ${canonicalJson(completion.value)}\n(process ${completion.process} at ${completion.node ?? "the cluster"}, ${opRef(completion.index)}),\nbut ${plural(certain.length, "acknowledged add sums", "acknowledged adds sum")} to ${acknowledged}, ${indeterminate}.`,
       ops: [invoke.index, completion.index],
       key,
     },

@@ -1,6 +1,7 @@
 import { SETTLE_MS } from "../../harness/checkers/consistency/convergence/settling.ts";
 import type { Op } from "../../harness/core/history/op.ts";
 import { NS_PER_MS, type TimeNs } from "../../harness/core/ids.ts";
+import { plural } from "../../harness/core/values/plural.ts";
 import { opRef, opRefs, type Text, text } from "../../harness/core/verdicts/text.ts";
 import type { BrokerModel, ModelFinding } from "../by-claim.ts";
 import { acksOf, confirmationOf, type Delivery, type Job, type JobQueue } from "./queues.ts";
@@ -117,7 +118,7 @@ function checkListing({ listing, openReceives }: JobQueue, job: Job, report: Rep
     }
   const limit = deliveries[0]?.maxDeliveries ?? 1;
   if (dead.has(name) && deliveries.length + openReceives < limit) {
-    const message = text`${listed} in the dead-letter queue after only ${deliveries.length} deliveries`;
+    const message = text`${listed} in the dead-letter queue after only ${plural(deliveries.length, "delivery", "deliveries")}`;
     report("early-dead-letter", message, [...deliveries.map((it) => it.end), end]);
   }
 }

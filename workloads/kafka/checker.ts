@@ -6,6 +6,7 @@ import {
   withLostWrites,
 } from "../../harness/checkers/findings.ts";
 import type { NamedChecker } from "../../harness/checkers/named-checker.ts";
+import { plural } from "../../harness/core/values/plural.ts";
 import { type DraftFinding, renderFinding } from "../../harness/core/verdicts/render.ts";
 import { findingsIn, LOG_ANOMALIES } from "./findings.ts";
 import { jepsenLogHistories } from "./jepsen-history.ts";
@@ -56,7 +57,7 @@ export function logChecker(): Checker {
 function whyInconclusive(acknowledged: number, unseen: number): string | null {
   if (acknowledged === 0) return "No message was acknowledged.";
   if (unseen === 0) return null;
-  return `No poll returned ${unseen} of the ${acknowledged} acknowledged messages, but no poll proves that they are lost.`;
+  return `No poll returned ${unseen} of the ${plural(acknowledged, "acknowledged message")}, but no poll proves that they are lost.`;
 }
 
 /** Puts the first finding of each anomaly first, so that a frequent anomaly does not hide a rare one. */

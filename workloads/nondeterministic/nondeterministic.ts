@@ -3,6 +3,7 @@ import { namedReason, verdictOn } from "../../harness/checkers/findings.ts";
 import { type Exchange, homeClient } from "../../harness/client/exchange.ts";
 import type { Invocation } from "../../harness/core/history/op.ts";
 import { random } from "../../harness/core/random.ts";
+import { plural } from "../../harness/core/values/plural.ts";
 import { objectModelsIn } from "../../harness/core/verdicts/consistency.ts";
 import { renderFinding } from "../../harness/core/verdicts/render.ts";
 import { clients, emitEach } from "../../harness/generator/index.ts";
@@ -49,7 +50,7 @@ function replicasAgree(isClaimed: boolean): Checker {
       const details = { keys: byKey.size, divergent: findings.length, models: { convergence } };
       if (isClaimed || findings.length === 0)
         return verdictOn(findings, why, { details }, namedReason(findings));
-      const reason = `Replicas diverged on ${findings.length} of ${byKey.size} keys. The system does not claim convergence.`;
+      const reason = `Replicas diverged on ${findings.length} of ${plural(byKey.size, "key")}. The system does not claim convergence.`;
       return { valid: true, reason, details };
     },
   };

@@ -3,6 +3,7 @@ import { defineChecker, type Violation } from "../../harness/checkers/define-che
 import { UsageError } from "../../harness/core/errors.ts";
 import { groupBy, type History, type Operation } from "../../harness/core/history/history.ts";
 import { unknownName } from "../../harness/core/unknown-name.ts";
+import { plural } from "../../harness/core/values/plural.ts";
 import { opRefs, text } from "../../harness/core/verdicts/text.ts";
 import { clients, emitEach } from "../../harness/generator/index.ts";
 import type { WorkloadCalling } from "../workload.ts";
@@ -83,7 +84,7 @@ function whyUntested(items: readonly (readonly Operation[])[], capacity: number)
   if (!items.some((requests) => requests.some(isGrant)))
     return "No reservation was granted, so nothing was tested. If items must exist first, give the client a method stock(item, capacity).";
   if (items.some((requests) => requests.length > capacity)) return null;
-  return `No item got more than ${capacity} requests, so none could be oversold. Run longer, or lower the capacity.`;
+  return `No item got more than ${plural(capacity, "request")}, so none could be oversold. Run longer, or lower the capacity.`;
 }
 
 function requestsByItem({ operations }: History): readonly (readonly Operation[])[] {

@@ -2,6 +2,7 @@ import type { Checker } from "../../harness/checkers/checker.ts";
 import { namedReason, takeMost, verdictOn } from "../../harness/checkers/findings.ts";
 import type { History } from "../../harness/core/history/history.ts";
 import { NS_PER_MS } from "../../harness/core/ids.ts";
+import { plural } from "../../harness/core/values/plural.ts";
 import { renderFinding } from "../../harness/core/verdicts/render.ts";
 import { opRef, text } from "../../harness/core/verdicts/text.ts";
 import type { Finding } from "../../harness/core/verdicts/verdict.ts";
@@ -55,7 +56,7 @@ export function indexChecker({ mayLag }: { readonly mayLag: boolean }): Checker 
       const details = { ...figures, models, ...broken };
       const result = verdictOn(findings, why, { details }, namedReason(findings));
       if (result.valid !== true || staleFinds === 0) return result;
-      const reason = `${staleFinds} of ${finds.length} finds were stale. The index lagged by a median of ${medianLagMs} ms, and by up to ${maxLagMs} ms.`;
+      const reason = `${staleFinds} of ${plural(finds.length, "find")} ${staleFinds === 1 ? "was" : "were"} stale. The index lagged by a median of ${medianLagMs} ms, and by up to ${maxLagMs} ms.`;
       return { ...result, reason };
     },
   };

@@ -35,7 +35,21 @@ interface Task {
 interface Fault {
   readonly op: Op;
   readonly description: string;
+  /** Whether to name the fault only if there is no other. */
+  readonly isUnlikely?: boolean;
 }
+
+/** The faults that cut a task off in the middle. */
+const INTERRUPTING = [
+  "kill",
+  "terminate",
+  "power-loss",
+  "crash-point",
+  "pause",
+  "freeze",
+  "partition",
+  "reset",
+];
 
 const MOST_FAULTS_NAMED = 3;
 
@@ -162,9 +176,16 @@ function faultsBetween(task: Task, history: History, from: number, to: number): 
     if (record.outcome !== "installed" || op.index > to) return [];
     const heal = records.slice(at + 1).find((it) => it.record.fault === record.fault);
     const description = `${record.fault} (${record.description})`;
-    return (heal?.op.index ?? Infinity) < from ? [] : [{ op, description }];
+    return (heal?.op.index ?? Infinity) < from
+      ? []
+      : [{ op, description, isUnlikely: !INTERRUPTING.includes(record.fault) }];
   });
-  return [...task.mockFaults.filter(({ op }) => op.index >= from && op.index < to), ...injected]
+  const all = [
+    ...task.mockFaults.filter(({ op }) => op.index >= from && op.index < to),
+    ...injected,
+  ];
+  const likely = all.filter(({ isUnlikely }) => !isUnlikely);
+  return (likely.length > 0 ? likely : all)
     .toSorted((a, b) => a.op.index - b.op.index)
     .slice(0, MOST_FAULTS_NAMED);
 }

@@ -4,6 +4,7 @@ import { faultWindows } from "../../harness/core/faults/faults.ts";
 import { mockCalls } from "../../harness/core/history/mock-calls.ts";
 import { type Completion, errorName } from "../../harness/core/history/op.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
+import { plural } from "../../harness/core/values/plural.ts";
 import { clockSpreadMs, poll, runningTest } from "../waiting.ts";
 import type { RunningTest, WorkloadOptions } from "../workload.ts";
 import { acceptedTasks, type Delivery, SETTLE, type Settlement } from "./checker.ts";
@@ -66,7 +67,7 @@ async function settle(
       settings.delivery === "exactly-once" && new Set(seen.effects).size < seen.effects.length;
     const idleMs = waitedMs - progressAtMs;
     if (!isDecided && missing > 0 && idleMs < withinMs)
-      return `${missing} of ${accepted.length} tasks`;
+      return `${missing} of ${plural(accepted.length, "task")}`;
     if (!isDecided && missing === 0 && idleMs < watchMs) return "late duplicates";
     const value: Settlement = {
       // The history already has the calls of a mock.

@@ -1,3 +1,4 @@
+import { noneOf, plural } from "../../core/values/plural.ts";
 import { opRef, text } from "../../core/verdicts/text.ts";
 import type { Finding } from "../../core/verdicts/verdict.ts";
 import { MOST_FINDINGS } from "../findings.ts";
@@ -79,7 +80,7 @@ function loss(
   newest: RegisterOp,
 ): Finding {
   const writer = history.ops[newest.reads ?? INITIAL];
-  const others = count > 1 ? ` (and ${count - 1} other writes before it)` : "";
+  const others = count > 1 ? ` (and ${plural(count - 1, "other write")} before it)` : "";
   return findingOf(
     history,
     "lost-write",
@@ -89,7 +90,7 @@ function loss(
         ? "the key was initially unwritten"
         : text`${describeOp(history, writer)}, which returned (${opRef(writer.returnLine)})`,
       text`then ${describeOp(history, lost)}, which was acknowledged (${opRef(lost.returnLine)})${others}`,
-      text`but none of the ${reads.length} reads after the system had settled returned that write or a later one; at best, ${describeOp(history, newest)}`,
+      text`but ${noneOf(reads.length, "read")} after the system had settled returned that write or a later one; at best, ${describeOp(history, newest)}`,
     ],
   );
 }

@@ -1,6 +1,7 @@
 import type { History } from "../../core/history/history.ts";
 import { errorName } from "../../core/history/op.ts";
 import { canonicalJson, type Json, type JsonObject } from "../../core/values/json.ts";
+import { plural } from "../../core/values/plural.ts";
 import { renderText } from "../../core/verdicts/render.ts";
 import { opRef, text } from "../../core/verdicts/text.ts";
 import type { Checker } from "../checker.ts";
@@ -41,7 +42,7 @@ export function exceptions(): Checker {
       return {
         valid: "unknown",
         reason: renderText(
-          text`The client crashed in ${count} operations, first in '${first.f}' (${opRef(first.firstIndex)}): ${canonicalJson(first.example)}.`,
+          text`The client crashed in ${plural(count, "operation")}, first in '${first.f}' (${opRef(first.firstIndex)}): ${canonicalJson(first.example)}.`,
           history,
         ),
         details,

@@ -3,7 +3,6 @@ import { faultCover } from "../../core/faults/fault-cover.ts";
 import {
   type FaultAim,
   type FaultWindow,
-  failovers,
   faultRecords,
   faultWindows,
 } from "../../core/faults/faults.ts";
@@ -76,20 +75,6 @@ const TRIGGER_TEXTS: Readonly<Record<string, readonly [event: string, hint: stri
   "rare-log": ["a rare log line", "Add another fault, or raise the nodes' log level."],
 };
 
-/** One entry if the run had faults and a leader, but no other node was seen to take over. */
-export function missingFailover(history: History, hasLeaders: boolean): readonly NotTested[] {
-  const attempts = failovers(history);
-  if (attempts.some(({ to }) => to !== null) || faultWindows(history).length === 0) return [];
-  const kind = "no-failover";
-  if (attempts.length === 0) {
-    const message = "No failover happened: no fault was seen to take out the leader.";
-    return hasLeaders ? [{ kind, message, hint: "Add --faults partition:target=leader." }] : [];
-  }
-  const seconds = Math.max(...attempts.map(({ afterMs }) => afterMs)) / 1_000;
-  const message = `No failover happened: the leader was out for up to ${seconds.toFixed(1)} s, and no other node took over.`;
-  return [{ kind, message, hint: "Raise --time-limit or --failover-timeout." }];
-}
-
 function startsOf(fault: string, history: History): readonly FaultEvent[] {
   return faultEvents(history).filter((event) => event.fault === fault && event.phase === "start");
 }
@@ -98,7 +83,7 @@ function neverInjected(fault: string, starts: readonly FaultEvent[]): NotTested 
   const kind = "fault-not-injected";
   if (starts.length === 0) {
     const message = `The fault '${displayFaultName(fault)}' was requested, but never started.`;
-    return { kind, fault, message, hint: "Raise --time-limit, or choose fewer faults." };
+    return { kind, fault, message, hint: "Raise --time-limit, or lower --fault-interval." };
   }
   const why = new Set(starts.map(({ outcome, description }) => `${outcome}: ${description}`));
   const message = `The fault '${displayFaultName(fault)}' was never verified to be active: ${[...why].join("; ")}.`;

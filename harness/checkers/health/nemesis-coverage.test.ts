@@ -94,20 +94,22 @@ test("a partition is tested only if it dropped some of the system's traffic", as
 });
 
 test("a missing failover is listed, and does not change the result", async () => {
-  const listed = async (hasLeaders: boolean, ...successors: readonly (string | null)[]) => {
+  const listed = async (leader, ...successors: readonly (string | null)[]) => {
     const stops = successors.map((to) => ({
       atMs: 250,
       nemesis: { fault: "partition", outcome: "healed", failover: { from: "n1", to, afterMs: 9 } },
     }));
-    const checker = nemesisCoverage({ requested: ["partition"], hasLeaders });
+    const checker = nemesisCoverage({ requested: ["partition"], leadership: { leader } });
     const { notTested = [], valid } = await checker.check(historyOf([...GOOD, ...stops]), BUDGET);
     expect(valid).toBe(true);
     return notTested.map(({ kind }) => kind);
   };
-  expect(await listed(true)).toEqual(["no-failover"]);
-  expect(await listed(false, null)).toEqual(["no-failover"]);
-  expect(await listed(true, null, "n2")).toEqual([]);
-  expect(await listed(false)).toEqual([]);
+  expect(await listed("reported")).toEqual(["no-failover"]);
+  expect(await listed("observed", null)).toEqual(["no-failover"]);
+  expect(await listed("reported", null, "n2")).toEqual([]);
+  expect(await listed("observed")).toEqual([]);
+  expect(await listed("unreported")).toEqual(["no-failover"]);
+  expect(await listed("sole", null)).toEqual([]);
 });
 
 test("a fault injected by hand is listed if no operation ran during it", async () => {

@@ -12,13 +12,8 @@ import type { History } from "../../core/history/history.ts";
 import type { JsonObject } from "../../core/values/json.ts";
 import type { FaultCounts } from "../../core/verdicts/verdict-document.ts";
 import type { Checker } from "../checker.ts";
-import {
-  failedInjections,
-  incompleteFaults,
-  missingFailover,
-  unfiredTriggers,
-  whyUntested,
-} from "./fault-gaps.ts";
+import { failedInjections, incompleteFaults, unfiredTriggers, whyUntested } from "./fault-gaps.ts";
+import { type Leadership, missingFailover } from "./missing-failover.ts";
 import { type FaultEvent, faultEvents } from "./nemesis-coverage-events.ts";
 
 export interface CoverageOptions {
@@ -37,8 +32,8 @@ export interface CoverageOptions {
   readonly mayBeSilent?: boolean;
   /** Whether to list what was not tested. A hunt has no use for the lists of its runs. Default: true. */
   readonly listsGaps?: boolean;
-  /** Whether the system is known to name its leader, so that a run without a failover lacks one. Default: false. */
-  readonly hasLeaders?: boolean;
+  /** Whether a run without a failover lacks one. Default: only if a fault took out a leader. */
+  readonly leadership?: Leadership;
 }
 
 /**
@@ -47,7 +42,7 @@ export interface CoverageOptions {
  */
 export function nemesisCoverage(options: CoverageOptions): Checker {
   const {
-    hasLeaders = false,
+    leadership = { leader: "observed" },
     listsGaps = true,
     mayStay = false,
     optional = [],
@@ -81,7 +76,7 @@ export function nemesisCoverage(options: CoverageOptions): Checker {
       );
       const notTested = listsGaps
         ? [
-            ...missingFailover(history, hasLeaders),
+            ...missingFailover(history, leadership),
             ...untested,
             ...unfired.filter((it) => !untested.includes(it)),
             ...others.flatMap(

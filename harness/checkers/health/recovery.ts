@@ -5,6 +5,7 @@ import { overloadIn } from "../../core/history/notes.ts";
 import { wasExecuted } from "../../core/history/operation-types.ts";
 import { NS_PER_MS, NS_PER_S } from "../../core/ids.ts";
 import { OVERLOAD_DEFAULTS } from "../../core/plans/overload.ts";
+import { plural } from "../../core/values/plural.ts";
 import type { NotTested } from "../../core/verdicts/not-tested.ts";
 import { renderFinding } from "../../core/verdicts/render.ts";
 import { opRef, text } from "../../core/verdicts/text.ts";
@@ -59,7 +60,7 @@ export function recovery(options: RecoveryOptions = {}): Checker {
         const count = phases[name].operations.length;
         if (count < MIN_OPERATIONS)
           return unknown(
-            `Only ${count} operations were invoked ${name} the ${triggerOf(history)}, too few to measure throughput. Raise the rate, the number of clients or the time limit.`,
+            `Only ${plural(count, "operation was", "operations were")} invoked ${name} the ${triggerOf(history)}, too few to measure throughput. Raise the rate, the number of clients or the time limit.`,
           );
       }
       const [before, after] = [loadOf(phases.before), loadOf(phases.after)];

@@ -1,4 +1,5 @@
 import { beforeFinalReads } from "../../core/history/final-phase.ts";
+import { plural } from "../../core/values/plural.ts";
 import type { Checker } from "../checker.ts";
 import { countOutcomes } from "./stats.ts";
 
@@ -17,7 +18,7 @@ export function servedShare(least: number): Checker {
       const details = { least, share: ok / invoked };
       if (ok >= least * invoked) return { valid: true, details };
       const required = least === 1 ? "all of them" : `${100 * least}%`;
-      const reason = `${ok} of ${invoked} operations succeeded, but ${required} must succeed.`;
+      const reason = `${ok} of ${plural(invoked, "operation")} succeeded, but ${required} must succeed.`;
       const { columns } = history;
       const missed = history.operationAt(columns.find((row) => columns.outcome(row) !== "ok"));
       const ops = [missed.invoke, missed.completion].flatMap((op) => op?.index ?? []);

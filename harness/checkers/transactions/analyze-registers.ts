@@ -1,4 +1,5 @@
 import type { Json } from "../../core/values/json.ts";
+import { plural } from "../../core/values/plural.ts";
 import type { Analysis } from "./analysis.ts";
 import { findCyclicVersions } from "./anomalies/cyclic-versions.ts";
 import { findLostUpdates } from "./anomalies/lost-updates.ts";
@@ -66,7 +67,7 @@ function whyInconclusive(
 ): string | null {
   const { duplicateWrites, keys } = history;
   if (duplicateWrites.length > 0)
-    return `${duplicateWrites.length} values were written twice, so a read does not show which write it saw.`;
+    return `${plural(duplicateWrites.length, "value was", "values were")} written twice, so a read does not show which write it saw.`;
   const crowded = new Set([...crowdedVersions].map((vertex) => keyOfVertex(history, vertex)));
   return crowdDoubt([...crowded].map((key) => showJson(keys[key] ?? null)));
 }

@@ -122,7 +122,7 @@ describe("rwRegister", () => {
     const twice = [txn(0, "w x 1"), txn(1, "w x 1"), txn(2, "r x 1")];
     expect(await check({}, ...twice)).toMatchObject({
       valid: "unknown",
-      reason: expect.stringContaining("1 values were written twice"),
+      reason: expect.stringContaining("1 value was written twice"),
     });
     expect(await check({}, txn(0, "w x 1").slice(0, 1))).toMatchObject({ valid: "unknown" });
   });

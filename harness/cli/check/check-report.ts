@@ -1,4 +1,5 @@
 import { skippedItemText } from "../../core/history/skipped.ts";
+import { plural } from "../../core/values/plural.ts";
 import { type Ladder, ladderIn } from "../../core/verdicts/ladder.ts";
 import type { CheckerResult, Finding } from "../../core/verdicts/verdict.ts";
 import { asJson } from "../../report/text/as-json.ts";
@@ -43,7 +44,7 @@ function asText(found: HistoryReport, checker: string, result: CheckerResult): s
   const strongest =
     isMeasured && ladder !== null ? `, strongest satisfied: ${strongestText(ladder)}` : "";
   const lines = [
-    `${isMeasured ? "MEASURED" : HEADLINES[String(result.valid)]}  ${operationCount} operations${strongest}`,
+    `${isMeasured ? "MEASURED" : HEADLINES[String(result.valid)]}  ${plural(operationCount, "operation")}${strongest}`,
     `${checker}: ${reason}`,
     ...(result.measurements ?? []).map(({ name, text }) => `  ${name}: ${text}`),
     ...(chosen === null ? [] : [chosenText(chosen)]),

@@ -89,9 +89,7 @@ describe("check --checker ladder", () => {
 
 test("check --checker staleness reports measurements without a verdict", async () => {
   const { exitCode, stdout } = await check(historyOf(STALE), "--checker", "staleness");
-  expect(stdout).toMatch(
-    /^MEASURED {2}3 operations\nstaleness: 1 of 1 reads were definitely stale/,
-  );
+  expect(stdout).toMatch(/^MEASURED {2}3 operations\nstaleness: 1 of 1 read was definitely stale/);
   expect(exitCode).toBe(0);
 });
 

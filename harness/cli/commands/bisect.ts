@@ -1,3 +1,4 @@
+import { plural } from "../../core/values/plural.ts";
 import { flagsOf } from "../../options/parse-options.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { BISECT_FLAGS } from "../../suite/bisect/bisect-flags.ts";
@@ -32,5 +33,5 @@ function bisectText({ confidence, repeats, suspects }: Bisected): string {
     bad.length === 1
       ? `${bad[0]} is the first bad commit`
       : `one of these is the first bad commit (some were skipped):\n  ${bad.join("\n  ")}\n`;
-  return `${first}; ${good} is good. Confidence ${percent}, with up to ${repeats} runs per commit.\n`;
+  return `${first}; ${good} is good. Confidence ${percent}, with up to ${plural(repeats, "run")} per commit.\n`;
 }

@@ -4,6 +4,7 @@ import { type HealReport, healDaemon } from "../../cluster/docker/sweep.ts";
 import { healNamespaces, healPods } from "../../cluster/kubernetes/heal.ts";
 import { connectKubectl } from "../../cluster/kubernetes/kubectl.ts";
 import { UsageError } from "../../core/errors.ts";
+import { plural } from "../../core/values/plural.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import type { Command } from "../command.ts";
 import { print } from "../output.ts";
@@ -85,11 +86,11 @@ async function healKubernetes(argv: Readonly<Record<string, unknown>>): Promise<
 function asText(healed: HealReport, images: readonly string[]): string {
   const { runs, spared, containers, networks, volumes, problems } = healed;
   const lines = [
-    `Removed ${runs.length} runs: ${containers} containers, ${networks} networks, ${volumes} volumes.`,
+    `Removed ${plural(runs.length, "run")}: ${plural(containers, "container")}, ${plural(networks, "network")}, ${plural(volumes, "volume")}.`,
     ...(images.length > 0 ? [`Removed images: ${images.join(", ")}.`] : []),
     ...(spared.length > 0
       ? [
-          `Kept ${spared.length} runs that are still in progress or belong to another machine (--all removes them).`,
+          `Kept ${plural(spared.length, "run that is", "runs that are")} still in progress or from another machine (--all removes them).`,
         ]
       : []),
     ...problems.map((problem) => `Not removed: ${problem}`),

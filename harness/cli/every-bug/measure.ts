@@ -1,5 +1,6 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
+import { plural } from "../../core/values/plural.ts";
 import { untilQuiet } from "../../hunt/detection/quiet-machine.ts";
 import { ratesOf } from "../../hunt/detection/rates.ts";
 import { detectionTable } from "../../hunt/detection/table.ts";
@@ -75,7 +76,8 @@ export async function measureDetection(
   const order = bugs.map(({ name }) => name);
   const rates = ratesOf(trials.toSorted((a, b) => order.indexOf(a.bug) - order.indexOf(b.bug)));
   print(flags.json ? asJson(rates) : detectionTable(rates));
-  if (queue.length > 0) printStatus(`${queue.length} runs remain. Use --resume to continue.`);
+  if (queue.length > 0)
+    printStatus(`${plural(queue.length, "run remains", "runs remain")}. Use --resume to continue.`);
   return interrupts.signal.aborted ? 130 : 0;
 }
 

@@ -1,3 +1,4 @@
+import { plural } from "../../core/values/plural.ts";
 import type { HuntResult } from "../../hunt/hunt.ts";
 import type { SavedViolation } from "../../hunt/hunt-report.ts";
 import { asJson } from "../../report/text/as-json.ts";
@@ -77,7 +78,16 @@ function cellsOf({ bug, result, catches }: BugRow): readonly (string | number)[]
   const [found] = catches;
   const { tally, elapsedMs } = result;
   if (found === undefined)
-    return [`\`${bug}\``, "none", `${tally.seeds} seeds`, inSeconds(tally.cpuMs), "", "", "", ""];
+    return [
+      `\`${bug}\``,
+      "none",
+      plural(tally.seeds, "seed"),
+      inSeconds(tally.cpuMs),
+      "",
+      "",
+      "",
+      "",
+    ];
   const { run, shrunk } = found;
   const left =
     shrunk?.kind === "shrunk"

@@ -43,7 +43,7 @@ test("a predicted violation that did not occur is unknown, and a violated claim 
   );
   const broken = rowOf([{ linearizable: false }], false);
   expect(matchesPrediction(broken)).toBe(false);
-  expect(configurationTable([broken])).toContain("R=W=1: 1 runs violated a claimed model");
+  expect(configurationTable([broken])).toContain("R=W=1: 1 run violated a claimed model");
 });
 
 test("violating and UNKNOWN runs are listed so that they can be repeated", () => {

@@ -1,5 +1,6 @@
 import { weakerThan } from "../../checkers/consistency/ladder/lattice.ts";
 import { modelsImpliedBy } from "../../checkers/transactions/models.ts";
+import { plural } from "../../core/values/plural.ts";
 import {
   type ClaimedModel,
   type ConsistencyModel,
@@ -76,7 +77,7 @@ function differences(row: ConfigurationRow): readonly string[] {
   const violations = claimViolations(row);
   const broken = (model: string): number => tally.models.get(model)?.broken ?? 0;
   return [
-    ...(violations > 0 ? [`${name}: ${violations} runs violated a claimed model`] : []),
+    ...(violations > 0 ? [`${name}: ${plural(violations, "run")} violated a claimed model`] : []),
     ...(violations > 0
       ? finds.map(({ fingerprint, plan }) => `${fingerprint}: ${plan.reproduce}`)
       : []),

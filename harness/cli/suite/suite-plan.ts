@@ -1,4 +1,5 @@
 import { STORED_RUN_NAME } from "../../api/compat/old-suite-keys.ts";
+import { plural } from "../../core/values/plural.ts";
 import { jobCommand } from "../../suite/job-command.ts";
 import type { Task } from "../../suite/order.ts";
 
@@ -58,9 +59,11 @@ export function plannedText(planned: PlannedSuiteRun): string {
   );
   const left = tasks.length - fit.size;
   return [
-    `${suite}, run ${runName}: ${tasks.length} jobs, about ${Math.round(totalMs / 1_000)} s of work, ${jobs} at a time, budget ${budgetMs / 1_000} s`,
+    `${suite}, run ${runName}: ${plural(tasks.length, "job")}, about ${Math.round(totalMs / 1_000)} s of work, ${jobs} at a time, budget ${budgetMs / 1_000} s`,
     ...rows,
-    left === 0 ? "All jobs fit into the budget." : `${left} jobs (-) will not fit into the budget.`,
+    left === 0
+      ? "All jobs fit into the budget."
+      : `${plural(left, "job")} (-) will not fit into the budget.`,
     "",
   ].join("\n");
 }

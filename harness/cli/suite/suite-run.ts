@@ -2,6 +2,7 @@ import { existsSync, statSync } from "node:fs";
 import { withStoredKeys } from "../../api/compat/old-suite-keys.ts";
 import { assertNever } from "../../core/assert.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
+import { plural } from "../../core/values/plural.ts";
 import { appendTo } from "../../history/files.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { prepareDaemon } from "../../run/drivers/docker.ts";
@@ -80,8 +81,10 @@ async function runJobs(
   const finished = readResultsLog(folder.log).filter(
     (line) => line.runName === runName && tasks.some(({ id }) => id === line.task),
   );
-  const resumed = isResumed ? `, resuming after ${finished.length} finished jobs` : "";
-  printStatus(`${plan.suite}, run ${runName}: ${tasks.length} jobs, ${jobs} at a time${resumed}`);
+  const resumed = isResumed ? `, resuming after ${plural(finished.length, "finished job")}` : "";
+  printStatus(
+    `${plan.suite}, run ${runName}: ${plural(tasks.length, "job")}, ${jobs} at a time${resumed}`,
+  );
   let count = finished.length;
   await runSuiteTasks({
     suite: plan.suite,

@@ -39,7 +39,7 @@ test("the routes around a Compose partition are listed once, and do not change t
   const { notTested, valid } = await coverage(cluster, "partition");
   expect(valid).toBe(true);
   expect(notTested.map(({ message }) => message)).toEqual([
-    expect.stringContaining("through the published ports of n2 was not blocked"),
+    expect.stringContaining("through the published ports of n2, if there is any"),
     expect.stringContaining("containers that are not nodes (proxy-1)"),
   ]);
 });

@@ -8,7 +8,8 @@
  * - `fault-incomplete`: the driver could not apply the fault to some nodes or to some of their traffic.
  * - `no-traffic-dropped`: partitions dropped none of the system's own traffic.
  * - `no-operations`: clients did not use the system during the fault.
- * - `no-failover`: no other node took over while the leader was faulty.
+ * - `few-successes`: the system served almost no requests.
+ * - `no-failover`: no other node took over while the leader was faulty, or the leader is unknown.
  * - `recovery`: the run ended too soon after the last heal to show recovery.
  * - `final-reads`: some final reads never succeeded.
  * - `time-limit`: the run stopped early because memory ran short.
@@ -25,6 +26,7 @@ export type NotTestedKind =
   | "fault-incomplete"
   | "no-traffic-dropped"
   | "no-operations"
+  | "few-successes"
   | "no-failover"
   | "recovery"
   | "final-reads"

@@ -30,7 +30,9 @@ export function replayable(
     ...others,
     ...(hasServers && plannedEngines(system, recorded.settings, isExact ? engines : null)),
   };
-  if (isExact) return { plan, remarks: versionChanges(recorded, plan) };
+  // The faults that the recorded run skipped say nothing about its replay.
+  if (isExact)
+    return { plan: { ...plan, leftOutFaults: [] }, remarks: versionChanges(recorded, plan) };
   const remarks: string[] = [];
   if (plan.schedule === null && history === null)
     remarks.push(

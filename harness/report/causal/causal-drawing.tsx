@@ -1,4 +1,5 @@
 import type { Trace, TraceEvent } from "../../core/history/trace.ts";
+import { countOf } from "../text/numbers.ts";
 import { oneLine } from "../text/visible.ts";
 import { type CausalFrame, causalFrame } from "./causal-frame.ts";
 import { ClientLane } from "./client-lane.tsx";
@@ -27,7 +28,7 @@ export function CausalDrawing({ trace, names, maxColumns, marked = NONE }: Causa
   const frame = causalFrame(trace, maxColumns);
   const byId = eventsById(trace);
   const height = frame.bottom + AXIS_HEIGHT;
-  const label = `${frame.nodes.length} nodes and ${frame.clients.length} clients over ${frame.columns.length} events. The event log below has the same data.`;
+  const label = `${countOf(frame.nodes.length, "node")} and ${countOf(frame.clients.length, "client")} over ${countOf(frame.columns.length, "event")}. The event log below has the same data.`;
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: scrollable regions must be keyboard-accessible
     <section class="drawing causal" tabIndex={0} aria-label="Lamport diagram">

@@ -1,7 +1,7 @@
 import type { Plan } from "../../core/plans/plan.ts";
 
 export interface NodeGroup {
-  /** Null if the system has no named roles, and for nodes that belong to none. */
+  /** Null if the system has no named roles, and for mocks, which belong to none. */
   readonly role: string | null;
   readonly nodes: readonly string[];
 }
@@ -20,6 +20,6 @@ export function nodeGroups(roles: Plan["roles"], nodes: readonly string[]): read
 export function rolesText(plan: Plan | null): string | null {
   if (plan?.roles === undefined) return null;
   return nodeGroups(plan.roles, plan.nodes)
-    .map(({ nodes, role }) => `${role ?? "other"}: ${nodes.join(", ")}`)
+    .map(({ nodes, role }) => `${role ?? "mock"}: ${nodes.join(", ")}`)
     .join(" · ");
 }

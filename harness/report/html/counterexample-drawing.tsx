@@ -3,6 +3,7 @@ import type { Operation } from "../../core/history/history.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { Placement } from "../../core/verdicts/verdict.ts";
 import { letterOf } from "../text/letters.ts";
+import { countOf } from "../text/numbers.ts";
 import { callText, resultText, whereText } from "../text/operations.ts";
 import { PlacementDrawing } from "./placement-drawing.tsx";
 import { OperationBar } from "./svg/operation-bar.tsx";
@@ -52,7 +53,7 @@ function Drawing({ operations, windows, placement, isNarrow = false }: DrawingPr
   const gutter = isNarrow ? NARROW_GUTTER : Math.min(MAX_GUTTER, Math.max(MIN_GUTTER, wanted));
   return (
     <TimeFrame
-      label={`Timeline of the ${operations.length} operations in this counterexample. The table below has the same data.`}
+      label={`Timeline of the ${countOf(operations.length, "operation")} in this counterexample. The table below has the same data.`}
       fromNs={fromNs}
       toNs={toNs}
       windows={windows}

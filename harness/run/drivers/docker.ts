@@ -13,6 +13,7 @@ import { capabilitiesOf } from "../../cluster/fault-table.ts";
 import { inImages } from "../../cluster/server/in-images.ts";
 import { assert } from "../../core/assert.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { plural } from "../../core/values/plural.ts";
 import type { System } from "../../system/system.ts";
 import { clusterOptionsOf } from "./cluster-options.ts";
 import type { Driver } from "./driver.ts";
@@ -60,7 +61,8 @@ export async function prepareDaemon(
 ): Promise<ImageNames & { readonly daemon: Daemon }> {
   const daemon = await connectDaemon();
   const swept = await sweepDeadRuns(daemon);
-  if (swept.runs.length > 0) printStatus(`Cleaned up after ${swept.runs.length} crashed runs.`);
+  if (swept.runs.length > 0)
+    printStatus(`Cleaned up after ${plural(swept.runs.length, "crashed run")}.`);
   return { daemon, ...(await ensureImages({ daemon, onProgress: printStatus })) };
 }
 

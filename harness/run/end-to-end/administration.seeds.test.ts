@@ -58,16 +58,14 @@ test("a schedule repeats the same admin operations in the same order", async () 
     );
 });
 
-test("`all` includes admin operations if the system supports them, and otherwise gives the reason", () => {
+test("`all` includes admin operations if the system supports them, and otherwise does not mention them", () => {
   const flags = (more: object) =>
     parseRunFlags({ ...RUN_DEFAULTS, json: false, nemesis: "all", ...more });
   const raft = builtInPlan(flags({ system: "raft-kv" }), 1, new Date(0), SIM_CAPABILITIES);
   expect(raft.faults).toEqual(expect.arrayContaining(ADMIN_FAULTS.split(",")));
   const binary = builtInPlan(flags({ bin: "./node.py" }), 1, new Date(0), SIM_CAPABILITIES);
-  expect(binary.leftOutFaults).toContainEqual({
-    fault: "membership",
-    why: expect.stringMatching(/admin/),
-  });
+  const mentioned = [...binary.faults, ...binary.leftOutFaults.map(({ fault }) => fault)];
+  expect(mentioned).not.toContain("membership");
   const byName = flags({ bin: "./node.py", nemesis: "hand-over" });
   expect(() => builtInPlan(byName, 1, new Date(0), SIM_CAPABILITIES)).toThrow(UsageError);
 });

@@ -1,13 +1,19 @@
 import type { Capabilities } from "../../cluster/cluster.ts";
 import { INSTALLED } from "../../cluster/server/versions.ts";
 import { UsageError } from "../../core/errors.ts";
-import { FAULT_NAMES, type FaultName } from "../../core/faults/faults.ts";
+import {
+  ADMINISTRATIVE_FAULTS,
+  FAULT_NAMES,
+  type FaultName,
+  serverDiskFaults,
+} from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { checkAim } from "../../nemesis/aim/aim.ts";
 import { isAimed, parseFaultList, storedFaultList } from "../../nemesis/aim/fault-list.ts";
 import { FAULTS, hasTrait } from "../../nemesis/faults/registry.ts";
 import { DEFAULT_FAULTS, parseFaults, withAdministration } from "../../nemesis/packages.ts";
+import { whyNotAdministrable } from "../../nemesis/parse-faults.ts";
 import { isBuiltIn } from "../../system/registry.ts";
 import type { System } from "../../system/system.ts";
 import { traitsOf } from "../drivers/node-traits.ts";
@@ -48,6 +54,8 @@ export function faultsOf(
       : parseFaults(flags.faults, { capabilities: able, tolerated });
   const isByName = flags.faults !== undefined && flags.faults.trim() !== "all";
   const { faults, skipped } = withoutLinks(parsed, nodes, system);
+  const couldApply = (fault: FaultName): boolean =>
+    tolerated.includes(fault) && !isPointless(fault, system, { nodes, settings });
   const beyondClaim = faults.filter((fault) => !tolerated.includes(fault));
   if (flags.unboundedCorruption && !faults.some((fault) => hasTrait(fault, "unbounded")))
     throw nothingUnbounded();
@@ -59,11 +67,30 @@ export function faultsOf(
   return {
     faults,
     ...(aimedFaults.length > 0 && { aimedFaults }),
-    leftOutFaults: skipped,
+    leftOutFaults: isByName ? skipped : skipped.filter(({ fault }) => couldApply(fault)),
     ...(isByName || faults.length === 0 ? {} : { optionalFaults: faults }),
     ...(beyondClaim.length > 0 ? { faultsBeyondClaim: beyondClaim } : {}),
     ...(flags.unboundedCorruption ? { unboundedDamage: true } : {}),
   };
+}
+
+/** Whether the system has no use for a fault on any machine or driver, so that it is not listed as skipped. */
+function isPointless(
+  fault: FaultName,
+  system: System,
+  { nodes, settings }: Pick<Plan, "nodes" | "settings">,
+): boolean {
+  const { administration, hasByzantineNode, hasLinksAlone, isOpaque } = traitsOf(system);
+  // Where they are missing, `partition` and `pause` have the same effect.
+  if (fault === "clog" || fault === "freeze") return true;
+  if (fault === "byzantine") return !hasByzantineNode;
+  if (fault === "upgrade") return settings.upgrade === undefined;
+  if (fault in serverDiskFaults(null)) return !isOpaque;
+  if (hasTrait(fault, "needsLinks")) return nodes.length === 1 && !hasLinksAlone;
+  return (
+    ADMINISTRATIVE_FAULTS.some((it) => it === fault) &&
+    whyNotAdministrable(fault, administration) !== null
+  );
 }
 
 /** The entries of each fault that is aimed at least once. @throws UsageError if an aim does not fit the system. */
@@ -152,7 +179,7 @@ function defaultFaults(
     faults: wanted.filter((fault) => capabilities[fault] === null),
     skipped: wanted.flatMap((fault) => {
       const why = capabilities[fault];
-      return why === null || why === NO_BYZANTINE_NODE ? [] : [{ fault, why }];
+      return why === null ? [] : [{ fault, why }];
     }),
   };
 }

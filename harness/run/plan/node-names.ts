@@ -6,6 +6,7 @@ import { UsageError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { MOST } from "../../core/plans/limits.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { plural } from "../../core/values/plural.ts";
 import type { System } from "../../system/system.ts";
 import { traitsOf } from "../drivers/node-traits.ts";
 import { hasEngines } from "../drivers/sim-engines.ts";
@@ -40,7 +41,7 @@ export function layoutOf(
   const roles = nodesByRole(Object.fromEntries(counted), settings);
   const nodes = Object.values(roles).flat();
   if (nodes.length > MOST.nodes)
-    throw new UsageError(`The roles of ${system.name} have ${nodes.length} nodes`, {
+    throw new UsageError(`The roles of ${system.name} have ${plural(nodes.length, "node")}`, {
       hint: `The maximum is ${MOST.nodes}. Lower a role's count.`,
     });
   if (flags.nodes === undefined && (flags.nodeCount ?? nodes.length) === nodes.length)
@@ -113,7 +114,7 @@ function existingNodes(
       ? existing.services
       : existing.addresses.map((_, position) => `n${1 + position}`);
   if (nodeCount === undefined || nodeCount <= all.length) return all.slice(0, nodeCount);
-  throw new UsageError(`--node-count ${nodeCount}: ${name} has ${all.length} nodes`, {
+  throw new UsageError(`--node-count ${nodeCount}: ${name} has ${plural(all.length, "node")}`, {
     hint: "Faultline cannot add nodes to an existing cluster. Lower --node-count.",
   });
 }

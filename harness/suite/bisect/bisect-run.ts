@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { HarnessError, UsageError } from "../../core/errors.ts";
 import { unknownName } from "../../core/unknown-name.ts";
+import { plural } from "../../core/values/plural.ts";
 import type { ResultLine } from "../results-log.ts";
 import { readResultsLog } from "../results-log.ts";
 import { SuiteFolder } from "../suite-folder.ts";
@@ -35,7 +36,7 @@ export async function bisectJob(
   const commits = await commitsBetween(flags);
   const steps = Math.ceil(Math.log2(commits.length));
   printStatus(
-    `${commits.length - 2} commits between, about ${steps} steps of up to ${repeats} runs each`,
+    `${plural(commits.length - 2, "commit")} between, about ${plural(steps, "step")} of up to ${plural(repeats, "run")} each`,
   );
   printStatus(`  ${command}`);
   const test = async (commit: string): Promise<StepOutcome> => {

@@ -1,3 +1,4 @@
+import { noneOf } from "../../../core/values/plural.ts";
 import type { DraftFinding } from "../../../core/verdicts/render.ts";
 import { joinText, opRef, type Text, text } from "../../../core/verdicts/text.ts";
 import { type Bounds, finalBounds, isWithin, openBounds, reachableTotals } from "./bounds.ts";
@@ -71,9 +72,7 @@ export function settledFindings(
         [...steps, text`${named(right)} returned ${right.value}`],
       ),
     ];
-  steps.push(
-    `none of the ${settled.length} reads after the settling period is within these bounds`,
-  );
+  steps.push(`${noneOf(settled.length, "read")} after the settling period is within these bounds`);
   return [finding(counter, nameOfWrongTotal(counter, first, total), wrong, steps)];
 }
 

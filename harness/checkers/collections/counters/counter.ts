@@ -1,5 +1,6 @@
 import type { History } from "../../../core/history/history.ts";
 import type { JsonObject } from "../../../core/values/json.ts";
+import { plural } from "../../../core/values/plural.ts";
 import type { ConsistencyModel } from "../../../core/verdicts/consistency.ts";
 import { type DraftFinding, renderFinding } from "../../../core/verdicts/render.ts";
 import type { Checker } from "../../checker.ts";
@@ -145,7 +146,7 @@ function whyInconclusive(
     return "No read succeeded after an acknowledged add, so nothing was tested.";
   const open = acknowledged.filter(({ isConclusive }) => !isConclusive);
   if (!needsSettledReads || open.length === 0) return null;
-  return `Cannot check ${open.length} of ${acknowledged.length} counters for lost writes: ${why}`;
+  return `Cannot check ${open.length} of ${plural(acknowledged.length, "counter")} for lost writes: ${why}`;
 }
 
 function isReadAfterAnAdd({ adds, reads }: CounterHistory): boolean {

@@ -1,4 +1,5 @@
 import { canonicalJson } from "../../../core/values/json.ts";
+import { plural } from "../../../core/values/plural.ts";
 import type { DraftFinding } from "../../../core/verdicts/render.ts";
 import { joinText, opRef, opRefs, type Text, text } from "../../../core/verdicts/text.ts";
 import type { Missing, Shortage } from "./missing-elements.ts";
@@ -110,7 +111,9 @@ function moreThanTaken(
     [...shown.flatMap(linesOfPut), ...lines, ...linesOf(drained)],
     [
       ...shown.map(acknowledgedText),
-      ...(more > 0 ? [`${more} more enqueues were acknowledged`] : []),
+      ...(more > 0
+        ? [`${plural(more, "more enqueue was", "more enqueues were")} acknowledged`]
+        : []),
       text`no dequeue returned any of these ${missing.length} elements, and indeterminate dequeues (${opRefs(lines.slice(0, MAX_LISTED))}) can have removed at most ${takers.length}`,
       foundNothing(drained),
     ],

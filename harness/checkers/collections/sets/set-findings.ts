@@ -1,4 +1,5 @@
 import { canonicalJson, type Json } from "../../../core/values/json.ts";
+import { allOf } from "../../../core/values/plural.ts";
 import type { DraftFinding } from "../../../core/verdicts/render.ts";
 import { joinText, opRef, type Text, text } from "../../../core/verdicts/text.ts";
 import type { ElementOutcome } from "./element-outcomes.ts";
@@ -79,7 +80,7 @@ export function lostElement(set: SetHistory, outcome: ElementOutcome): SetFindin
       lastPresent === null
         ? "no read ever returned it"
         : text`it was last returned by ${named(lastPresent)}`,
-      text`it is missing from all ${outcome.missedBy.length} reads after the settling period, starting with ${named(first)}`,
+      text`it is missing from ${allOf(outcome.missedBy.length, "read")} after the settling period, ${outcome.missedBy.length > 1 ? "starting with " : ""}${named(first)}`,
     ],
   );
 }

@@ -1,6 +1,7 @@
 import type { History } from "../../../core/history/history.ts";
 import { NS_PER_MS, type TimeNs } from "../../../core/ids.ts";
 import type { JsonObject } from "../../../core/values/json.ts";
+import { plural } from "../../../core/values/plural.ts";
 import type { ConsistencyModel } from "../../../core/verdicts/consistency.ts";
 import { type DraftFinding, renderFinding } from "../../../core/verdicts/render.ts";
 import type { Checker } from "../../checker.ts";
@@ -71,7 +72,7 @@ export function setFull({ claimed, settleMs = SETTLE_MS }: SetFullOptions): Chec
         return withLostWrites(result, { lost, acknowledged: Number(details.acknowledged) });
       return {
         valid: true,
-        reason: `${details.lost} of ${details.acknowledged} acknowledged writes were lost. The system does not claim no-lost-writes.`,
+        reason: `${details.lost} of ${plural(Number(details.acknowledged), "acknowledged write")} ${details.lost === 1 ? "was" : "were"} lost. The system does not claim no-lost-writes.`,
         details: { ...details, models: { "no-lost-writes": false } },
       };
     },
@@ -173,7 +174,7 @@ function whyInconclusive(
     return "No read succeeded after an acknowledged add, so nothing was tested.";
   const open = acknowledged.filter(({ isConclusive }) => !isConclusive);
   if (!needsSettledReads || open.length === 0) return null;
-  return `Cannot check ${open.length} of ${acknowledged.length} sets for lost elements: ${why}`;
+  return `Cannot check ${open.length} of ${plural(acknowledged.length, "set")} for lost elements: ${why}`;
 }
 
 function isReadAfterAnAdd({ addings, reads }: SetHistory): boolean {

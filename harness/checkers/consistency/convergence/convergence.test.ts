@@ -54,7 +54,7 @@ test("ignores reads before the system has settled, and is unknown without later 
   const early = oneByOne([0, write(1)], [1, write(2)], [0, read(1)], [1, read(2)]);
   expect(convergence(early, { healedNs: 0, settleMs: SETTLE_MS })).toMatchObject({
     holds: "unknown",
-    reason: expect.stringContaining("The final value of 1 of 1 keys is unknown"),
+    reason: expect.stringContaining("The final value of 1 of 1 key is unknown"),
   });
   expect(convergence(early, { healedNs: 4e6, settleMs: 2 }).holds).toBe("unknown");
   expect(convergence(early, { ...AT_ONCE, healedNs: Number.POSITIVE_INFINITY }).reason).toContain(

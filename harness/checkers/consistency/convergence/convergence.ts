@@ -1,3 +1,4 @@
+import { plural } from "../../../core/values/plural.ts";
 import { type Text, text } from "../../../core/verdicts/text.ts";
 import type { Finding } from "../../../core/verdicts/verdict.ts";
 import { MOST_FINDINGS } from "../../findings.ts";
@@ -45,7 +46,7 @@ export function whyUndecided(
     healedNs === Number.POSITIVE_INFINITY
       ? whyNotSettled(healedNs, settleMs)
       : `fewer than two clients read it ${settleMs} ms or more after its last write and the last heal`;
-  return `The final value of ${open} of ${keyCount} keys is unknown: ${why}.`;
+  return `The final value of ${open} of ${plural(keyCount, "key")} is unknown: ${why}.`;
 }
 
 function divergence(history: RegisterHistory, key: SettledKey): Finding | null {

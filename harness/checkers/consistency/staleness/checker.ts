@@ -1,5 +1,6 @@
 import type { History } from "../../../core/history/history.ts";
 import type { Json } from "../../../core/values/json.ts";
+import { plural } from "../../../core/values/plural.ts";
 import type { Checker } from "../../checker.ts";
 import { provenRegisters } from "../../linearizability/register-rows.ts";
 import type { NamedChecker } from "../../named-checker.ts";
@@ -57,7 +58,8 @@ function measure(history: History, initial: Json): Staleness | Ambiguous {
 
 function sentence({ ms, reads, stale, versions }: Omit<Staleness, "worst">): string {
   if (reads === 0) return "No read to measure.";
-  if (stale === 0) return `None of ${reads} reads is known to be stale.`;
+  if (stale === 0)
+    return `${reads === 1 ? "No read" : `None of ${reads} reads`} is known to be stale.`;
   const late = `by up to ${versions?.max} versions (p95: ${versions?.p95}) and ${msText(ms?.max)} ms (p95: ${msText(ms?.p95)})`;
-  return `${stale} of ${reads} reads were definitely stale, ${late}.`;
+  return `${stale} of ${plural(reads, "read was", "reads were")} definitely stale, ${late}.`;
 }

@@ -1,3 +1,4 @@
+import { plural } from "../../../core/values/plural.ts";
 import type { TransactionModel } from "../../../core/verdicts/consistency.ts";
 import { type Text, text } from "../../../core/verdicts/text.ts";
 import { classify } from "../cycles/classify.ts";
@@ -57,7 +58,7 @@ export function proveRefutation(
   ]);
   const notes = [
     ...(cycles.length > MOST_CASES
-      ? [`  (${cycles.length - MOST_CASES} more cycles omitted)`]
+      ? [`  (${plural(cycles.length - MOST_CASES, "more cycle")} omitted)`]
       : []),
     `  ${contradiction}`,
     ...(isSmallest

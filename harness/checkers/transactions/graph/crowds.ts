@@ -1,3 +1,5 @@
+import { plural } from "../../../core/values/plural.ts";
+
 /** A key or version with at most this many reader-writer pairs is never crowded. */
 const FEW = 10_000;
 /** Maximum total number of rw edges for the keys or versions that exceed `FEW`. */
@@ -23,6 +25,6 @@ export function crowdedAmong(
 export function crowdDoubt(keys: readonly string[]): string | null {
   const [first] = keys;
   if (first === undefined) return null;
-  const others = keys.length > 1 ? ` and ${keys.length - 1} other keys` : "";
+  const others = keys.length > 1 ? ` and ${plural(keys.length - 1, "other key")}` : "";
   return `Too many reads of ${first}${others} missed too many writes to check every pair, so anomalies may have been missed.`;
 }

@@ -107,7 +107,7 @@ describe("uncertain histories", () => {
     const { doubt, unbroken } = runOn("w x 1", "w x 1", "r x 1 | r x 0");
     expect(unbroken).toEqual(ISOLATION_LEVELS);
     expect(doubt).toBe(
-      "1 reads returned a value that several transactions wrote, so their writers are unknown",
+      "1 read returned a value that several transactions wrote, so their writers are unknown",
     );
     expect(found("w x 1", "fail w x 1", "r x 1 | r x 0")[0]).toBe("read-atomic");
   });

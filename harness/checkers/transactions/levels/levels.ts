@@ -1,4 +1,5 @@
 import type { Json } from "../../../core/values/json.ts";
+import { plural } from "../../../core/values/plural.ts";
 import type { TransactionProof } from "../../../core/verdicts/transaction-proof.ts";
 import type { Finding } from "../../../core/verdicts/verdict.ts";
 import type { TransactionHistory } from "../input/transaction-history.ts";
@@ -117,7 +118,7 @@ function tooLongFor({ readFrom, sessions, transactionCount }: Committed): string
 function whyInconclusive({ wrongShapes }: TransactionHistory, ambiguous: number): string | null {
   const [wrong] = wrongShapes;
   if (wrong !== undefined)
-    return `${wrongShapes.length} replies have the wrong shape: ${wrong.problem}`;
+    return `${plural(wrongShapes.length, "reply has", "replies have")} the wrong shape: ${wrong.problem}`;
   if (ambiguous === 0) return null;
-  return `${ambiguous} reads returned a value that several transactions wrote, so their writers are unknown`;
+  return `${plural(ambiguous, "read")} returned a value that several transactions wrote, so their writers are unknown`;
 }

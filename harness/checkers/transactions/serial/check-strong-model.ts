@@ -1,4 +1,5 @@
 import { canonicalJson, type Json } from "../../../core/values/json.ts";
+import { plural } from "../../../core/values/plural.ts";
 import type { RegisterAnalysis } from "../analyze-registers.ts";
 import type { AnomalyName } from "../anomalies/anomaly.ts";
 import { registerDependencies } from "../complete/dependencies.ts";
@@ -46,7 +47,7 @@ export function checkStrongModel(
   if (reads.ambiguous.length === 0) return { holds: true };
   return {
     holds: "unknown",
-    reason: `${reads.ambiguous.length} reads returned a value that several transactions wrote, so their writers are unknown`,
+    reason: `${plural(reads.ambiguous.length, "read")} returned a value that several transactions wrote, so their writers are unknown`,
   };
 }
 

@@ -44,7 +44,9 @@ export function openRoutesOf(
     ...(published.length > 0 ? [`the published ports of ${published.join(", ")}`] : []),
     ...(others.length > 0 ? [`containers that are not nodes (${others.join(", ")})`] : []),
   ];
-  return routes.map((route) => `any traffic between nodes through ${route} was not blocked`);
+  return routes.map(
+    (route) => `it cannot block traffic between nodes that goes through ${route}, if there is any`,
+  );
 }
 
 /** Partitions the containers of a Compose project in all their networks. */

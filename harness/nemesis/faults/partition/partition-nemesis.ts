@@ -4,6 +4,7 @@ import type { NodeId } from "../../../core/ids.ts";
 import { type Random, random, type Seed } from "../../../core/random.ts";
 import type { Clock } from "../../../core/time/clock.ts";
 import type { Json } from "../../../core/values/json.ts";
+import { plural } from "../../../core/values/plural.ts";
 import { attempt, type TargetSpec } from "../../attempt.ts";
 import {
   type EXPLICIT,
@@ -115,7 +116,7 @@ export class PartitionNemesis extends FaultNemesis<PartitionTarget, ExplicitPart
         ? describedGrudge(nodes, grudgeOf(nodes, spec.explicit))
         : await this.#generate(spec.target, start, spec.among);
     if (typeof partition === "string") return partition;
-    if (partition === null) return `${nodes.length} nodes cannot be partitioned this way`;
+    if (partition === null) return `${plural(nodes.length, "node")} cannot be partitioned this way`;
     if (!this.#separatesLiveNodes(partition))
       return `${partition.description} would not separate any two nodes that are up`;
     return partition;

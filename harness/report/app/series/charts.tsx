@@ -1,5 +1,5 @@
 import { useMemo } from "preact/hooks";
-import { countText, durationText } from "../../text/numbers.ts";
+import { countOf, countText, durationText } from "../../text/numbers.ts";
 import type { Store } from "../store.ts";
 import { boundsPointDrawer } from "./bounds-points.ts";
 import { Chart, type ChartSpec, type LineSpec } from "./chart.tsx";
@@ -8,9 +8,13 @@ import { OUTCOMES, type Quantile, quantileSeries, rateSeries } from "./series-da
 
 const NODE_DASHES = [[], [8, 3], [3, 3], [10, 3, 2, 3], [2, 5]] as const;
 
+/** Rates and percentiles of fewer operations, as in a shrunk run, show nothing that the timeline does not. */
+const MIN_OPERATIONS = 20;
+
 /** All time-series charts, stacked on a shared time axis. */
 export function Charts({ store }: { readonly store: Store }) {
   const specs = useMemo(() => specsOf(store), [store]);
+  if (specs.length === 0) return null;
   const hasFinding = store.facts.findings.some(({ atUs }) => atUs !== null);
   return (
     <div class="charts">
@@ -28,6 +32,7 @@ export function Charts({ store }: { readonly store: Store }) {
 }
 
 function specsOf(store: Store): readonly ChartSpec[] {
+  if (store.table.count < MIN_OPERATIONS) return [...boundsSpecs(store), ...clockSpecs(store)];
   return [
     ...boundsSpecs(store),
     latencySpec(store),
@@ -47,7 +52,7 @@ function boundsSpecs({ facts: { boundsChart } }: Store): readonly ChartSpec[] {
   return [
     {
       title,
-      summary: `${countText(shown.length)} values, ${countText(wrong.length)} invalid`,
+      summary: `${countOf(shown.length, "value")}, ${countText(wrong.length)} invalid`,
       timesS: bounds.map(([atUs]) => atUs / 1e6),
       isStepped: true,
       format: (value) => countText(Math.round(value)),
@@ -103,7 +108,7 @@ function rateSpecs({ table, facts }: Store): readonly ChartSpec[] {
   const { middleS, perSecond, okPercent } = rateSeries(table, facts.endUs);
   const names = { ok: "ok", fail: "failed", info: "indeterminate" } as const;
   const dashes = { ok: [], fail: [5, 3], info: [2, 2] } as const;
-  return [
+  const specs: readonly ChartSpec[] = [
     {
       title: "Throughput (completions per second)",
       summary: `Peak: ${countText(Math.round(largest(perSecond.ok)))} ok operations per second`,
@@ -128,10 +133,11 @@ function rateSpecs({ table, facts }: Store): readonly ChartSpec[] {
       lines: [{ label: "ok", values: okPercent, filled: true, color: ({ ok }) => ok }],
     },
   ];
+  return smallest(okPercent, 100) < 100 ? specs : specs.slice(0, 1);
 }
 
 function clockSpecs({ facts: { clocks, nodes, endUs } }: Store): readonly ChartSpec[] {
-  if (clocks.length === 0) return [];
+  if (clocks.every(({ offsetMs }) => offsetMs === 0)) return [];
   const times = [...new Set(clocks.map(({ atUs }) => atUs).concat(0, endUs))].sort((l, r) => l - r);
   const lines = nodes.map((node, n) => {
     const own = clocks.filter((reading) => reading.node === node);
@@ -151,7 +157,7 @@ function clockSpecs({ facts: { clocks, nodes, endUs } }: Store): readonly ChartS
 }
 
 function messageSpecs({ facts: { messages } }: Store): readonly ChartSpec[] {
-  if (messages === null) return [];
+  if (messages === null || largest(messages.sent) === 0) return [];
   const { partUs, sent, received, lost } = messages;
   const perSecond = (counts: readonly number[]): number[] =>
     counts.map((count) => count / (partUs / 1e6));

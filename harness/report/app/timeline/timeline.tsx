@@ -1,4 +1,5 @@
 import { useEffect, useRef } from "preact/hooks";
+import { countOf } from "../../text/numbers.ts";
 import { select, zoom } from "../actions.ts";
 import { type Store, useViewState } from "../store.ts";
 import { timeAt } from "./geometry.ts";
@@ -33,7 +34,7 @@ export function Timeline({ store, onSearch }: TimelineProps) {
       // biome-ignore lint/a11y/noNoninteractiveTabindex: it has keyboard controls, and the list below has the same data
       tabIndex={0}
       role="application"
-      aria-label={`Timeline of ${store.table.count} operations by ${mode}. Arrow keys move between operations, plus and minus zoom, slash searches.`}
+      aria-label={`Timeline of ${countOf(store.table.count, "operation")} by ${mode}. Arrow keys move between operations, plus and minus zoom, slash searches.`}
       onKeyDown={(event) => {
         if (event.ctrlKey || event.metaKey || event.altKey || !canvas.current) return;
         if (event.key === "/") onSearch();
