@@ -38,3 +38,11 @@ test("an error without a stack, and an exit without an error", () => {
   );
   expect(crash("listening")).toBe("exited with status 1");
 });
+
+test("the uncaught error that the simulator names counts, even if its start is cut from the output", () => {
+  const first =
+    "n1 exited with status 1 unexpectedly, after an unhandled rejection: Refused: job 4";
+  expect(crashGroup(`${first}\nIts last output:\n  ${IN_PG}`)).toBe(
+    "Refused: job * at pg/lib/client.js:132",
+  );
+});

@@ -1,23 +1,28 @@
 import { withoutValues } from "../../core/verdicts/failure-groups.ts";
 
+/** The simulator names an uncaught error in the first line of the incident. */
+const UNCAUGHT = /unexpectedly, after an .*?: (.*)/;
 /** The first line of a printed error. Its causes are indented further. */
-const ERROR = /^ {0,2}(?:Uncaught )?\[?([\w$]*(?:[Ee]rror|Exception)(?: \[\w+\])?(?::.*|$))/;
+const ERROR = /^ {0,2}\[?([\w$]*(?:[Ee]rror|Exception)(?: \[\w+\])?(?::.*?)?)(?:\] \{)?$/;
 const FRAME = /^\s+at (?:.*\()?(?!node:)(\S*[\\/][^()]+:\d+):\d+\)?(?: \{)?$/;
 const IN_PACKAGE = /.*[\\/]node_modules[\\/]/;
 
 /**
- * Names a crash by the last error in the node's output, and by the innermost line of the program's own code on that
- * error's stack, or else of a package. Without an error, the name says how the node ended.
+ * Names a crash by its uncaught error, or else the last error that the node printed, and by the innermost line of the
+ * program's own code on that error's stack, or else of a package. Without an error, the name says how the node ended.
  */
 export function crashGroup(incidentMessage: string): string {
-  const lines = incidentMessage.split("\n");
-  const at = lines.findLastIndex((line) => ERROR.test(line));
-  if (at === -1)
-    return /(?:exited with status|was \w+ by) \w+/.exec(incidentMessage)?.[0] ?? "no error";
-  const error = withoutValues(ERROR.exec(lines[at] ?? "")?.[1]?.replace(/\] \{$/, "") ?? "");
-  const places = lines.slice(at).flatMap((line) => FRAME.exec(line)?.[1] ?? []);
+  const [first = "", ...lines] = incidentMessage.split("\n");
+  const uncaught = UNCAUGHT.exec(first)?.[1];
+  const start = uncaught?.replace(/^[\w$]+: /, "").slice(0, 60);
+  const at = lines.findLastIndex((line) => (start ? line.includes(start) : ERROR.test(line)));
+  const error = uncaught ?? ERROR.exec(lines[at] ?? "")?.[1];
+  if (error === undefined)
+    return /(?:exited with status|was \w+ by) \w+/.exec(first)?.[0] ?? "no error";
+  // The start of a long error may have been cut off.
+  const places = lines.slice(Math.max(0, at)).flatMap((line) => FRAME.exec(line)?.[1] ?? []);
   const own = places.find((place) => !IN_PACKAGE.test(place));
   // The name must not depend on the folder of the checkout.
   const site = own?.replace(/.*[\\/]/, "") ?? places[0]?.replace(IN_PACKAGE, "");
-  return site === undefined ? error : `${error} at ${site}`;
+  return `${withoutValues(error)}${site === undefined ? "" : ` at ${site}`}`;
 }
