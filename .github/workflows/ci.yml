@@ -20,7 +20,8 @@ jobs:
           node-version: ${{ matrix.node }}
           cache: npm
       # The runner has Docker and Chromium. As root, tests can also create network namespaces and disks.
-      - run: sudo --preserve-env env "PATH=$PATH" .ci/run
+      # It has conda too, but not in PATH. Without it, the tests of Valkey and Kubernetes would fail.
+      - run: sudo --preserve-env env "PATH=$PATH:$CONDA/condabin" .ci/run
       - if: always()
         run: sudo chown -R "$USER" results ~/.npm
       - if: always()
@@ -32,3 +33,14 @@ jobs:
             results
             !results/**/latest/**
           overwrite: true
+  # This job was written on Linux, and has never been run.
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: "22"
+          cache: npm
+      - run: npm ci && npm test

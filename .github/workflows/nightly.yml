@@ -31,6 +31,56 @@ jobs:
       - run: sudo apt-get update && sudo apt-get install --yes postgresql redis-server
       - run: npm ci
       - run: npm run test:stacks
+  hunts:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: "22"
+          cache: npm
+      - run: npm ci
+      - run: .ci/hunt-all --seeds 300 --seed "${{ github.run_number }}000"
+      - if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: hunts
+          path: |
+            results
+            !results/**/latest/**
+          overwrite: true
+  real-bugs:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: "22"
+          cache: npm
+      - run: sudo apt-get update && sudo apt-get install --yes postgresql redis-server
+      - run: npm ci
+      - run: npm run bench:real-bugs
+  sweeps:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    env:
+      FAULTLINE_MUST_RUN: all
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: "22"
+          cache: npm
+      - run: npm ci
+      - run: |
+          as_root() { sudo --preserve-env env "PATH=$PATH:$CONDA/condabin" "$@"; }
+          as_root node dist/tools/testing/install-packages-main.js
+          as_root npx faultline doctor raft-kv valkey-cluster --fix
+          as_root npm run test:nightly
+          as_root npm run test:kubernetes
+          sudo chown -R "$USER" ~/.npm
   shard:
     needs: night
     runs-on: ubuntu-24.04

@@ -50,14 +50,14 @@ describe("installed from npm pack into a user's project", () => {
   beforeAll(() => installPacked(project, [], OWN_CLIENTS));
   afterAll(() => rm(project, { recursive: true }), 300_000);
 
-  test("the package contains Faultline and its dependencies, but no test files", async () => {
+  test("the package has few files, and no test files", async () => {
     const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
     expect((await faultline("--version")).stdout).toBe(version);
     const files = readdirSync(join(project, "node_modules/faultline"), { recursive: true });
     expect(files.filter((it) => /\.test\.|\.map$|\b(testing|fixtures|bench)\b/.test(it))).toEqual(
       [],
     );
-    expect(files).toContain("node_modules/porcupine-ts/dist/index.js");
+    expect(files.length).toBeLessThanOrEqual(1_000);
   });
 
   test("the project keeps its own versions of the client libraries", () => {

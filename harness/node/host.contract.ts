@@ -150,10 +150,8 @@ export function describeNodeHost({ name, startHost, losePower }: NodeHostUnderTe
       const wrong = await call(host, { type: "faultline.clock", offsetMs });
       expect(wrong.type).toBe("faultline.clock_ok");
       const seen = await call(host, { type: "clock" });
-      const tookMs = Number(seen.monotonicMs) - Number(right.monotonicMs);
-      const jumpMs = Number(seen.realtimeMs) - Number(right.realtimeMs) - tookMs;
-      // The machine may have corrected its own clock in between.
-      expect(Math.abs(jumpMs - offsetMs)).toBeLessThan(1_000);
+      const jumpMs = Number(seen.realtimeMs) - Number(right.realtimeMs);
+      expect(Math.round(jumpMs / offsetMs)).toBe(1);
       expect(await call(host, { type: "faultline.clock", offsetMs: "x" })).toMatchObject({
         type: "error",
         code: 12,

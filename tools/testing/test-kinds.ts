@@ -19,8 +19,11 @@ interface TestKind {
   /** Returns why the prerequisite is unavailable, or null. Default: checks that the programs are installed. */
   readonly whyNot?: () => Promise<string | null> | string | null;
   /** The prerequisite cannot be installed, so it is allowed to be missing even in CI. */
-  readonly mayBeMissing?: true;
+  readonly mayBeMissing?: boolean;
 }
+
+/** Debian provides neither micromamba nor conda, but GitHub's machines have conda. */
+const MAY_LACK_CONDA = process.env.GITHUB_ACTIONS === undefined;
 
 /**
  * The kinds of tests that `npm run test:all` runs and `npm test` does not. A file's name lists its kinds:
@@ -43,8 +46,7 @@ export const TEST_KINDS: Readonly<Record<string, TestKind>> = {
     needs: "root, Docker, and the programs of a Kubernetes cluster",
     programs: CLUSTER_PROGRAMS,
     whyNot: async () => whyNoKubernetes() ?? (await whyNoContainers()),
-    // Installing it needs micromamba or conda, which Debian does not provide.
-    mayBeMissing: true,
+    mayBeMissing: MAY_LACK_CONDA,
   },
   manual: {
     needs: "more time than CI has",
@@ -84,8 +86,7 @@ export const TEST_KINDS: Readonly<Record<string, TestKind>> = {
       existsSync(condaFolderOf("valkey-server", "9.1.0"))
         ? null
         : "no Valkey: install it with `npx faultline doctor valkey-cluster --fix`",
-    // Installing it needs micromamba or conda, which Debian does not provide.
-    mayBeMissing: true,
+    mayBeMissing: MAY_LACK_CONDA,
   },
   browser: {
     needs: "Chromium",

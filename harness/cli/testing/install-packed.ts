@@ -16,11 +16,12 @@ export async function installPacked(
   npmFlags: readonly string[] = ["--ignore-scripts"],
   dependencies: Readonly<Record<string, string>> = {},
 ): Promise<void> {
-  await pack(project);
+  // CI packs once, for all tests.
+  const packed = process.env.FAULTLINE_PACKED ?? (await pack(project));
   seedLock(project, dependencies);
-  const archives = readdirSync(project).filter((file) => file.endsWith(".tgz"));
+  const archives = readdirSync(packed).filter((file) => file.endsWith(".tgz"));
   expect(archives).toHaveLength(2);
-  await npmInstall(project, ...npmFlags, ...archives.map((file) => `./${file}`));
+  await npmInstall(project, ...npmFlags, ...archives.map((file) => join(packed, file)));
 }
 
 export async function npmInstall(project: string, ...args: readonly string[]): Promise<void> {
@@ -30,11 +31,12 @@ export async function npmInstall(project: string, ...args: readonly string[]): P
   });
 }
 
-/** Packs both packages from the last build. */
-async function pack(folder: string): Promise<void> {
+/** Packs both packages from the last build. Returns the folder. */
+async function pack(folder: string): Promise<string> {
   const which = ["--workspaces", "--include-workspace-root"];
   const flags = ["--ignore-scripts", "--pack-destination", folder];
   await execa("npm", ["pack", ...which, ...flags], { cwd: ROOT });
+  return folder;
 }
 
 /**

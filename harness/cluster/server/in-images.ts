@@ -71,6 +71,13 @@ async function imageOf(
     throw new UsageError(`No version of the conda-forge package ${versionedPackage} is selected`, {
       hint: `Pass --set version=VERSION, or write condaPackage: "${versionedPackage}=VERSION".`,
     });
+  if (folder !== null && process.platform !== "linux")
+    throw new UsageError(
+      `${folder} holds programs for ${process.platform}, which cannot run in a Linux container`,
+      {
+        hint: "Use --on local, or give the role an `image`.",
+      },
+    );
   const installed = packages ? await ensureServerImage(building, base, packages) : base;
   return folder === null ? installed : ensureImageWithFolder(building, installed, folder);
 }

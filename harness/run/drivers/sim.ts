@@ -59,6 +59,10 @@ export async function keepPatches(system: System | undefined): Promise<() => voi
 /** The runtime for Node.js programs is loaded only when it is needed. */
 async function setUpFor({ name, nodes }: System): Promise<typeof setUpSim> {
   if (nodes.kind !== "server") return setUpSim;
+  if (process.platform === "win32")
+    throw new UsageError("The simulator cannot run Node.js programs on Windows", {
+      hint: "Simulated nodes behave like Linux, and cannot load files from Windows paths. Use WSL.",
+    });
   // A client can import a package during a run only if it is already loaded.
   for (const { clientPackages, origin } of rolesOf(nodes))
     await assertPackages(origin?.system ?? name, clientPackages);

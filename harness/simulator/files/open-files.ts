@@ -1,5 +1,5 @@
 import { constants } from "node:fs";
-import path from "node:path";
+import { posix as path } from "node:path";
 import type { FileHost } from "./file-host.ts";
 import { File, type Inode } from "./inodes.ts";
 import { Errno } from "./system-error.ts";

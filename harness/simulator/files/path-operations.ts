@@ -1,5 +1,5 @@
 import { constants, type Dirent, type Stats } from "node:fs";
-import path from "node:path";
+import { posix as path } from "node:path";
 import { checkOwner, encodeName, modeOf, optionsOf, pathOf, timeMsOf } from "./arguments.ts";
 import type { Steps } from "./file-host.ts";
 import { Directory, type Inode, Symlink } from "./inodes.ts";

@@ -1,6 +1,6 @@
 import fs from "node:fs";
 import { tmpdir } from "node:os";
-import path from "node:path";
+import { posix as path } from "node:path";
 import { Directory, File, type Inode } from "./inodes.ts";
 
 const { readdirSync, readFileSync, realpathSync, statSync } = fs;

@@ -1,5 +1,4 @@
-import { tmpdir } from "node:os";
-import path from "node:path";
+import { posix as path } from "node:path";
 import { random, type Seed } from "../../core/random.ts";
 import type { LostWrites, WriteListener } from "../programs/sim-disk.ts";
 import { Directory, File, type Inode, keptCount } from "./inodes.ts";
@@ -8,7 +7,6 @@ import { Errno } from "./system-error.ts";
 
 const MAX_SYMLINKS = 40;
 const MAX_NAME_BYTES = 255;
-const TEMPORARY = tmpdir();
 
 export interface VolumeOptions {
   /** Absolute real paths that stay readable even inside the temporary folder, such as the project's folder. */
@@ -38,7 +36,8 @@ interface JournalRecord {
 }
 
 /**
- * One node's file system: a private, in-memory layer over the real one, which it never writes to.
+ * One node's file system: a private, in-memory layer over the real one, which it never writes to. Its paths are Linux's on
+ * every host.
  *
  * Durability follows Linux's journaling file systems. Changes of directory entries become durable in order. Syncing a file
  * makes its contents and its creation durable; a rename or a removal needs a sync of the directory.
@@ -115,7 +114,7 @@ export class Volume {
     this.#dirty.clear();
     this.#journal = [];
     this.#root = Object.assign(new Directory(0o755), { unread: "/", links: 1 });
-    for (const folder of ["/tmp", TEMPORARY]) this.#provide(folder, false);
+    this.#provide("/tmp", false);
     for (const folder of this.#options.folders) this.#provide(folder, true);
     this.install("/dev/null", "");
     return { files };

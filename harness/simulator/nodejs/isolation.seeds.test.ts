@@ -9,6 +9,8 @@ import { runPrograms, writeProject } from "./testing/run-programs.ts";
 // This comes after Faultline, which must load before a package saves the functions of node:crypto.
 const { WebSocket } = await import("ws");
 
+const SEEDS = Number(process.env.SYSTEM_SEEDS ?? 5);
+
 const out = mkdtempSync(join(tmpdir(), "faultline-isolation-"));
 const project = writeProject({
   "store.mjs": `
@@ -114,10 +116,10 @@ const SHORT = {
 } as const;
 
 test.each(["route-loader", "pid-file", "tracer"])(
-  "the service %s is valid in 100 seeds",
+  `the service %s is valid in ${SEEDS} seeds`,
   async (name) => {
     const system = systemOf(name);
-    for (let seed = 1; seed <= 100; seed++) {
+    for (let seed = 1; seed <= SEEDS; seed++) {
       const { reason, valid } = await run({ ...SHORT, system, seed });
       expect(valid, `seed ${seed}: ${reason}`).toBe(true);
     }

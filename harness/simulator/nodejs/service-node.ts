@@ -1,4 +1,4 @@
-import { join } from "node:path";
+import { posix } from "node:path";
 import type { ProcessState } from "../../cluster/cluster.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
@@ -140,7 +140,7 @@ export class ServiceNode {
     for (const { cwd, file } of this.#programs)
       for (const path of [cwd, file]) this.disk.reveal(path);
     for (const [path, content] of Object.entries(files))
-      this.disk.install(join(DATA_FOLDER, path), content);
+      this.disk.install(posix.join(DATA_FOLDER, path), content);
   }
 
   #commands(): readonly NodeCommand[] {

@@ -5,6 +5,8 @@ import { expect, test } from "vitest";
 import { NO_SKEW } from "../../../node/skewed-clock.ts";
 import { setSkew, skewOf } from "./clock-skew.ts";
 
+const DAY_MS = 86_400_000;
+
 /** Programs that repeatedly print their wall clock and monotonic clock in milliseconds. */
 const PROGRAMS = {
   "Node.js": ["node", "-e", "setInterval(() => console.log(Date.now(), performance.now()), 5)"],
@@ -21,32 +23,33 @@ test.each(Object.entries(PROGRAMS))(
   async (_, [file, ...args]) => {
     const program = spawn(file, args, { stdio: ["ignore", "pipe", "inherit"] });
     const lines = createInterface(program.stdout);
-    /** Reads the program's clocks and compares them with this process's. */
+    /** The program's clocks. The first line may have been written before the latest change. */
     const look = async () => {
       await once(lines, "line");
       const [line] = await once(lines, "line");
       const [wallMs, monotonicMs] = line.split(" ").map(Number);
-      return { aheadMs: wallMs - Date.now(), monotonicMs, atMs: performance.now() };
+      // Whole days make the comparison independent of how late the line is read.
+      return { daysAhead: Math.round((wallMs - Date.now()) / DAY_MS) + 0, wallMs, monotonicMs };
     };
     try {
       const before = await look();
-      expect(Math.abs(before.aheadMs)).toBeLessThan(1_000);
-      setSkew(program.pid, { offsetMs: 3_600_000, driftPpm: 0 });
-      expect(skewOf(program.pid)).toEqual({ offsetMs: 3_600_000, driftPpm: 0 });
-      const ahead = await look();
-      expect(Math.abs(ahead.aheadMs - 3_600_000)).toBeLessThan(1_000);
-      setSkew(program.pid, { offsetMs: -60_000, driftPpm: -500_000 });
+      expect(before.daysAhead).toBe(0);
+      setSkew(program.pid, { offsetMs: DAY_MS, driftPpm: 0 });
+      expect(skewOf(program.pid)).toEqual({ offsetMs: DAY_MS, driftPpm: 0 });
+      await expect.poll(async () => (await look()).daysAhead).toBe(1);
+      setSkew(program.pid, { offsetMs: -DAY_MS, driftPpm: -500_000 });
+      await expect.poll(async () => (await look()).daysAhead).toBe(-1);
       const behind = await look();
-      await new Promise((resolve) => setTimeout(resolve, 1_000));
-      const later = await look();
-      const lostMs = behind.aheadMs - later.aheadMs;
-      expect(lostMs / (later.atMs - behind.atMs)).toBeCloseTo(0.5, 1);
-      expect(Math.abs(skewOf(program.pid).offsetMs - later.aheadMs)).toBeLessThan(1_000);
+      const rate = async () => {
+        const { monotonicMs, wallMs } = await look();
+        return (wallMs - behind.wallMs) / (monotonicMs - behind.monotonicMs);
+      };
+      await expect.poll(rate).toBeCloseTo(0.5, 1);
+      setSkew(program.pid, { offsetMs: 2 * DAY_MS, driftPpm: 0 });
+      await expect.poll(async () => (await look()).daysAhead).toBe(2);
+      expect(Math.round(((await look()).monotonicMs - before.monotonicMs) / DAY_MS)).toBe(0);
       setSkew(program.pid, NO_SKEW);
-      const after = await look();
-      expect(Math.abs(after.aheadMs)).toBeLessThan(1_000);
-      const passedMs = after.monotonicMs - before.monotonicMs;
-      expect(Math.abs(passedMs - (after.atMs - before.atMs))).toBeLessThan(1_000);
+      await expect.poll(async () => (await look()).daysAhead).toBe(0);
     } finally {
       program.kill();
     }

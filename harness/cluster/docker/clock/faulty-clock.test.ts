@@ -1,10 +1,12 @@
-import { describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it, vi } from "vitest";
 import { type ClockFile, createFaultyClock, type FaultyClock } from "./faulty-clock.ts";
 
 const LIBRARY = "/usr/lib/libfaketime.so.1";
-/** The tolerance for late responses on a busy machine. */
-const CLOSE_MS = 100;
-const PATIENT_MS = 60_000;
+
+beforeEach(() => {
+  vi.useFakeTimers({ toFake: ["Date", "performance"] });
+  return () => vi.useRealTimers();
+});
 
 describe("a clock file", () => {
   it("makes a clock jump from its current value, and resets it", async () => {
@@ -29,9 +31,8 @@ describe("a clock file", () => {
     const proof = await clock.skew({ offsetMs: 1000, driftPpm: 100_000 });
     expect(proof.holds).toBe(true);
     const { driftedMs } = proof.evidence as { driftedMs: number };
-    expect(driftedMs).toBeGreaterThan(0);
-    expect(node.wrongByMs()).toBeGreaterThan(1000);
-    expect(node.wrongByMs()).toBeLessThan(1000 + PATIENT_MS);
+    expect(driftedMs).toBe(25);
+    expect(node.wrongByMs()).toBeCloseTo(1025);
   });
 
   it("keeps the same skew across a restart", async () => {
@@ -41,9 +42,9 @@ describe("a clock file", () => {
     const before = node.wrongByMs();
     await clock.beforeStart();
     node.start();
-    expect(Math.abs(node.wrongByMs() - before)).toBeLessThan(CLOSE_MS);
+    expect(node.wrongByMs()).toBeCloseTo(before);
     expect(await clock.reset()).toMatchObject({ holds: true });
-    expect(Math.abs(node.wrongByMs())).toBeLessThan(CLOSE_MS);
+    expect(node.wrongByMs()).toBeCloseTo(0);
   });
 
   it("accounts for a Docker host whose clock differs from the controller's", async () => {
@@ -80,6 +81,7 @@ function clockOf(node: NodeUnderLibfaketime): FaultyClock {
     file: node,
     library: LIBRARY,
     askRealtime: () => Promise.resolve(node.realtimeMs()),
+    sleep: async (ms) => void vi.advanceTimersByTime(ms),
   });
 }
 

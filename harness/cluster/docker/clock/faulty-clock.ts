@@ -41,6 +41,8 @@ export interface FaultyClockSpec {
   readonly library: string;
   /** Reads the node's wall clock, in milliseconds since 1970. Rejects if the node does not respond. */
   readonly askRealtime: () => Promise<number>;
+  /** Default: a real timer. */
+  readonly sleep?: (ms: number) => Promise<void>;
 }
 
 /** The clock's offset at one moment, and its drift rate since then. */
@@ -147,7 +149,7 @@ class NodeClock {
 
   async #watchDrift(): Promise<Verified> {
     const first = await this.#measure();
-    await sleep(WATCH_MS);
+    await (this.#spec.sleep ?? sleep)(WATCH_MS);
     const second = await this.#measure();
     const seenMs = second.errorMs - first.errorMs;
     const wantedMs = skewAt(this.#skew, second.atMs) - skewAt(this.#skew, first.atMs);
