@@ -8,7 +8,7 @@ import { pipeline } from "node:stream/promises";
 import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import fc from "fast-check";
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { createFs } from "./simulated-fs.ts";
 import { Volume } from "./volume.ts";
 
@@ -201,6 +201,12 @@ describe("the real file system", () => {
     expect(simulated().readFileSync("config", "utf8")).toBe("real");
     expect(realFs.readFileSync(`${scratch}/other`, "utf8")).toBe("real");
     expect(realFs.existsSync(`${tmpdir()}/simulated-only`)).toBe(false);
+  });
+
+  test("starts on a host whose temporary folder has a Windows path", () => {
+    vi.stubEnv("TMPDIR", "C:\\Users\\ann\\Temp");
+    onTestFinished(() => void vi.unstubAllEnvs());
+    expect(simulated(new Volume({ visible: [], folders: [] })).readdirSync("/tmp")).toEqual([]);
   });
 
   test("shows nothing of the temporary folder but the project", () => {

@@ -1,3 +1,4 @@
+import { tmpdir } from "node:os";
 import { posix as path } from "node:path";
 import { random, type Seed } from "../../core/random.ts";
 import type { LostWrites, WriteListener } from "../programs/sim-disk.ts";
@@ -114,7 +115,8 @@ export class Volume {
     this.#dirty.clear();
     this.#journal = [];
     this.#root = Object.assign(new Directory(0o755), { unread: "/", links: 1 });
-    this.#provide("/tmp", false);
+    // A configuration can pass the host's temporary folder to a node.
+    for (const folder of ["/tmp", tmpdir()].filter(path.isAbsolute)) this.#provide(folder, false);
     for (const folder of this.#options.folders) this.#provide(folder, true);
     this.install("/dev/null", "");
     return { files };
