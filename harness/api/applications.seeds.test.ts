@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { isIdle } from "../hunt/run-summary.ts";
+import { simulate as simulatePlan } from "../hunt/simulate.ts";
 import { defineWorkload, hunt, reservations, run, tasks } from "./index.ts";
 import { shop } from "./testing/shop.ts";
 
@@ -87,6 +88,15 @@ describe("tasks", () => {
       (it) => it,
     );
     expect(`${error.message} ${error.hint}`).toContain('mockService({ host: "mail.example" })');
+  });
+
+  test("a shrunk duplicate keeps waiting for effects, so its plan is valid after the fix", async () => {
+    const system = shop(charges(), { bug: "new-key" });
+    const { finds } = await hunt({ system, nemesis: "none", rate: 5, seed: 1, seeds: 5, out });
+    const plan = JSON.parse(readFileSync(join(finds[0].folder, "plan.json"), "utf8"));
+    expect(plan.schedule.operations.length).toBeLessThanOrEqual(2);
+    const { verdict } = await simulatePlan(plan, { subject: { system: shop(charges()) } });
+    expect(verdict.valid, verdict.reason).toBe(true);
   });
 
   test("wrong options are named before the run", async () => {

@@ -18,6 +18,7 @@ import { storyDocument, storyLines } from "../../report/story/story-lines.ts";
 import { asJson } from "../../report/text/as-json.ts";
 import { countOf } from "../../report/text/numbers.ts";
 import { assertStartable } from "../../run/drivers/assert-startable.ts";
+import { traitsOf } from "../../run/drivers/node-traits.ts";
 import { openDriver } from "../../run/drivers/open-driver.ts";
 import { keepPatches, simCapabilities } from "../../run/drivers/sim.ts";
 import type { Command } from "../command.ts";
@@ -123,6 +124,7 @@ async function shrinkTo(
     runs: flags.shrinkRuns ?? usual.runs,
     events: flags.shrinkEvents ?? usual.events,
   };
+  const keepsEnd = traitsOf(subject.system).isOpaque;
   const simulateOne = (candidate: Plan) => simulate(candidate, { subject });
   const removePatches = await keepPatches(subject.system);
   const progress = startHuntProgress(process.stderr, createRealClock());
@@ -136,7 +138,7 @@ async function shrinkTo(
   progress.printStatus(`Reproduced ${group}. Shrinking ...`);
   try {
     return await withWorkers({ jobs, subject }, (candidates) =>
-      shrink(plan, group, simulateOne, budget, { candidates, interrupt, onProgress }),
+      shrink(plan, group, simulateOne, budget, { candidates, interrupt, keepsEnd, onProgress }),
     );
   } finally {
     progress.stop();

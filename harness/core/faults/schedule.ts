@@ -47,8 +47,11 @@ export const scheduleSchema = z
     faults: z.array(faultSchema).readonly(),
     /** Whether only the faults are fixed. The workload then generates the operations as in any run. Default: false. */
     generatesOperations: z.boolean().exactOptional(),
-    /** Whether the wait for recovery and the final operations follow, as in any run. Default: they are in the list. */
-    generatesEnd: z.boolean().exactOptional(),
+    /**
+     * Whether the wait for recovery and the final operations follow, as in any run. `unprobed`: the wait sends requests
+     * only if the system seems to be down. Default: they are in the list.
+     */
+    generatesEnd: z.union([z.boolean(), z.literal("unprobed")]).exactOptional(),
   })
   .readonly();
 

@@ -18,7 +18,8 @@ const NEAR_MS = 100;
 
 /**
  * Runs only the operations that the finding names, first without faults, and then with one crash right after one of
- * their effects. The crash has to move, because operations are faster once the others are gone. Without a crash, the faults stay.
+ * their effects. The crash has to move, because operations are faster once the others are gone.
+ * If the run has no crash, its faults stay as they are.
  */
 export async function guessSmallest(search: Search, noiseCount: number): Promise<void> {
   const { plan, runs, schedule } = search;
@@ -26,9 +27,11 @@ export async function guessSmallest(search: Search, noiseCount: number): Promise
   const operations = withLast(search, (it) => named.includes(it));
   const [first] = named;
   if (first === undefined) return;
+  const distanceOf = ({ startAtMs }: ScheduledFault): number => Math.abs(startAtMs - first.atMs);
   const crashes = schedule.faults
     .filter(({ at, fault, startAtMs }) => at || (CRASHES.includes(fault) && startAtMs > first.atMs))
-    .sort((a, b) => Math.abs(a.startAtMs - first.atMs) - Math.abs(b.startAtMs - first.atMs))
+    .sort((a, b) => distanceOf(a) - distanceOf(b))
+    .filter(({ fault }, position, all) => all.findIndex((it) => it.fault === fault) === position)
     .slice(0, AIMS);
   for (let attempt = 0; attempt < noiseCount; attempt++) {
     const noiseSeed = otherNoise(plan.noiseSeed, runs + attempt);
@@ -39,16 +42,20 @@ export async function guessSmallest(search: Search, noiseCount: number): Promise
     });
     const isAimed = attempt === 0 || crashes.length > 0;
     if (await search.try(isAimed ? under() : under(...schedule.faults))) return;
-    const effects = search.lastResult.effectsAtMs ?? [];
-    const aimed = crashes.flatMap((crash) => {
-      const lengthMs = crash.stopAtMs - crash.startAtMs;
-      const before = effects.filter((ms) => ms < crash.startAtMs + NEAR_MS).slice(-AIMS);
-      const starts = crash.at ? [first.atMs] : before.reverse().map((ms) => ms + TICK_MS);
-      return starts.map((startAtMs) =>
-        under({ ...crash, startAtMs, stopAtMs: startAtMs + lengthMs }),
-      );
+    // Nothing would see the result of a crash after the last operation.
+    const effects = (search.lastResult.effectsAtMs ?? []).slice(0, -1);
+    const aimed = crashes.flatMap(({ at, ...crash }) => {
+      const from = (startAtMs: number) => ({
+        ...crash,
+        startAtMs,
+        stopAtMs: toTick(startAtMs + crash.stopAtMs - crash.startAtMs),
+      });
+      const before = effects.filter((ms) => ms < crash.stopAtMs + NEAR_MS).slice(-AIMS);
+      const timed = before.reverse().map((ms) => from(toTick(ms + TICK_MS)));
+      // The I/O event may have belonged to an operation that is gone now.
+      return at && attempt < 2 ? [{ ...from(first.atMs), at }, ...timed] : timed;
     });
-    if ((await search.tryFirst(aimed)) !== null) return;
+    if ((await search.tryFirst(aimed.map((crash) => under(crash)))) !== null) return;
   }
 }
 
@@ -118,7 +125,12 @@ export async function closeAllGaps(search: Search): Promise<void> {
   const all = longestGaps(schedule, plan);
   const changes = [all, all.filter(({ fromMs }) => fromMs === 0)].map((gaps) => {
     const early = (ms: number): number =>
-      gaps.reduce((it, gap) => (ms > gap.fromMs ? it - Math.floor(gap.lengthMs - GAP_MS) : it), ms);
+      toTick(
+        gaps.reduce(
+          (it, gap) => (ms > gap.fromMs ? it - Math.floor(gap.lengthMs - GAP_MS) : it),
+          ms,
+        ),
+      );
     return { timeLimitMs: early(plan.timeLimitMs), schedule: mapTimes(schedule, early) };
   });
   await search.tryFirst(changes);
@@ -127,4 +139,9 @@ export async function closeAllGaps(search: Search): Promise<void> {
 /** Rounds all times to milliseconds at once. */
 export async function roundAll(search: Search): Promise<void> {
   await search.try({ schedule: mapTimes(search.schedule, Math.round) });
+}
+
+/** Sums of fractions would otherwise put times such as 20.239000000000033 into the plan. */
+function toTick(ms: number): number {
+  return Math.round(1_000 * ms) / 1_000;
 }

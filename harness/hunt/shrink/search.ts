@@ -64,6 +64,8 @@ export class Search {
   readonly #failed = new Set<string>();
   /** How many other noise seeds to try if a candidate does not reproduce it with the current seed. */
   retries = 0;
+  /** Suspends the limit on runs without progress. */
+  isPatient = false;
   /** Of the latest candidate, even if it was not kept. */
   lastResult: CandidateResult;
 
@@ -112,7 +114,7 @@ export class Search {
   /** Whether the current pass has run out of patience. */
   get isStalled(): boolean {
     const { patience } = this.#options.budget;
-    if (patience === undefined) return false;
+    if (patience === undefined || this.isPatient) return false;
     const { runs, events } = this.#since;
     return this.#runs - runs >= patience.runs && this.#events - events >= patience.events;
   }

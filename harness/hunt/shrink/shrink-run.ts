@@ -55,9 +55,14 @@ export async function shrinkRun(
   const removePatches = await keepPatches(subject.system);
   try {
     const simulateOne = (candidate: Plan) => simulate(candidate, { subject });
-    const limits = traitsOf(subject.system).isOpaque ? SERVICE_HUNT : { patience: HUNT_PATIENCE };
+    const isService = traitsOf(subject.system).isOpaque;
+    const limits = isService ? SERVICE_HUNT : { patience: HUNT_PATIENCE };
     const budget = { ...shrinkBudget(subject), ...limits };
-    const shrunk = await shrink(plan, group, simulateOne, budget, { ...options, history });
+    const shrunk = await shrink(plan, group, simulateOne, budget, {
+      ...options,
+      history,
+      keepsEnd: isService,
+    });
     const elapsedMs = (clock.now() - startedNs) / NS_PER_MS;
     // A new start time gives the shrunk run its own folder, next to the original.
     const smaller = { ...shrunk.plan, startedAt: new Date().toISOString() };

@@ -5,25 +5,11 @@ import { normalizePlan } from "../../run/normalize-schedule.ts";
 import { shows } from "../fingerprint.ts";
 import { scheduleOf } from "../replay/schedule-of.ts";
 import { type CandidateRunner, resultOf, runCandidate } from "./candidate.ts";
-import { dropClients, dropFaults, dropOperations, pairFaults } from "./contents.ts";
-import {
-  briefFaults,
-  closeAllGaps,
-  dropUnnamedFirst,
-  guessSmallest,
-  keepNear,
-  quietAll,
-  roundAll,
-} from "./guesses.ts";
-import { dropLiveness } from "./liveness.ts";
-import { dropNodes, renumberClients } from "./nodes.ts";
-import { BRIEF_WAIT, shortenOutage } from "./outages.ts";
+import { BRIEF_WAIT } from "./outages.ts";
 import { otherNoise, Search, type SearchOptions, type ShrinkBudget } from "./search.ts";
-import { quietNoise, simplifyValues, weakenFaults } from "./simpler.ts";
 import type { Simulate, Simulated } from "./simulated.ts";
 import { countsOf } from "./size.ts";
-import { closeGaps, roundTimes, shortenFaults } from "./times.ts";
-import { truncateAfterViolation } from "./truncate.ts";
+import { hasReachedGoal, MAX_RETRIES, stagesFor } from "./stages.ts";
 
 export type { ShrinkBudget } from "./search.ts";
 export type { Simulate } from "./simulated.ts";
@@ -62,98 +48,11 @@ export interface ShrinkOptions {
   readonly candidates?: CandidateRunner | undefined;
   /** The history of the plan's run, if it is known to show the failure. Default: the plan is simulated to get it. */
   readonly history?: History | undefined;
+  /** Whether the result must end with final operations, which a replay needs to be valid after a fix. Default: false. */
+  readonly keepsEnd?: boolean;
   /** Ends the search with the smallest plan so far. */
   readonly interrupt?: AbortSignal | undefined;
 }
-
-type Passes = readonly (readonly [name: string, pass: (search: Search) => Promise<void>])[];
-
-/**
- * Cheap passes that remove a lot come first. Noise is removed early: on a quiet network, a removal changes less of the
- * rest of the run, so fewer candidates fail by chance.
- */
-const PASSES: Passes = [
-  ["liveness", dropLiveness],
-  ["outage", shortenOutage],
-  ["end", truncateAfterViolation],
-  ["noise", quietNoise],
-  ["faults", dropFaults],
-  ["operations", dropOperations],
-  ["clients", dropClients],
-  ["nodes", dropNodes],
-  ["fault strengths", weakenFaults],
-  ["durations", shortenFaults],
-  ["gaps", closeGaps],
-  ["client numbers", renumberClients],
-  ["values", simplifyValues],
-  ["times", roundTimes],
-];
-
-/** Faults are the hardest part of a result to understand, so they get extra effort as soon as runs are short. */
-const FAULT_PASSES: Passes = [
-  ["faults", dropFaults],
-  ["pairs of faults", pairFaults],
-];
-
-interface Stage {
-  readonly passes: Passes;
-  /** Extra noise seeds per candidate: none while candidates often succeed, and more in the stages that matter most. */
-  readonly retries: number;
-  /** Default: the passes are repeated until they make no progress. */
-  readonly isOnce?: true;
-  /** Whether the stage ends as soon as the plan is tiny. Default: false. */
-  readonly isForLarge?: true;
-}
-
-const STAGES: readonly Stage[] = [
-  { passes: PASSES, retries: 0 },
-  { passes: FAULT_PASSES, retries: 8 },
-  { passes: PASSES, retries: 2 },
-  { passes: [...FAULT_PASSES, ...PASSES], retries: 8 },
-];
-/**
- * For runs that are costly. A small candidate costs a fraction of the whole run, so guesses come first. Only faults and
- * operations get retries, and only until the result is about as small as any failure.
- */
-const FRUGAL_STAGES: readonly Stage[] = [
-  {
-    passes: [...only("outage"), ["operations", (search) => guessSmallest(search, 2)]],
-    retries: 0,
-    isOnce: true,
-  },
-  {
-    passes: [
-      ...only("end"),
-      ["operations", keepNear],
-      ...only("faults"),
-      ["operations", (search) => guessSmallest(search, 6)],
-      ["noise", quietAll],
-      ["operations", dropUnnamedFirst],
-    ],
-    retries: 0,
-    isOnce: true,
-    isForLarge: true,
-  },
-  { passes: [...FAULT_PASSES, ["operations", dropUnnamedFirst]], retries: 3, isForLarge: true },
-  {
-    passes: [
-      ["noise", quietAll],
-      ...only("noise", "faults", "nodes", "fault strengths"),
-      ["durations", briefFaults],
-      ...only("durations"),
-      ["gaps", closeAllGaps],
-      ...only("client numbers", "values"),
-      ["times", roundAll],
-    ],
-    retries: 0,
-    isOnce: true,
-  },
-];
-/** Removing or moving operations would change the rates that the `recovery` checker compares. */
-const THROUGHPUT_STAGES: readonly Stage[] = [
-  { passes: PASSES.filter(([name]) => ["noise", "faults"].includes(name)), retries: 0 },
-];
-const MAX_RETRIES = Math.max(...STAGES.map(({ retries }) => retries));
 
 /**
  * Shrinks a failing plan by removing and simplifying whatever is not needed to reproduce the fingerprint, until a full
@@ -189,7 +88,7 @@ async function shrinkWith(
   fingerprint: string,
   simulate: Simulate,
   budget: ShrinkBudget,
-  { candidates, history, interrupt, onProgress }: ShrinkOptions,
+  { candidates, history, interrupt, keepsEnd, onProgress }: ShrinkOptions,
 ): Promise<Shrunk> {
   let pass = "";
   const report = (): void =>
@@ -203,16 +102,20 @@ async function shrinkWith(
     onRun: report,
   };
   const search = await begin({ ...plan, ...shortcut }, options, history);
+  // A run that an invariant has ended never reached its final operations.
+  const finalType = fingerprint.startsWith("invariants/")
+    ? undefined
+    : search.schedule.operations.at(-1)?.f;
   let hasStalled = false;
-  const usual = budget.isFrugal ? FRUGAL_STAGES : STAGES;
-  const stages = fingerprint.startsWith("recovery/") ? THROUGHPUT_STAGES : usual;
-  for (const { isForLarge, isOnce, passes, retries } of stages) {
+  for (const stage of stagesFor(fingerprint, budget)) {
+    const { isOnce, isPatient = false, passes, retries } = stage;
     search.retries = retries;
-    while (!search.isOver) {
+    search.isPatient = isPatient;
+    while (!search.isOver && !hasReachedGoal(stage, search.plan)) {
       const { plan: before, milestone } = search;
       if (!isOnce) hasStalled = false;
       for (const [name, run] of passes) {
-        if (isForLarge && isTiny(search.plan)) break;
+        if (hasReachedGoal(stage, search.plan)) break;
         pass = name;
         report();
         search.renewPatience();
@@ -228,7 +131,7 @@ async function shrinkWith(
   const isInterrupted = interrupt?.aborted ?? false;
   const { recoveryTimeoutMs: _, ...smallest } = search.plan;
   return {
-    ...(await verified(smallest, options)),
+    ...(await verified(keepsEnd ? await withEnd(smallest, finalType, options) : smallest, options)),
     runs: search.runs + 2,
     isMinimal,
     isInterrupted,
@@ -260,6 +163,27 @@ async function begin(plan: Plan, options: SearchOptions, history?: History): Pro
   );
 }
 
+/** Adds the workload's final operations, unless one of them is left that succeeds after all other operations. */
+async function withEnd(
+  plan: Plan,
+  finalType: string | undefined,
+  { fingerprint, simulate }: SearchOptions,
+): Promise<Plan> {
+  if (plan.schedule === null || plan.schedule.generatesEnd) return plan;
+  const { operations } = (await simulate(plan)).history;
+  const last = operations.at(-1);
+  const isComplete =
+    last !== undefined &&
+    last.invoke.f === finalType &&
+    last.completion?.type === "ok" &&
+    operations
+      .slice(0, -1)
+      .every(({ completion }) => completion && completion.index < last.invoke.index);
+  if (isComplete) return plan;
+  const longer: Plan = { ...plan, schedule: { ...plan.schedule, generatesEnd: "unprobed" } };
+  return shows(await simulate(longer), fingerprint) ? longer : plan;
+}
+
 async function verified(
   plan: Plan,
   { fingerprint, simulate }: SearchOptions,
@@ -280,14 +204,4 @@ function notReproducedError(fingerprint: string, run: Simulated): HarnessError {
   return new HarnessError(`Expected the plan to reproduce ${fingerprint}, but found ${found}`, {
     hint: "Either the plan comes from another version of Faultline or the system, or the run is not deterministic.",
   });
-}
-
-function only(...names: readonly string[]): Passes {
-  return PASSES.filter(([name]) => names.includes(name));
-}
-
-/** The smallest failures have one operation, one fault, and a second operation that collides with it or reads its effect. */
-function isTiny(plan: Plan): boolean {
-  const { faults, operations } = countsOf(plan);
-  return faults <= 1 && operations <= 2;
 }
