@@ -18,6 +18,8 @@ const PROGRAM = `
       if (f === "time") answer = Date.now();
       else if (f === "traced") answer = !fs.readFileSync("/proc/self/status", "utf8").includes("TracerPid:\\t0");
       else if (f === "read") answer = fs.readFileSync("/data/file", "utf8");
+      else if (f === "alternate")
+        for (const n of [1, 2, 3, 4, 5, 6]) fs[n % 2 ? "fsyncSync" : "fdatasyncSync"](fs.openSync("/data/" + n, "w"));
       else if (f === "replace") {
         fs.writeFileSync("/data/new", text);
         fs.renameSync("/data/new", "/data/file");
@@ -109,6 +111,27 @@ it.each([
   expect(cluster.processes.state("n1")).toBe("down");
   await restart("n1");
   expect(await ask("read")).toBe(left);
+});
+
+it.each([
+  ["after-fsync", 2, /^fdatasync.*\/data\/2/],
+  ["before-fsync", 5, /^fsync.*\/data\/5/],
+])("%s with nth=%i counts fsync and fdatasync together", async (at, nth, call) => {
+  const points = [{ at, nth }];
+  const crash = cluster.nodeFaults.inject("n1", { kind: "crash-point", points, withinMs: 30_000 });
+  await vi.waitUntil(async () => (await ask("traced")) === "true", { timeout: 30_000 });
+  expect(await during(crash, "alternate")).toMatchObject({
+    holds: true,
+    evidence: { nth, call: expect.stringMatching(call) },
+  });
+  await cluster.processes.restart("n1");
+});
+
+it("leaves a server running that makes fewer calls than nth", async () => {
+  const points = [{ at: "before-fsync", nth: 60_000 }];
+  const crash = cluster.nodeFaults.inject("n1", { kind: "crash-point", points, withinMs: 500 });
+  expect((await during(crash, "alternate")).holds).toBe(false);
+  expect([await ask("traced"), await ask("alternate")]).toEqual(["false", "ok"]);
 });
 
 it("leaves a server running that does not reach its crash point", async () => {

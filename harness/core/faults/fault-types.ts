@@ -105,7 +105,7 @@ export const CRASH_MOMENTS = [
   "after-rename",
 ] as const;
 
-/** A moment at the `nth` system call of a kind from now on. Each thread counts its own calls. */
+/** A moment at the `nth` system call of a kind from now on. */
 export interface CrashPoint {
   readonly at: (typeof CRASH_MOMENTS)[number];
   readonly nth: number;

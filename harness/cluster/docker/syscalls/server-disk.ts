@@ -6,7 +6,7 @@ import type { Verification } from "../../cluster.ts";
 import { SerialQueue } from "../../common/serial-queue.ts";
 import type { DockerNode } from "../docker-node.ts";
 import type { NodeDisk } from "../storage/node-disk.ts";
-import { Strace, type StraceSpec, type Tampering } from "./strace.ts";
+import { STOP, Strace, type StraceSpec, type Tampering } from "./strace.ts";
 
 export type TracedNodeFault = Extract<NodeFault, { kind: "disk-error" | "disk-slow" }>;
 
@@ -18,8 +18,6 @@ const CALLS = {
 
 /** How long a node fault waits for the first call. Servers that sync in the background do so about once a second. */
 const CALL_TIMEOUT_MS = 2_000;
-/** The signal stops the process before the call returns. The delay only makes strace mark the line of the call. */
-const STOP = "signal=SIGSTOP:delay_exit=1us";
 /** How long a server runs on after a disk error has been healed. */
 const AFTER_ERROR_MS = 1_000;
 /** Docker reports exits with a delay. */
@@ -57,7 +55,7 @@ export class ServerDisk {
     this.#assertUntraced();
     const mayKeepMetadata = points.some(keepsMetadata);
     if (mayKeepMetadata) await this.#disk.setFlushOnRename(false);
-    const strace = await this.#attach({ rules: points.map(ruleOf) });
+    const strace = await this.#attach(tamperingAt(points));
     await strace?.untilTampered(withinMs);
     // A thread can still reach its point while strace detaches.
     if (strace?.first === null) await strace.detach();
@@ -188,6 +186,13 @@ export class ServerDisk {
  */
 function keepsMetadata({ at }: CrashPoint): boolean {
   return at === "after-rename" || at === "before-fsync";
+}
+
+/** Several points are Faultline's own choice, for which any of the next calls will do. One point is counted exactly. */
+function tamperingAt(points: readonly CrashPoint[]): Tampering {
+  const [point] = points;
+  if (point === undefined || points.length > 1) return { rules: points.map(ruleOf) };
+  return { rules: [ruleOf({ ...point, nth: 1 })], skip: point.nth - 1 };
 }
 
 /**

@@ -20,25 +20,39 @@ export interface Tampering {
   readonly rules: readonly { readonly calls: readonly string[]; readonly action: string }[];
   /** Limits the rules to the files that are open below this folder. Default: no limit. */
   readonly openBelow?: string;
+  /**
+   * The number of calls that pass before the rules apply, over all kinds of calls and all threads. strace itself counts
+   * each kind in each thread separately, so it stops the caller after each of these calls, to be counted here.
+   */
+  readonly skip?: number;
 }
 
 /**
  * Attaches to the processes of the container whose PID namespace it shares, but not to other helpers in it. Closing
  * stdin detaches, so strace cannot outlive the controller. The last line counts the threads that are still traced.
+ * `counting` is an option that overrides the rules, until the command `arm` starts strace again without it.
  */
 const SCRIPT = `
 exec 2>&1
-folder=$1; shift
-for p in /proc/[0-9]*; do [ $p/root -ef /proc/1/root ] && set -- "$@" -p \${p#/proc/}; done
+folder=$1; counting=$2; shift 2; resume() { kill -s CONT -- 1 -1 2>/dev/null; }
+for p in /proc/[0-9]*; do [ $p/root -ef /proc/1/root ] && set -- "$@" -p \${p#/proc/} && last=$p; done
 if [ -n "$folder" ]; then
   set -- "$@" -P "$folder"
   IFS='
 '
   for file in $(find /proc/[0-9]*/fd -lname "$folder/*" -printf '%l\\n' 2>/dev/null | sort -u); do set -- "$@" -P "$file"; done
 fi
-strace "$@" &
-read -r _
+strace "$@" $counting &
+while read -r command && [ -n "$command" ]; do
+  if [ "$command" = arm ]; then
+    kill $!; wait $! 2>/dev/null; echo armed; counting=
+    strace "$@" &
+    while grep -qs '^TracerPid:.0' $last/status && grep -qs '^State:.[^Z]' /proc/$!/status; do sleep 0.01; done
+  fi
+  resume
+done
 kill $!; wait $!
+[ -z "$counting" ] || resume
 echo "still traced: $(cat /proc/[0-9]*/task/*/status 2>/dev/null | grep -c '^TracerPid:.[1-9]')"
 `;
 const OPTIONS = ["--follow-forks", "--decode-fds=path", "--string-limit=0", "--signal=none"];
@@ -47,6 +61,8 @@ const TAMPERED = /\((INJECTED|DELAYED)\)$/;
 const THREAD = /^\[pid +(\d+)\] /;
 const UNFINISHED = " <unfinished ...>";
 const RESUMED = /^<\.\.\. \w+ resumed>/;
+/** The signal stops the process before the call returns. The delay only makes strace mark the line of the call. */
+export const STOP = "signal=SIGSTOP:delay_exit=1us";
 const ATTACH_TIMEOUT_MS = 10_000;
 const DETACH_TIMEOUT_MS = 10_000;
 
@@ -64,28 +80,36 @@ export class Strace {
   readonly #unfinished = new Map<string, string>();
   #problem = "it printed nothing";
   #stillTraced = 0;
+  /** The calls that must still pass. Null once the rules apply. */
+  #toSkip: number | null;
 
   /** @throws HarnessError if strace cannot attach. */
   static async attach(
     { docker, image, labels, name }: StraceSpec,
     containerId: string,
-    { openBelow = "", rules }: Tampering,
+    { openBelow = "", rules, skip = 0 }: Tampering,
   ): Promise<Strace> {
     // A question mark lets strace skip a call that this architecture lacks.
     const setOf = (calls: readonly string[]): string => calls.map((it) => `?${it}`).join(",");
+    const traced = setOf(rules.flatMap(({ calls }) => calls));
+    const counting = skip > 0 ? `--inject=${traced}:${STOP}` : "";
     const args = [
       ...OPTIONS,
-      `--trace=${setOf(rules.flatMap(({ calls }) => calls))}`,
+      `--trace=${traced}`,
       ...rules.map(({ action, calls }) => `--inject=${setOf(calls)}:${action}`),
     ];
     const helper = await startAttached(docker, name, {
-      Cmd: ["sh", "-c", SCRIPT, "sh", openBelow, ...args],
+      Cmd: ["sh", "-c", SCRIPT, "sh", openBelow, counting, ...args],
       Image: image,
       Labels: labels,
       User: "0:0",
-      HostConfig: { ...PTRACE_PRIVILEGES, PidMode: `container:${containerId}` },
+      HostConfig: {
+        ...PTRACE_PRIVILEGES,
+        CapAdd: [...PTRACE_PRIVILEGES.CapAdd, "KILL"],
+        PidMode: `container:${containerId}`,
+      },
     });
-    const strace = new Strace(helper);
+    const strace = new Strace(helper, skip);
     const outcome = Promise.race([strace.#attached.done, strace.#ended.then(() => false)]);
     if (await within(ATTACH_TIMEOUT_MS, outcome, () => false)) return strace;
     await helper.remove();
@@ -94,7 +118,8 @@ export class Strace {
     });
   }
 
-  private constructor(helper: HelperContainer) {
+  private constructor(helper: HelperContainer, skip: number) {
+    this.#toSkip = skip > 0 ? skip : null;
     this.#helper = helper;
     const { errors, output } = helper.streams;
     errors.resume();
@@ -121,7 +146,11 @@ export class Strace {
     const thread = THREAD.exec(line)?.[1] ?? "";
     const text = line.replace(THREAD, "");
     if (text.endsWith(UNFINISHED)) this.#unfinished.set(thread, text.replace(UNFINISHED, ""));
-    else if (TAMPERED.test(text)) {
+    else if (text === "armed") this.#toSkip = null;
+    else if (TAMPERED.test(text) && this.#toSkip !== null) {
+      if (--this.#toSkip >= 0)
+        this.#helper.streams.input.write(this.#toSkip > 0 ? "resume\n" : "arm\n");
+    } else if (TAMPERED.test(text)) {
       const call = text.replace(RESUMED, () => this.#unfinished.get(thread) ?? "");
       this.first ??= call.replaceAll(/ +/g, " ");
       this.count++;
