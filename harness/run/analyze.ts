@@ -156,7 +156,7 @@ export function checkersOf(testCase: Case, hasFailedAssertion = false): readonly
     ...(hasFailedAssertion || checksInvariants(testCase) ? [invariants()] : []),
     stats({ mayBeFruitless: isOneOfMany }),
     exceptions(),
-    availability({ byType: !isOneOfMany, nodes: plan.nodes }),
+    availability({ byType: !isOneOfMany, nodes: plan.nodes, roles: plan.roles }),
     nemesisCoverage(coverageOf(testCase)),
     ...(measuresBlocking(testCase) ? [blocking()] : []),
     ...(isOneOfMany || matchingResponsesNeeded(testCase) !== null

@@ -16,11 +16,13 @@ export interface Outage {
  * Returns the longest period after `fromNs` in which clients sent requests and none succeeded, or null.
  * An outage starts at the last success or, if no request was pending then, at the next request. It ends at the next
  * success, when clients send no request for a second or more, or at the end of the history.
+ * @param downtimes periods in which a whole role was stopped. An outage goes on through them even without requests.
  */
 export function longestOutage(
   history: History,
   fromNs: TimeNs,
   { isServed, positions } = clientLines(history),
+  downtimes: readonly Outage[] = [],
 ): Outage | null {
   const { lines } = history;
   let longest: Outage | null = null;
@@ -33,11 +35,14 @@ export function longestOutage(
     sinceNs = null;
     if (toNs - startNs > lengthOf(longest)) longest = { fromNs: startNs, toNs };
   };
+  const knownUntil = (): TimeNs =>
+    Math.max(lastNs, ...downtimes.filter((it) => it.fromNs <= lastNs).map((it) => it.toNs));
   for (let place = 0; place < positions.length; place++) {
     const at = positions[place] as number;
     const time = lines.time(at);
     if (lines.type(at) === "invoke") {
-      if (waiting === 0 && time - lastNs > IDLE_NS) endAt(lastNs);
+      if (waiting === 0 && time - lastNs > IDLE_NS && time - knownUntil() > IDLE_NS)
+        endAt(knownUntil());
       waiting++;
       sinceNs ??= time;
     } else {
@@ -49,7 +54,7 @@ export function longestOutage(
     }
     lastNs = time;
   }
-  endAt(lastNs);
+  endAt(knownUntil());
   return longest;
 }
 
@@ -57,10 +62,11 @@ export function longestOutage(
 export function worstOutage(
   history: History,
   fromNs: TimeNs,
+  downtimes: readonly Outage[] = [],
 ): (Outage & { readonly type: string | null }) | null {
   const groups = [[null, clientLines(history)] as const, ...linesByType(history)];
   const outages = groups.flatMap(([type, own]) => {
-    const outage = longestOutage(history, fromNs, own);
+    const outage = longestOutage(history, fromNs, own, downtimes);
     const isUnsupported = type !== null && unsupportedKinds(history).has(type);
     return outage === null || isUnsupported ? [] : [{ ...outage, type }];
   });
@@ -77,10 +83,10 @@ const STOPPING_FAULTS: readonly string[] = [
   "crash-point",
 ];
 
-/** The longest period in which faults had stopped all nodes. That is an outage even if no client sent a request. */
-export function longestDowntime(history: History, nodes: readonly string[]): Outage | null {
+/** The periods in which faults had stopped all these nodes. If they never came back, the last ends with the history. */
+export function downtimesOf(history: History, nodes: readonly string[]): readonly Outage[] {
   const stoppedBy = new Map<string, readonly string[]>();
-  let longest: Outage | null = null;
+  const downtimes: Outage[] = [];
   let sinceNs: TimeNs | null = null;
   for (const { op, record } of faultRecords(history)) {
     const { fault, outcome } = record;
@@ -88,12 +94,17 @@ export function longestDowntime(history: History, nodes: readonly string[]): Out
     if (outcome === "installed")
       stoppedBy.set(fault, [...(stoppedBy.get(fault) ?? []), ...record.nodes]);
     if (outcome === "healed") stoppedBy.delete(fault);
-    if (sinceNs !== null) longest = longer(longest, { fromNs: sinceNs, toNs: op.time });
+    // A failed heal lists the nodes that did come back.
+    if (outcome === "failed" && record.phase === "stop")
+      stoppedBy.set(fault, stoppedBy.get(fault)?.filter((it) => !record.nodes.includes(it)) ?? []);
     const stopped = [...stoppedBy.values()].flat();
     const isDown = nodes.length > 0 && nodes.every((node) => stopped.includes(node));
+    if (sinceNs !== null && !isDown) downtimes.push({ fromNs: sinceNs, toNs: op.time });
     sinceNs = isDown ? (sinceNs ?? op.time) : null;
   }
-  return longest;
+  const { lines } = history;
+  if (sinceNs !== null) downtimes.push({ fromNs: sinceNs, toNs: lines.time(lines.length - 1) });
+  return downtimes;
 }
 
 export function longer(first: Outage | null, second: Outage | null): Outage | null {

@@ -124,6 +124,21 @@ describe("the longest outage", () => {
     expect(await outageOf(["n1", "n2", "n3"])).toBe(9);
   });
 
+  test("goes on while the database is down, although the clients have stopped", async () => {
+    const roles = { db: ["db1"], api: ["api1"] };
+    const outageOf = async (...rest: readonly Happening[]) => {
+      const run = [{ atMs: 1_000, nemesis: { fault: "kill", nodes: ["db1"] } }, ...rest];
+      const checker = availability({ nodes: ["db1", "api1"], roles });
+      return (await checker.check(historyOf(run), BUDGET)).details?.longestOutageMs;
+    };
+    const [failed, back] = [op("read", 1_100, 4_230, "fail"), healed("kill", 71_100)];
+    expect(await outageOf(failed, back)).toBe(70_000);
+    expect(await outageOf(failed, back, op("read", 90_000, 90_010))).toBe(70_000);
+    expect(await outageOf(failed, op("read", 30_000, 30_100), back)).toBe(29_000);
+    // The API does not need this database.
+    expect(await outageOf(op("read", 1_100, 1_110), back)).toBe(10);
+  });
+
   test("excludes startup time before the first fault", async () => {
     const happenings = [
       op("read", 0, 3_000),

@@ -11,8 +11,8 @@ import type { CheckerResult } from "../../core/verdicts/verdict.ts";
 import type { Checker } from "../checker.ts";
 import type { NamedChecker } from "../named-checker.ts";
 import {
+  downtimesOf,
   longer,
-  longestDowntime,
   longestOutage,
   type Outage,
   worstOutage,
@@ -39,6 +39,8 @@ export interface AvailabilityOptions {
   readonly byType?: boolean;
   /** All nodes, so that a time in which all were stopped counts as an outage. Default: only operations show outages. */
   readonly nodes?: readonly string[];
+  /** The nodes by role, so that an outage lasts as long as a whole role is stopped, even if clients send no more. */
+  readonly roles?: Readonly<Record<string, readonly string[]>> | undefined;
 }
 
 /**
@@ -49,7 +51,7 @@ export interface AvailabilityOptions {
  * corruption keeps too many nodes down permanently.
  */
 export function availability(options: AvailabilityOptions = {}): Checker {
-  const { byType = true, nodes = [], requireRecovery = false } = options;
+  const { byType = true, requireRecovery = false } = options;
   return {
     name: "availability",
     anomalies: {
@@ -58,8 +60,8 @@ export function availability(options: AvailabilityOptions = {}): Checker {
       "no-restart": "A node could not start again after the faults were healed.",
     },
     async check(history) {
-      const details = figuresOf(beforeFinalReads(history), byType, nodes);
       const stall = stallOf(history) ?? neverRecovered(history);
+      const details = figuresOf(history, byType, options);
       if (stall) return { ...stall, details };
       const excuse = excuseOf(history);
       if (excuse) return { valid: true, details: { ...details, progressNotOwed: excuse } };
@@ -75,20 +77,28 @@ export function availability(options: AvailabilityOptions = {}): Checker {
   };
 }
 
-function figuresOf(history: History, byType: boolean, nodes: readonly string[]): JsonObject {
+function figuresOf(
+  whole: History,
+  byType: boolean,
+  { nodes = [], roles = {} }: AvailabilityOptions,
+): JsonObject {
+  const history = beforeFinalReads(whole);
+  const downtimes = [nodes, ...Object.values(roles)].flatMap((group) => downtimesOf(whole, group));
   const fromNs = firstFaultNs(history);
-  const observed = byType ? worstOutage(history, fromNs) : longestOutage(history, fromNs);
+  const observed = byType
+    ? worstOutage(history, fromNs, downtimes)
+    : longestOutage(history, fromNs, undefined, downtimes);
   const types = byType ? [...linesByType(history)] : [];
   const byF = types.map(([type, own]) => [
     type,
     {
-      ...outageFigures(longestOutage(history, fromNs, own)),
+      ...outageFigures(longestOutage(history, fromNs, own, downtimes)),
       ...recoveryFigures(recoveries(history, own)),
     },
   ]);
   return {
     ...sharesOf(history),
-    ...outageFigures(longer(observed, longestDowntime(history, nodes))),
+    ...outageFigures(downtimesOf(whole, nodes).reduce(longer, observed)),
     ...recoveryFigures(recoveries(history)),
     ...(byF.length > 0 && { byF: Object.fromEntries(byF) }),
     ...servedOverTime(history),
