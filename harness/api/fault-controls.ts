@@ -7,6 +7,7 @@ import type { Plan } from "../core/plans/plan.ts";
 import type { Json } from "../core/values/json.ts";
 import { checkAim } from "../nemesis/aim/aim.ts";
 import { type CustomFault, faultOf } from "../nemesis/defined-fault.ts";
+import { EXPLICIT } from "../nemesis/explicit-values.ts";
 import type { Fault } from "../nemesis/fault.ts";
 import { NodeHolds } from "../nemesis/node-holds.ts";
 import type { Nemesis } from "../nemesis/package.ts";
@@ -40,8 +41,10 @@ type Inject = <Name extends AcceptedFaultName | CustomFault>(
 export interface FaultControls {
   /** Blocks traffic between the groups. A name can be a node or a role. The nodes that you do not name form one more group. */
   partition(...sides: readonly (readonly string[])[]): Promise<void>;
-  /** Kills the nodes' processes. They stay down until {@link heal}. */
+  /** Kills the nodes' processes. They stay down until {@link restart} or {@link heal}. */
   kill(...nodes: readonly string[]): Promise<void>;
+  /** Restarts these killed nodes or roles, and leaves other killed nodes down. */
+  restart(...nodes: readonly string[]): Promise<void>;
   /** Suspends the nodes' processes until {@link heal}. */
   pause(...nodes: readonly string[]): Promise<void>;
   /** Injects any built-in or custom fault: `inject("kill", { target: "worker" })`. It stays until {@link heal}. */
@@ -62,26 +65,13 @@ interface Subject {
 
 const MAX_HEAL_ATTEMPTS = 5;
 
-export function faultControls({
-  cluster,
-  endpointOf,
-  journal,
-  roles,
-  seed,
-}: Subject): FaultControls {
+export function faultControls(subject: Subject): FaultControls {
+  const { cluster, endpointOf, journal, roles, seed } = subject;
   const holds = new NodeHolds();
   /** The faults that have not been healed yet, in the order of injection. */
   const active = new Map<string, { readonly nemesis: Nemesis; readonly stop: string }>();
 
-  const execute = async (nemesis: Nemesis, f: string, value: Json): Promise<string | null> => {
-    journal.record({ process: NEMESIS, type: "info", f, value });
-    const record = await nemesis.invoke(f, value);
-    journal.record({ process: NEMESIS, type: "info", f, value: { ...record } });
-    const { description, evidence, outcome } = record;
-    const isVerified = outcome === "installed" || outcome === "healed";
-    return isVerified ? null : `${f}: ${description} (${outcome}: ${JSON.stringify(evidence)})`;
-  };
-
+  const execute = executorFor(journal);
   const layout = { nodes: cluster.nodes, ...(roles && { roles }) };
   const nodesOf = (names: Names): Names =>
     knownNodes(
@@ -118,8 +108,20 @@ export function faultControls({
     throw new HarnessError(problem ?? name);
   };
 
+  const restart = async (...names: Names): Promise<void> => {
+    for (const [{ name, start, stop }, only] of killersOf(nodesOf(names), cluster, holds)) {
+      const { nemesis } = active.get(name) ?? {};
+      const problem = nemesis ? await execute(nemesis, stop, { only }) : null;
+      if (problem !== null) throw new HarnessError(problem);
+      const nodes = cluster.nodes.filter((node) => holds.isHeldBy(node, name));
+      if (nodes.length === 0) active.delete(name);
+      else recordStillDown(journal, { name, start }, nodes);
+    }
+  };
+
   return {
     inject,
+    restart,
     inflict: inject,
     partition: async (...sides) =>
       inject("partition", {
@@ -134,6 +136,42 @@ export function faultControls({
           await healOne(name, nemesis, stop);
     },
   };
+}
+
+/** The function runs and records a nemesis operation, and resolves to why it was not verified, or null. */
+function executorFor(journal: Journal) {
+  return async (nemesis: Nemesis, f: string, value: Json): Promise<string | null> => {
+    journal.record({ process: NEMESIS, type: "info", f, value });
+    const record = await nemesis.invoke(f, value);
+    journal.record({ process: NEMESIS, type: "info", f, value: { ...record } });
+    const { description, evidence, outcome } = record;
+    const isVerified = outcome === "installed" || outcome === "healed";
+    return isVerified ? null : `${f}: ${description} (${outcome}: ${JSON.stringify(evidence)})`;
+  };
+}
+
+/** The faults that keep these nodes down, each with its nodes. @throws HarnessError if no fault has killed a node. */
+function killersOf(nodes: Names, { processes }: Cluster, holds: NodeHolds) {
+  const killers = new Map<Fault, Names>();
+  for (const node of nodes) {
+    const isKiller = (it: Fault) => Object(it).leaves === "down" && holds.isHeldBy(node, it.name);
+    const fault = processes.state(node) === "down" && FAULTS.find(isKiller);
+    if (!fault)
+      throw new HarnessError(`Cannot restart ${node}, because no fault has killed it`, {
+        hint: `Call kill("${node}") first.`,
+      });
+    killers.set(fault, [...(killers.get(fault) ?? []), node]);
+  }
+  return killers;
+}
+
+/** In a history, a heal ends the whole fault, so the rest of the fault is recorded as a new one. */
+function recordStillDown(journal: Journal, fault: Pick<Fault, "name" | "start">, nodes: Names) {
+  const facts = { fault: fault.name, phase: "start", outcome: "installed", target: EXPLICIT };
+  const description = `left ${nodes.join(" ")} down`;
+  const record = { ...facts, nodes, description, evidence: { state: "down" }, effect: { nodes } };
+  for (const value of [{ nodes }, record])
+    journal.record({ process: NEMESIS, type: "info", f: fault.start, value });
 }
 
 function faultNamed(name: AcceptedFaultName): Fault {

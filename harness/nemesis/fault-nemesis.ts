@@ -34,7 +34,7 @@ export abstract class FaultNemesis<Target extends string, Explicit> implements N
   async invoke(f: string, value: Json): Promise<FaultRecord> {
     const { name, start, stop } = this.#format;
     if (f === start) return this.start(parseTargetSpec(f, value, this.#format), this.#starts++);
-    if (f === stop) return this.stop();
+    if (f === stop) return this.stop(value);
     throw new HarnessError(`The ${name} nemesis has no operation '${f}'`);
   }
 
@@ -42,7 +42,7 @@ export abstract class FaultNemesis<Target extends string, Explicit> implements N
   protected abstract start(spec: TargetSpec<Target, Explicit>, start: number): Promise<FaultRecord>;
 
   /** Default: the fault has nothing to undo. */
-  protected stop(): FaultRecord | Promise<FaultRecord> {
+  protected stop(_value?: Json): FaultRecord | Promise<FaultRecord> {
     return this.nothingToUndo(null);
   }
 

@@ -241,9 +241,11 @@ export class ProcessNemesis extends FaultNemesis<NodeTarget, ExplicitNodes> {
     return { node, result: isGone ? "superseded" : "unverified", evidence };
   }
 
-  protected override async stop(): Promise<FaultRecord> {
+  /** With the value `{ only: ["n1"] }`, the other nodes stay affected. */
+  protected override async stop(value?: Json): Promise<FaultRecord> {
     const { name, leaves, healedLabel } = this.#fault;
-    const affected = this.cluster.nodes.filter((node) => this.#affected.has(node));
+    const only: readonly NodeId[] = Object(value).only ?? this.cluster.nodes;
+    const affected = only.filter((node) => this.#affected.has(node));
     const effects = await Promise.all(affected.map((node) => this.#heal(node)));
     const labels = {
       verified: (healed: readonly NodeId[]) => `${healedLabel} ${healed.join(" ")}`,

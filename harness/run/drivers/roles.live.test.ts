@@ -117,6 +117,23 @@ test("recover also runs when a node fails to restart", async () => {
   expect(list().filter((it) => it === "n1 started")).toHaveLength(3);
 });
 
+test("withCluster restarts one of several killed nodes", async () => {
+  const system = defineSystem(events("one").role({ name: "two", count: 2 }, { OPEN: "yes" }));
+  const { history } = await withCluster({ system, out, checkers: [] }, async (cluster) => {
+    const isUp = ({ url }) =>
+      fetch(url).then(
+        ({ ok }) => ok,
+        () => false,
+      );
+    await expect(cluster.restart("n2")).rejects.toThrow("no fault has killed it");
+    await cluster.kill("n1", "n2");
+    await cluster.restart("n2");
+    expect(await Promise.all(cluster.nodes.map(isUp))).toEqual([false, true]);
+  });
+  const descriptions = history.nemesisOps.flatMap(({ value }) => value?.description ?? []);
+  expect(descriptions).toEqual(["killed n1 n2", "restarted n2", "left n1 down", "restarted n1"]);
+});
+
 test("with restartOnExit, a node that exits comes back and is no incident", async () => {
   const { list, role } = events("exit");
   const system = defineSystem(
