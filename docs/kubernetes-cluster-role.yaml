@@ -10,5 +10,7 @@ rules:
   - { apiGroups: [""], resources: [namespaces], verbs: [create, list, delete] }
   - { apiGroups: [""], resources: [pods], verbs: [create, get, list, watch] }
   - { apiGroups: [""], resources: [pods/ephemeralcontainers], verbs: [update] }
-  - { apiGroups: [""], resources: [pods/exec], verbs: [create] }
+  - { apiGroups: [""], resources: [pods/exec], verbs: [create, get] }
   - { apiGroups: [""], resources: [pods/log], verbs: [get] }
+  # Only the early check of the image's CPU architecture needs this rule.
+  - { apiGroups: [""], resources: [nodes], verbs: [list] }

@@ -8,7 +8,10 @@ metadata:
 rules:
   - { apiGroups: [""], resources: [pods], verbs: [get, list, watch] }
   - { apiGroups: [""], resources: [pods/ephemeralcontainers], verbs: [update] }
-  - { apiGroups: [""], resources: [pods/exec], verbs: [create] }
+  - { apiGroups: [""], resources: [pods/exec], verbs: [create, get] }
   - { apiGroups: [""], resources: [pods/log], verbs: [get] }
+  # Only network faults through Services need these two rules.
+  - { apiGroups: [""], resources: [services], verbs: [list] }
+  - { apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list] }
   # Only the faults kill and terminate need this rule.
   - { apiGroups: [""], resources: [pods], verbs: [delete] }

@@ -330,7 +330,9 @@ export const RUN_FLAGS = {
   }),
   ...RUN_OPTIONS,
   ...inGroup("Kubernetes", {
-    dryRun: toggle("check the permissions, print what the run would touch, and change nothing"),
+    dryRun: toggle(
+      "check permissions and admission, print what the run would touch, and change nothing",
+    ),
   }),
   ...JSON_FLAG,
 };

@@ -25,6 +25,8 @@ function firstGuessMs({ driver, isCanary, testCount, timeLimit }: SuiteJob): num
       return 3_000 + runs * (timeLimit + 3) * 1_000;
     case "docker":
       return 6_000 + runs * (timeLimit + 8) * 1_000;
+    case "kubernetes":
+      return 10_000 + runs * (timeLimit + 20) * 1_000;
     default:
       return assertNever(driver);
   }

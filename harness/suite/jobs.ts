@@ -10,7 +10,7 @@ export const jobSchema = z.object({
   settings: z.record(z.string(), z.string()),
   workload: z.string().nullable(),
   nemesis: z.string().nullable(),
-  driver: z.enum(["sim", "local", "docker"]),
+  driver: z.enum(["sim", "local", "docker", "kubernetes"]),
   nodeCount: z.number(),
   /** The planted bug that the job must find. */
   bug: z.string().nullable(),
@@ -80,7 +80,11 @@ export function jobsOfSuite(suite: Suite, catalog = EMPTY_CATALOG): readonly Sui
     if (seen.has(id)) throw new UsageError(`The suite contains the job ${id} twice.`);
     seen.add(id);
   }
-  return jobs;
+  return jobs.map((job) =>
+    job.driver === "kubernetes"
+      ? { ...job, options: { ...job.options, ...suite.kubernetes } }
+      : job,
+  );
 }
 
 /** The fields of a job that `match` rules are compared with. */

@@ -41,7 +41,7 @@ const systemSchema = z.union([
   strictOptions({ name, settings: settings.default({}) }),
 ]);
 
-const driverSchema = z.enum(["sim", "local", "docker"]);
+const driverSchema = z.enum(["sim", "local", "docker", "kubernetes"]);
 
 /** Selects the jobs that match every given field. */
 const matchSchema = strictOptions({
@@ -158,6 +158,8 @@ const suiteSchema = strictOptions({
   expectations: z.array(expectationSchema).default([]),
   canaries: z.array(canarySchema).default([]),
   run: runSchema.prefault({}),
+  /** `--context` and `--registry` for the jobs whose driver is `kubernetes`. */
+  kubernetes: strictOptions({ context: name.optional(), registry: name.optional() }).optional(),
   /** Number of reruns after a violation, to measure how often it reproduces. */
   remeasure: z.number().int().nonnegative().default(3),
   quarantine: z.array(quarantineSchema).default([]),

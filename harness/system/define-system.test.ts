@@ -5,6 +5,7 @@ import { validatedJobs } from "../cli/suite/validated-jobs.ts";
 import { launchOf, portsOf, startInOrder } from "../cluster/server/roles.ts";
 import { addressOf } from "../cluster/server/server.ts";
 import { ALL_CAPABILITIES, planOf } from "../run/plan/plan.ts";
+import { jobCommand } from "../suite/job-command.ts";
 import { parseConfig } from "./config.ts";
 import { defineSystem } from "./define-system.ts";
 
@@ -188,4 +189,21 @@ test("a setting with a range accepts only the integers in it", () => {
   for (const replicas of ["0", "6", "1.5", "", "two"])
     expect(() => checkSettings({ replicas })).toThrow("expected an integer from 1 to 5");
   expect(() => define({ default: 9, range: [1, 5] })).toThrow("settings.replicas");
+});
+
+test("a suite gives its Kubernetes context only to the jobs on Kubernetes, which need one", () => {
+  const driver = ["sim", "kubernetes"];
+  const axes = { system: ["raft-kv"], workload: ["register"], faults: ["kill"], driver };
+  const commandsWith = (kubernetes) => {
+    const { suites, systems } = parseConfig(
+      { suites: { all: { budget: 9, axes, kubernetes } } },
+      "f.ts",
+    );
+    return validatedJobs(suites.all, systems).map((job) => jobCommand(job, 1).join(" "));
+  };
+  expect(commandsWith({ context: "staging" })).toEqual([
+    expect.not.stringContaining("--context"),
+    expect.stringContaining("--on kubernetes --context staging"),
+  ]);
+  expect(() => commandsWith(undefined)).toThrow("Kubernetes needs a context");
 });

@@ -66,12 +66,14 @@ async function healKubernetes(argv: Readonly<Record<string, unknown>>): Promise<
       ? await healNamespaces(kubectl, options)
       : await healPods(kubectl, namespace, options);
   const { namespaces, pods, problems, spared } = report;
+  const healed = [...namespaces, ...pods].join(", ");
   const what =
     namespace === undefined
-      ? `the namespaces of crashed runs: ${namespaces.join(", ") || "none"}`
-      : `Faultline's agents and rules from these pods: ${pods.join(", ") || "none"}`;
+      ? "the namespaces of crashed runs"
+      : "Faultline's agents and rules from these pods";
   const lines = [
-    `${options.dryRun ? "Would remove" : "Removed"} ${what}.`,
+    ...(healed ? [`${options.dryRun ? "Would remove" : "Removed"} ${what}: ${healed}.`] : []),
+    ...(healed || problems.length > 0 ? [] : ["No crashed run has left anything to remove."]),
     ...(spared.length > 0
       ? [
           `Kept ${spared.join(", ")}: the run is in progress or belongs to another machine (--all removes it).`,

@@ -67,5 +67,10 @@ function check(job: SuiteJob, defined: System | undefined): void {
   const flags = runFlagsOf(jobOptions(job));
   const found = defined ?? builtInOrGiven(flags, SYSTEMS);
   assertStartable(found, flags.on);
+  const hasOwnContext = "existing" in found.nodes && found.nodes.existing !== undefined;
+  if (flags.on === "kubernetes" && !flags.context && !hasOwnContext)
+    throw new UsageError("Kubernetes needs a context. Faultline never uses the current context", {
+      hint: 'Add kubernetes: { context: "NAME" } to the suite.',
+    });
   planOf(flags, 0, new Date(), ALL_CAPABILITIES, found);
 }

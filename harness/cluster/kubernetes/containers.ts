@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { HarnessError } from "../../core/errors.ts";
-import { hasReason, podsPath, send } from "./api.ts";
+import { hasReason, podsPath, send, withQuery } from "./api.ts";
 import { type Kubectl, KubectlError } from "./kubectl.ts";
 import { addressesOf, type ContainerStatus, isActive, type Pod, statusOf } from "./pod.ts";
 import type { PodWatch } from "./pod-watch.ts";
@@ -10,6 +10,9 @@ export interface Image {
   readonly image: string;
   readonly imagePullPolicy: string;
 }
+
+export const ARCHITECTURE_HINT =
+  "Build the image on a machine with the cluster's architecture (`faultline doctor --fix`), push it, and set FAULTLINE_IMAGE to its name. See docs/kubernetes.md.";
 
 /** A pod, and the means to follow and change it. */
 export interface WatchedPod {
@@ -35,28 +38,43 @@ export function watchedPod(kubectl: Kubectl, watch: WatchedPod["watch"], pod: Po
 
 /** Adds an ephemeral container to a pod. @throws HarnessError if the pod is gone or the cluster refuses. */
 export async function addContainer(target: WatchedPod, container: { name: string }): Promise<void> {
-  const path = `${podsPath(target.namespace)}/${target.name}/ephemeralcontainers`;
   for (let attempt = 1; ; attempt++) {
-    const { metadata, spec } = activePod(target);
-    if (spec.ephemeralContainers.some(({ name }) => name === container.name)) return;
-    // Without a version, the kubelet's status updates cause no conflict. The server still rejects an outdated list.
-    const { resourceVersion: _, ...identity } = metadata;
-    const ephemeralContainers = [...spec.ephemeralContainers, container];
-    const pod = { metadata: identity, spec: { ...spec, ephemeralContainers } };
+    const pod = activePod(target);
+    if (pod.spec.ephemeralContainers.some(({ name }) => name === container.name)) return;
     try {
-      await send(target.kubectl, "replace", path, { apiVersion: "v1", kind: "Pod", ...pod });
-      return;
+      return await requestContainer(target.kubectl, pod, container);
     } catch (thrown) {
-      if (thrown instanceof KubectlError && hasReason(thrown, "Forbidden"))
-        throw new HarnessError(thrown.message, { hint: ADMISSION_HINT });
-      if (attempt === ADD_ATTEMPTS) throw thrown;
+      if (attempt === ADD_ATTEMPTS || !(thrown instanceof KubectlError)) throw thrown;
       await sleep(RETRY_MS * attempt);
     }
   }
 }
 
+/** With `dryRun`, the request passes admission control and changes nothing. @throws HarnessError if it is refused. */
+export async function requestContainer(
+  kubectl: Kubectl,
+  { metadata, spec }: Pod,
+  container: object,
+  query: { readonly dryRun?: "All" } = {},
+): Promise<void> {
+  const path = withQuery(
+    `${podsPath(metadata.namespace)}/${metadata.name}/ephemeralcontainers`,
+    query,
+  );
+  // Without a version, the kubelet's status updates cause no conflict. The server still rejects an outdated list.
+  const { resourceVersion: _, ...identity } = metadata;
+  const ephemeralContainers = [...spec.ephemeralContainers, container];
+  const pod = { metadata: identity, spec: { ...spec, ephemeralContainers } };
+  await send(kubectl, "replace", path, { apiVersion: "v1", kind: "Pod", ...pod }).catch(
+    (thrown) => {
+      if (!hasReason(thrown, "Forbidden")) throw thrown;
+      throw new HarnessError(thrown.message, { hint: ADMISSION_HINT });
+    },
+  );
+}
+
 const ADMISSION_HINT =
-  "The agent runs as root with NET_ADMIN and NET_RAW, which the namespace's admission policy must allow. See docs/kubernetes.md.";
+  "The agent runs as root with NET_ADMIN and NET_RAW, which the namespace's admission policy must allow. For Pod Security, label the namespace pod-security.kubernetes.io/enforce=privileged. See docs/kubernetes.md.";
 
 /** Waits until the container runs or has already exited. @throws HarnessError if it cannot start. */
 export async function untilStarted(target: WatchedPod, name: string): Promise<ContainerStatus> {

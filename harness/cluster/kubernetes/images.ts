@@ -1,3 +1,4 @@
+import { z } from "zod";
 import { HarnessError, messageOf, UsageError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { connectDaemon } from "../docker/daemon.ts";
@@ -6,13 +7,48 @@ import { inImages } from "../server/in-images.ts";
 import { roleOf, rolesOf } from "../server/roles.ts";
 import type { Role, Server, ServerNode } from "../server/server.ts";
 import { inVersion } from "../server/versions.ts";
-import type { Image } from "./containers.ts";
+import { hasReason, listAll } from "./api.ts";
+import { ARCHITECTURE_HINT, type Image } from "./containers.ts";
+import type { Kubectl } from "./kubectl.ts";
 
 /** Names an image of Faultline that the cluster can pull, so that this machine needs no Docker. */
 const IMAGE_VARIABLE = "FAULTLINE_IMAGE";
 
+const machineSchema = z.object({
+  metadata: z.object({ name: z.string() }),
+  status: z.object({ nodeInfo: z.object({ architecture: z.string() }) }),
+});
+
+/**
+ * Does nothing if the user may not list the machines. A wrong image then shows when the agent starts.
+ * @param names the machines that must all run the image. Default: one machine of the cluster is enough.
+ * @throws UsageError if the image cannot run there.
+ */
+export async function assertArchitecture(
+  kubectl: Kubectl,
+  architecture: string | undefined,
+  names?: readonly (string | undefined)[],
+): Promise<void> {
+  if (architecture === undefined) return;
+  const { items } = await listAll(kubectl, "/api/v1/nodes", "", machineSchema).catch((thrown) => {
+    if (hasReason(thrown, "Forbidden")) return { items: [] };
+    throw thrown;
+  });
+  const others = items.filter(({ status }) => status.nodeInfo.architecture !== architecture);
+  const wrong = others.find(
+    ({ metadata }) => names?.includes(metadata.name) ?? others.length === items.length,
+  );
+  if (wrong)
+    throw new UsageError(
+      `Faultline's image is for ${architecture}, but the cluster's machine ${wrong.metadata.name} is ${wrong.status.nodeInfo.architecture}`,
+      { hint: ARCHITECTURE_HINT },
+    );
+}
+
 /** The images of a run: Faultline's own, and those of the servers. */
 export class RunImages {
+  /** The CPU architecture of the images that were built, such as `amd64`. */
+  architecture: string | undefined;
   readonly #registry: string | undefined;
   readonly #printStatus: (message: string) => void;
   /** The images that were built with this machine's Docker daemon, by their names in the cluster. */
@@ -60,8 +96,8 @@ export class RunImages {
       try {
         this.#printStatus(`Pushing ${name}.`);
         await execa("docker", ["tag", local, name]);
-        const untag = () => execa("docker", ["rmi", name], { reject: false });
-        await execa("docker", ["push", name]).finally(untag);
+        // The tag stays, because another job of a suite may be about to push it.
+        await execa("docker", ["push", name]);
         this.#built.delete(name);
       } catch (cause) {
         throw new HarnessError(`Cannot push ${name}: ${Object(cause).stderr || messageOf(cause)}`, {
@@ -89,7 +125,9 @@ export class RunImages {
       });
     });
     const building = { daemon, onProgress: this.#printStatus };
-    return { building, ...(await ensureImages(building)) };
+    const images = await ensureImages(building);
+    this.architecture = (await daemon.docker.getImage(images.image).inspect()).Architecture;
+    return { building, ...images };
   }
 
   #inCluster(local: string): Image {

@@ -4,18 +4,22 @@ import { parse } from "yaml";
 import {
   CLUSTER_PERMISSIONS,
   DELETE_PODS,
+  LIST_SERVICES,
   missingPermissions,
   WORKLOAD_PERMISSIONS,
 } from "./permissions.ts";
 import { fakeKubectl } from "./testing/fake-kubectl.ts";
 
 test.each([
-  ["kubernetes-role.yaml", [...WORKLOAD_PERMISSIONS, DELETE_PODS]],
-  ["kubernetes-cluster-role.yaml", CLUSTER_PERMISSIONS],
-])("%s grants exactly the permissions that are checked", (file, checked) => {
+  ["kubernetes-role.yaml", [...WORKLOAD_PERMISSIONS, DELETE_PODS, ...LIST_SERVICES]],
+  ["kubernetes-cluster-role.yaml", [...CLUSTER_PERMISSIONS, "list nodes"]],
+])("%s grants exactly the permissions that are used", (file, checked) => {
   const { rules } = parse(readFileSync(`docs/${file}`, "utf8"));
-  const granted = rules.flatMap(({ resources, verbs }) => verbs.map((it) => `${it} ${resources}`));
-  expect(granted.sort()).toEqual(checked.toSorted());
+  const granted = rules.flatMap(({ apiGroups: [group], resources, verbs }) =>
+    verbs.map((it) => `${it} ${resources}${group && `.${group}`}`),
+  );
+  // kubectl first tries a WebSocket, which starts with a GET. It has a fallback, so that is not required.
+  expect(granted.sort()).toEqual([...checked, "get pods/exec"].sort());
 });
 
 test("names every missing permission", async () => {
@@ -27,4 +31,13 @@ test("names every missing permission", async () => {
   });
   const missing = await missingPermissions(kubectl, "shop", WORKLOAD_PERMISSIONS);
   expect(missing).toEqual(["list pods", "create pods/exec"]);
+});
+
+test("asks for a resource in its API group", async () => {
+  const { kubectl, requests } = fakeKubectl(() => ({ status: { allowed: true } }));
+  await missingPermissions(kubectl, "shop", LIST_SERVICES);
+  expect(requests.map(({ body }) => body.spec.resourceAttributes)).toEqual([
+    { namespace: "shop", verb: "list", resource: "services" },
+    { namespace: "shop", verb: "list", resource: "endpointslices", group: "discovery.k8s.io" },
+  ]);
 });

@@ -3,7 +3,7 @@ import { UsageError } from "../../core/errors.ts";
 import { send } from "./api.ts";
 import type { Kubectl } from "./kubectl.ts";
 
-/** An RBAC verb and a resource of the core API group, such as `create pods/exec`. */
+/** An RBAC verb and a resource, such as `create pods/exec` or `list endpointslices.discovery.k8s.io`. */
 export type Permission = `${string} ${string}`;
 
 const FOR_AGENTS = [
@@ -20,6 +20,11 @@ const FOR_AGENTS = [
 export const WORKLOAD_PERMISSIONS: readonly Permission[] = FOR_AGENTS;
 /** Needed only for the faults that delete a pod of an existing workload. */
 export const DELETE_PODS: Permission = "delete pods";
+/** Needed only to apply packet faults to traffic through Services, and to verify faults that way. */
+export const LIST_SERVICES: readonly Permission[] = [
+  "list services",
+  "list endpointslices.discovery.k8s.io",
+];
 /** In the whole cluster, because each run has a new namespace. */
 export const CLUSTER_PERMISSIONS: readonly Permission[] = [
   "create namespaces",
@@ -42,11 +47,14 @@ export async function missingPermissions(
   permissions: readonly Permission[],
 ): Promise<readonly Permission[]> {
   const isAllowed = async (permission: Permission): Promise<boolean> => {
-    const [verb, resource, subresource] = permission.split(/[ /]/);
+    const [, verb, resource, group, subresource] =
+      /^(\w+) (\w+)\.?([\w.]+)?\/?(\w+)?$/.exec(permission) ?? [];
     const review = await send(kubectl, "create", REVIEWS_PATH, {
       apiVersion: "authorization.k8s.io/v1",
       kind: "SelfSubjectAccessReview",
-      spec: { resourceAttributes: { namespace: namespace ?? "", verb, resource, subresource } },
+      spec: {
+        resourceAttributes: { namespace: namespace ?? "", verb, group, resource, subresource },
+      },
     });
     return reviewSchema.parse(review).status.allowed;
   };

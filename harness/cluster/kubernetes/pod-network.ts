@@ -9,8 +9,10 @@ import type { AgentClient } from "../network/agent/agent-client.ts";
 import { type Partitionable, partitionLinks } from "../network/partition.ts";
 import { Traffic } from "../network/traffic.ts";
 import { TRAFFIC_FAULTS } from "../network/traffic-faults.ts";
+import type { PodAgent as Agent } from "./agent/pod-agent.ts";
+import { ECHO_PORT } from "./agent/protocol.ts";
+import { probeServices, type Service } from "./workloads/services.ts";
 
-type Agent = AgentClient & { isAlive(): boolean };
 export type TrafficFault = InjectionOf<"bandwidth" | "packet" | "reset">;
 type Kind = TrafficFault["kind"];
 
@@ -19,6 +21,8 @@ export interface PodNetworkOptions {
   /** The ports that a partition blocks. If empty, it blocks all traffic. */
   readonly blockedPorts: readonly number[];
   readonly linkConditions: LinkConditions;
+  /** The Services that lead to existing pods. Absent for pods that Faultline creates, which have none. */
+  readonly services?: readonly Service[];
   /** The port on which to probe a node, or 0. */
   readonly portOf: (node: NodeId) => number;
   /** Links are probed only between nodes that are not down. */
@@ -37,6 +41,9 @@ export interface Place {
 
 /** How long after a failed request an agent's exit may be noticed. */
 const EXIT_DELAY_MS = 2_000;
+const SERVICE_PROBE_MS = 500;
+/** Before the first fault, when a slow response costs no time under a partition. */
+const FIRST_SERVICE_PROBE_MS = 3_000;
 
 /** The network faults of a run. They belong to nodes, so they can be applied again when a node gets a new pod. */
 export class PodNetwork {
@@ -46,11 +53,22 @@ export class PodNetwork {
   readonly #changes = new SerialQueue();
   #grudge: Grudge = new Map();
   #droppedPackets = 0;
+  /** The Services through which probes work. */
+  #probed: readonly Service[] = [];
   /** The verifications after pod replacements during the current partition. */
   #reapplied: Verification[] = [];
 
   constructor(options: PodNetworkOptions) {
     this.#options = options;
+  }
+
+  /** Call this before the first fault. Resolves to the names of the Services through which partitions are verified. */
+  async tryServices(): Promise<readonly string[]> {
+    const { services = [] } = this.#options;
+    // A kernel without NAT cannot redirect the probes.
+    const probed = await this.#probeServices(services, FIRST_SERVICE_PROBE_MS).catch(() => null);
+    this.#probed = services.filter(({ name }) => probed?.answered.includes(name));
+    return this.#probed.map(({ name }) => name);
   }
 
   /** The result also covers the previous partition: it does not hold if that failed on a new pod. */
@@ -120,12 +138,25 @@ export class PodNetwork {
       if (result === null) continue;
       const { droppedTraffic: _, ...evidence } = Object(result.evidence);
       this.#droppedPackets += Number(evidence.droppedPackets ?? 0);
+      const probed = this.#grudge.size > 0 ? this.#probed : [];
+      const services = await unlessLost(agents, this.#probeServices(probed, SERVICE_PROBE_MS));
+      if (services === null) continue;
       return {
-        holds: result.holds,
-        evidence,
+        holds: result.holds && !services?.leaks.length,
+        evidence: { ...evidence, ...(services && { services }) },
         ...(result.unsupported && { unsupported: result.unsupported }),
       };
     }
+  }
+
+  async #probeServices(services: readonly Service[], timeoutMs: number) {
+    const nodes = this.#options.nodes.flatMap((id) => {
+      const [agent, address] = [this.#agentOf(id), this.#options.placeOf(id).addresses[0]];
+      return agent && address ? { id, address, agent } : [];
+    });
+    return services.length > 0
+      ? probeServices(nodes, services, this.#grudge, timeoutMs)
+      : undefined;
   }
 
   /** Null if the node has no agent, or loses it meanwhile. */
@@ -169,14 +200,16 @@ export class PodNetwork {
   }
 
   #trafficOf(node: NodeId, agent: AgentClient): Traffic {
-    const { blockedPorts, linkConditions, portOf } = this.#options;
+    const { blockedPorts, linkConditions, portOf, services } = this.#options;
     const peersOf = () => this.#peersOf(node);
     const traffic =
       this.#traffic.get(agent) ??
       new Traffic({
         agent,
-        blockedPorts,
+        blockedPorts:
+          blockedPorts.length > 0 && services ? [...blockedPorts, ECHO_PORT] : blockedPorts,
         linkConditions,
+        services,
         peerPort: portOf(node),
         get peers() {
           return peersOf();

@@ -17,14 +17,24 @@ const statusSchema = z.object({
     })
     .partial()
     .default({}),
+  lastState: z
+    .object({
+      terminated: z
+        .object({ reason: z.string().optional(), containerID: z.string().optional() })
+        .optional(),
+    })
+    .optional(),
 });
 export type ContainerStatus = z.infer<typeof statusSchema>;
+
+const resourcesSchema = z.looseObject({ limits: z.record(z.string(), z.string()).optional() });
 
 /** Keeps unknown fields, because an update must repeat the existing ephemeral containers exactly. */
 const containerSchema = z.looseObject({
   name: z.string(),
   image: z.string().optional(),
   imagePullPolicy: z.string().optional(),
+  resources: resourcesSchema.optional(),
   env: z.array(z.looseObject({ name: z.string(), value: z.string().optional() })).optional(),
 });
 
@@ -43,6 +53,7 @@ export const podSchema = z.object({
   }),
   spec: z.looseObject({
     nodeName: z.string().optional(),
+    resources: resourcesSchema.optional(),
     hostNetwork: z.boolean().optional(),
     containers: z.array(containerSchema),
     ephemeralContainers: z.array(containerSchema).default([]),
@@ -70,6 +81,12 @@ export function addressesOf({ status }: Pod): readonly string[] {
 export function statusOf({ status }: Pod, container: string): ContainerStatus | undefined {
   const all = [...status.containerStatuses, ...status.ephemeralContainerStatuses];
   return all.find(({ name }) => name === container);
+}
+
+/** Such as `256Mi + 64Mi`. It covers ephemeral containers too. Null if a container, and so the pod, has no limit. */
+export function memoryLimitOf({ spec }: Pod): string | null {
+  const limits = spec.containers.map(({ resources }) => resources?.limits?.memory);
+  return spec.resources?.limits?.memory ?? (limits.every(Boolean) ? limits.join(" + ") : null);
 }
 
 /** The kind of object that replaces this pod, such as `StatefulSet`. Null for a bare pod. */

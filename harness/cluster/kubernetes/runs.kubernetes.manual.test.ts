@@ -2,7 +2,7 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { execa } from "execa";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { retryOnUnknown } from "../../cli/testing/retry-on-unknown.ts";
 import { compiledEntry, packageRoot } from "../../node/compiled-entry.ts";
 import { deployKv } from "./testing/kv-workload.ts";
@@ -12,9 +12,9 @@ const sealed = useSealedCluster();
 const cwd = mkdtempSync(path.join(tmpdir(), "faultline-kubernetes-"));
 const LONG = { timeout: 900_000 };
 
-function faultline(command: string) {
+function faultline(command: string, env = {}) {
   const args = [compiledEntry("harness/cli/main.js"), ...command.split(" ")];
-  return execa(process.execPath, args, { cwd, reject: false });
+  return execa(process.execPath, args, { cwd, env, reject: false });
 }
 
 const kubectl = (command: string) => sealed().kubectl(command.split(" "));
@@ -54,6 +54,24 @@ describe("--on kubernetes, with only the shipped ClusterRole", LONG, () => {
   test("finds a planted bug", async () => {
     const command = `run raft-kv ${on} --bug stale-read --faults partition --test-count 10`;
     expect(await faultline(command)).toMatchObject({ exitCode: 1 });
+  });
+
+  test("a suite runs its jobs in the cluster", async () => {
+    const axes = {
+      system: ["raft-kv"],
+      workload: ["register"],
+      faults: ["partition"],
+      driver: ["kubernetes"],
+      nodeCount: [3],
+    };
+    const pods = { budget: 600, axes, run: { timeLimit: 20 }, kubernetes: { context: "tester" } };
+    writeFileSync(
+      path.join(cwd, "faultline.config.ts"),
+      `export default ${JSON.stringify({ suites: { pods } })};`,
+    );
+    const { exitCode, stderr, stdout } = await retryOnUnknown(() => faultline("suite run pods"));
+    expect(exitCode, `${stderr}\n${stdout}`).toBe(0);
+    expect(stderr + stdout).toContain("raft-kv/register/partition/kubernetes/3n");
   });
 
   test("runs etcd", async () => {
@@ -107,7 +125,13 @@ describe("an existing StatefulSet, with only the shipped Role", LONG, () => {
       export default { systems: { buggy: ${system("buggy")}, correct: ${system("correct")} } };`;
     writeFileSync(path.join(cwd, "faultline.config.ts"), config);
     await deployKv(sealed(), { namespace: "buggy", replicas: 2, hasBug: true });
-    await deployKv(sealed(), { namespace: "correct", replicas: 3, hasBug: false });
+    await deployKv(sealed(), {
+      namespace: "correct",
+      replicas: 3,
+      hasBug: false,
+      service: "10.92.0.10",
+      memoryLimit: "200Mi",
+    });
     expect((await faultline("run buggy")).stderr).toContain("update pods/ephemeralcontainers");
     for (const namespace of ["buggy", "correct"]) {
       await kubectl(`-n ${namespace} apply -f ${packageRoot()}/docs/kubernetes-role.yaml`);
@@ -117,12 +141,59 @@ describe("an existing StatefulSet, with only the shipped Role", LONG, () => {
     expect(await kubectl("-n buggy get pods -o json")).not.toContain("ephemeralContainers");
   });
 
+  test("--dry-run names Services and memory limits, and tests Pod Security admission", async () => {
+    const { stdout } = await faultline("run correct --dry-run");
+    expect(stdout).toMatch(/kv-0 \(200Mi\).*all, primary/s);
+    await kubectl("label namespace correct pod-security.kubernetes.io/enforce=baseline");
+    const { exitCode, stderr } = await faultline("run correct --dry-run");
+    await kubectl("label namespace correct pod-security.kubernetes.io/enforce-");
+    expect([exitCode, stderr]).toEqual([255, expect.stringContaining("violates PodSecurity")]);
+  });
+
+  test("heal says when there is nothing to remove", async () => {
+    const { stdout } = await faultline("heal --context tester --namespace correct");
+    expect(stdout).toBe("No crashed run has left anything to remove.");
+  });
+
   test("a correct one is valid while its pods are replaced", () =>
     expectValid("run correct --time-limit 60 --fault-interval 10", [
       "partition",
       "packet",
       "kill",
     ]));
+
+  test("a pod that runs out of the memory that it shares with the agent makes the run UNKNOWN", async () => {
+    const run = faultline("run correct --faults none --time-limit 30");
+    await vi.waitUntil(
+      async () =>
+        (
+          await kubectl(
+            "-n correct get pod kv-2 -o jsonpath={.status.ephemeralContainerStatuses[*].state}",
+          )
+        ).includes("running"),
+      { timeout: 120_000, interval: 1_000 },
+    );
+    const grow = { method: "POST", body: '{"f":"grow"}' };
+    await kubectl(
+      `-n correct exec kv-2 -c kv -- node -e fetch("http://127.0.0.1:8080",${JSON.stringify(grow)})`,
+    ).catch(() => {});
+    const { exitCode, stderr, stdout } = await run;
+    expect([exitCode, stderr + stdout]).toEqual([2, expect.stringContaining("ran out of memory")]);
+  });
+
+  test("an image for another architecture is named as the cause", async () => {
+    // The bytes at offset 18 of an ELF file name its machine. No emulator handles 0xffff.
+    const corrupt = `RUN cp /bin/dash /tmp/sh && printf '\\377\\377' | dd of=/tmp/sh bs=1 seek=18 conv=notrunc && mv /tmp/sh /bin/sh`;
+    const image = "faultline-test-foreign:latest";
+    await execa("docker", ["build", "--network=none", "-t", image, "-"], {
+      input: `FROM ${sealed().image}\n${corrupt}`,
+    });
+    await sealed()
+      .load(image)
+      .finally(() => execa("docker", ["rmi", image]));
+    const { stderr } = await faultline("run correct", { FAULTLINE_IMAGE: image });
+    expect(stderr).toContain("another CPU architecture");
+  });
 
   test("a stale read is found", async () => {
     expect(await faultline("run buggy --faults partition --test-count 5")).toMatchObject({

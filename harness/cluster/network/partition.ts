@@ -27,13 +27,17 @@ export async function partitionLinks(
   );
   const isFirst = grudge.size > 0 && !members.some(({ traffic }) => traffic.isPartitioned);
   const isBlocked = (from: NodeId, to: NodeId): boolean => grudge.get(to)?.has(from) ?? false;
-  const unheardBy = (node: NodeId): readonly Unheard[] =>
-    [...(grudge.get(node) ?? [])].flatMap((from) =>
-      (addresses.get(from) ?? []).map((address) => ({ address, hears: !isBlocked(node, from) })),
+  const linksOf = (node: NodeId, blocks: typeof isBlocked): readonly Unheard[] =>
+    [...addresses].flatMap(([other, all]) =>
+      blocks(other, node) ? all.map((address) => ({ address, hears: !blocks(node, other) })) : [],
     );
+  const unheardBy = (node: NodeId) => linksOf(node, isBlocked);
+  const unheardAt = (node: NodeId) => linksOf(node, (to, from) => isBlocked(from, to));
   const startMs = performance.now();
   const applied = await Promise.all(
-    members.map(({ id, traffic }) => traffic.change({ unheard: unheardBy(id) })),
+    members.map(({ id, traffic }) =>
+      traffic.change({ unheard: unheardBy(id), unheardAt: unheardAt(id) }),
+    ),
   );
   const appliedMs = Math.round((performance.now() - startMs) * 10) / 10;
   const droppedPackets = members.reduce(

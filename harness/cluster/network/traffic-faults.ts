@@ -54,22 +54,30 @@ export function unmetTrafficNeeds({
 
 /** Reads the rules back, and also verifies the delay by timing connections. */
 async function impair(traffic: Traffic, conditions: LinkConditions): Promise<Verification> {
-  const { agent, peers } = traffic.options;
+  const { agent, peers, services = [] } = traffic.options;
   const { holds, evidence } = await applyOrUndo(traffic, { packet: conditions }, { packet: null });
   const [address] = peers;
   if (address === undefined) return { holds, evidence };
   const meanMs = meanMsOf(conditions);
-  const { connectUs, silent } = await agent.connects({
-    address,
-    port: traffic.peerPort,
-    times: CONNECTS,
-    timeoutMs: Math.round(PROBE_TIMEOUT_MS + 8 * meanMs),
-  });
-  const sumUs = connectUs.reduce((sum, us) => sum + us, 0);
-  const averageMs = connectUs.length > 0 ? sumUs / connectUs.length / 1000 : null;
-  const isSlow = averageMs === null || averageMs >= meanMs / 4;
-  const measured = { connects: CONNECTS, silent, averageMs, expectedMeanMs: meanMs };
-  return { holds: holds && isSlow, evidence: { rules: evidence, measured } };
+  const timeoutMs = Math.round(PROBE_TIMEOUT_MS + 8 * meanMs);
+  const measure = async ({ address, port }: (typeof services)[number]) => {
+    const { connectUs, silent } = await agent.connects({
+      address,
+      port,
+      times: CONNECTS,
+      timeoutMs,
+    });
+    const sumUs = connectUs.reduce((sum, us) => sum + us, 0);
+    const averageMs = connectUs.length > 0 ? sumUs / connectUs.length / 1000 : null;
+    return { connects: CONNECTS, silent, averageMs, expectedMeanMs: meanMs };
+  };
+  const all = await Promise.all([{ address, port: traffic.peerPort }, ...services].map(measure));
+  const isSlow = all.every(({ averageMs }) => averageMs === null || averageMs >= meanMs / 4);
+  const [measured = null, ...throughServices] = all;
+  return {
+    holds: holds && isSlow,
+    evidence: { rules: evidence, measured, ...(services.length > 0 && { throughServices }) },
+  };
 }
 
 async function reset(traffic: Traffic): Promise<Verification> {

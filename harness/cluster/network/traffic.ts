@@ -9,6 +9,8 @@ import type { Applied, DesiredState } from "./agent/protocol.ts";
 interface Faults {
   /** The addresses whose traffic this node drops. */
   readonly unheard: readonly Unheard[];
+  /** The addresses that drop this node's traffic. */
+  readonly unheardAt: readonly Unheard[];
   readonly packet: LinkConditions | null;
   readonly bandwidthKbit: number | null;
   readonly reset: boolean;
@@ -25,6 +27,8 @@ export interface TrafficOptions {
   /** The addresses of all other nodes. */
   readonly peers: readonly string[];
   readonly peerPort: number;
+  /** The known Kubernetes Services that lead to nodes. If present, even if empty, senders apply partitions too. */
+  readonly services?: readonly { readonly address: string; readonly port: number }[] | undefined;
   /** The TCP ports that a partition blocks. If empty, it blocks all ports and protocols. */
   readonly blockedPorts: readonly number[];
   /** Baseline conditions of all links, for the whole run. */
@@ -40,7 +44,7 @@ const CLOSED_PORT = 9;
  */
 export class Traffic {
   readonly options: TrafficOptions;
-  #faults: Faults = { unheard: [], packet: null, bandwidthKbit: null, reset: false };
+  #faults: Faults = { unheard: [], unheardAt: [], packet: null, bandwidthKbit: null, reset: false };
   readonly #queue = new SerialQueue();
   #droppedPackets = 0;
 
@@ -84,14 +88,18 @@ export class Traffic {
   }
 
   #desiredState(): DesiredState {
-    const { peers, blockedPorts } = this.options;
+    const { peers, blockedPorts, services } = this.options;
     const ports = blockedPorts.length > 0 ? blockedPorts : [null];
-    const { unheard, bandwidthKbit, reset } = this.#faults;
+    const { unheard, unheardAt, bandwidthKbit, reset } = this.#faults;
     const { conditions, peerPort } = this;
+    const dropsOf = <End>({ hears }: Unheard, end: End) =>
+      ports.map((port) => ({ ...end, port, what: hears ? "payload" : "everything" }) as const);
     return {
-      drops: unheard.flatMap(({ address: from, hears }) =>
-        ports.map((port) => ({ from, port, what: hears ? "payload" : "everything" }) as const),
-      ),
+      drops: unheard.flatMap((link) => dropsOf(link, { from: link.address })),
+      ...(services && {
+        outgoingDrops: unheardAt.flatMap((link) => dropsOf(link, { to: link.address })),
+        services: services.map(({ address }) => address),
+      }),
       resets: reset ? peers : [],
       packet: isPerfect(conditions) ? null : conditions,
       bandwidthKbit,

@@ -1,21 +1,32 @@
 import { ExistingCluster } from "../../cluster/existing/existing-cluster.ts";
 import { capabilitiesOf } from "../../cluster/fault-table.ts";
+import { agentContainer } from "../../cluster/kubernetes/agent/agent-container.ts";
 import { listAll, podsPath } from "../../cluster/kubernetes/api.ts";
+import { requestContainer } from "../../cluster/kubernetes/containers.ts";
 import { healNamespaces } from "../../cluster/kubernetes/heal.ts";
-import { RunImages } from "../../cluster/kubernetes/images.ts";
+import { assertArchitecture, RunImages } from "../../cluster/kubernetes/images.ts";
 import { connectKubectl } from "../../cluster/kubernetes/kubectl.ts";
 import { OWNED_FAULTS, WORKLOAD_FAULTS } from "../../cluster/kubernetes/kubernetes-faults.ts";
 import { KubernetesCluster } from "../../cluster/kubernetes/owned/kubernetes-cluster.ts";
+import { createNamespace } from "../../cluster/kubernetes/owned/namespace.ts";
 import type { Runs } from "../../cluster/kubernetes/owned/options.ts";
 import {
   CLUSTER_PERMISSIONS,
   DELETE_PODS,
+  LIST_SERVICES,
   missingPermissions,
   permissionError,
   WORKLOAD_PERMISSIONS,
 } from "../../cluster/kubernetes/permissions.ts";
-import { controllerKindOf, isActive, type Pod, podSchema } from "../../cluster/kubernetes/pod.ts";
+import {
+  controllerKindOf,
+  isActive,
+  memoryLimitOf,
+  type Pod,
+  podSchema,
+} from "../../cluster/kubernetes/pod.ts";
 import { assignPods } from "../../cluster/kubernetes/workloads/find-pods.ts";
+import { findServices, type Service } from "../../cluster/kubernetes/workloads/services.ts";
 import { WorkloadNodes } from "../../cluster/kubernetes/workloads/workload-nodes.ts";
 import type { KubernetesWorkloads, Server } from "../../cluster/server/server.ts";
 import { assert } from "../../core/assert.ts";
@@ -57,6 +68,9 @@ export async function openKubernetesDriver(
       ? { server: nodes, imageOf: await images.ofServer(nodes, settings) }
       : { entry: nodes.entry };
   const image = await images.faultline();
+  const { architecture } = images;
+  await assertArchitecture(kubectl, architecture);
+  await createNamespace(kubectl, "dry-run", { dryRun: "All" });
   const { namespaces } = await healNamespaces(kubectl, { all: false, dryRun: true });
   if (namespaces.length > 0)
     printStatus(
@@ -76,7 +90,14 @@ export async function openKubernetesDriver(
     stage({ plan }, folder) {
       const options = clusterOptionsOf(plan, folder);
       const { clock } = options;
-      const cluster = new KubernetesCluster({ ...options, kubectl, image, runs, printStatus });
+      const cluster = new KubernetesCluster({
+        ...options,
+        kubectl,
+        architecture,
+        image,
+        runs,
+        printStatus,
+      });
       return { clock, cluster, play: announced(() => describe(plan), images, printStatus) };
     },
   };
@@ -94,38 +115,39 @@ export async function openWorkloadsDriver(
       hint: "Remove the flag, or change existing.kubernetes.context.",
     });
   const kubectl = await connectKubectl(context);
-  const wanted = [...WORKLOAD_PERMISSIONS, DELETE_PODS];
+  const wanted = [...WORKLOAD_PERMISSIONS, DELETE_PODS, ...LIST_SERVICES];
   const missing = await missingPermissions(kubectl, namespace, wanted);
-  if (missing.some((it) => it !== DELETE_PODS)) throw permissionError(kubectl, namespace, missing);
+  if (missing.some((it) => WORKLOAD_PERMISSIONS.includes(it)))
+    throw permissionError(kubectl, namespace, missing);
   const pods = new Map<string, readonly Pod[]>();
   for (const [role, selector] of Object.entries(roles))
     pods.set(role, (await listAll(kubectl, podsPath(namespace), selector, podSchema)).items);
-  const bare = [...pods.values()].flat().find((it) => isActive(it) && !controllerKindOf(it));
-  const deletion =
-    missing.length > 0
-      ? `the user of the context ${context} lacks the RBAC permission to ${DELETE_PODS}`
-      : bare
-        ? `nothing would replace the pod ${bare.metadata.name}, because it has no controller`
-        : null;
+  const active = [...pods.values()].flat().filter(isActive);
+  const bare = active.find((it) => !controllerKindOf(it));
+  const deletion = missing.includes(DELETE_PODS)
+    ? `the user of the context ${context} lacks the RBAC permission to ${DELETE_PODS}`
+    : bare
+      ? `nothing would replace the pod ${bare.metadata.name}, because it has no controller`
+      : null;
   const capabilities = capabilitiesOf(WORKLOAD_FAULTS, { deletion });
   const images = new RunImages(registry, printStatus);
   const image = await images.faultline();
-  const describe = ({ faults, nodes }: Plan): readonly string[] => {
-    const assigned = assignPods(workloads, nodes, (role) => pods.get(role) ?? []);
-    const names = [...assigned].map(([node, { metadata }]) => `${metadata.name} (${node})`);
-    const deleting = faults.filter((fault) => fault === "kill" || fault === "terminate");
-    return [
-      `In the Kubernetes context ${context}, namespace ${namespace}, Faultline will:`,
-      ...[
-        `Add an ephemeral container with NET_ADMIN to these pods and their replacements: ${names.join(", ")}.`,
-        ...images.describe(),
-        `Send requests to those pods, and inject: ${faults.join(", ") || "no faults"}.`,
-        ...(deleting.length > 0
-          ? [`DELETE those pods (${deleting.join(", ")}). Data outside persistent volumes is lost.`]
-          : []),
-      ].map(indented),
-    ];
-  };
+  await assertArchitecture(
+    kubectl,
+    images.architecture,
+    active.map(({ spec }) => spec.nodeName),
+  );
+  const agent = agentContainer({
+    name: "faultline-dry-run",
+    image,
+    runId: "dry-run",
+    task: "supervise",
+  });
+  for (const pod of [...pods.values()].flatMap((all) => all.find(isActive) ?? []))
+    await requestContainer(kubectl, pod, agent, { dryRun: "All" });
+  const isBlind = missing.some((it) => LIST_SERVICES.includes(it));
+  const services = isBlind ? null : await findServices(kubectl, namespace, active);
+  const describe = (plan: Plan) => describeWorkloads(plan, { images, pods, services, workloads });
   return {
     capabilities,
     describe,
@@ -137,6 +159,7 @@ export async function openWorkloadsDriver(
         capabilities,
         image,
         server,
+        services,
         printStatus,
         ...options,
         settings: plan.settings,
@@ -145,6 +168,43 @@ export async function openWorkloadsDriver(
       return { clock, cluster, play: announced(() => describe(plan), images, printStatus) };
     },
   };
+}
+
+interface Found {
+  readonly workloads: KubernetesWorkloads;
+  readonly pods: ReadonlyMap<string, readonly Pod[]>;
+  readonly services: readonly Service[] | null;
+  readonly images: RunImages;
+}
+
+function describeWorkloads({ faults, nodes }: Plan, { images, pods, services, workloads }: Found) {
+  const { context, namespace } = workloads;
+  const limited = [...pods.values()]
+    .flat()
+    .filter(isActive)
+    .flatMap((pod) => (memoryLimitOf(pod) ? `${pod.metadata.name} (${memoryLimitOf(pod)})` : []));
+  const assigned = assignPods(workloads, nodes, (role) => pods.get(role) ?? []);
+  const names = [...assigned].map(([node, { metadata }]) => `${metadata.name} (${node})`);
+  const deleting = faults.filter((fault) => fault === "kill" || fault === "terminate");
+  return [
+    `In the Kubernetes context ${context}, namespace ${namespace}, Faultline will:`,
+    ...[
+      `Add an ephemeral container with NET_ADMIN to these pods and their replacements: ${names.join(", ")}.`,
+      ...(limited.length > 0
+        ? [
+            `Use up to 50 MiB of the memory limit of these pods, because Kubernetes gives that container none of its own: ${limited.join(", ")}.`,
+          ]
+        : []),
+      ...images.describe(),
+      `Send requests to those pods, and inject: ${faults.join(", ") || "no faults"}.`,
+      services
+        ? `Apply and verify network faults through the Services that lead to them: ${services.map(({ name }) => name).join(", ") || "there are none"}.`
+        : `Apply NO packet faults to traffic that is sent to Services. That needs the permissions: ${LIST_SERVICES.join(", ")}.`,
+      ...(deleting.length > 0
+        ? [`DELETE those pods (${deleting.join(", ")}). Data outside persistent volumes is lost.`]
+        : []),
+    ].map(indented),
+  ];
 }
 
 /** Says what a run will touch, and then pushes its images, before the run starts. */

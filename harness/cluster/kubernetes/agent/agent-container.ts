@@ -4,6 +4,7 @@ import { COMPILED_ROOT } from "../../docker/options.ts";
 import { CHAIN, DROP_CHAIN } from "../../network/agent/rules.ts";
 import type { Image } from "../containers.ts";
 import { type ContainerStatus, literal, type Pod, statusOf } from "../pod.ts";
+import { REMOVE_REDIRECT } from "./protocol.ts";
 
 const LOCK_FILE = "/run/faultline-agent.lock";
 /** Marks a container as Faultline's, and identifies its controller. */
@@ -16,6 +17,8 @@ export const AGENT_COMMAND = [
   "--close",
   LOCK_FILE,
   "node",
+  // In an existing pod, the agent's memory counts toward the pod's limit.
+  "--max-semi-space-size=1",
   `${COMPILED_ROOT}/harness/cluster/kubernetes/agent/pod-agent-main.js`,
 ];
 
@@ -23,6 +26,7 @@ const REMOVE_CHAINS = `for tables in iptables ip6tables; do
   $tables -D INPUT -j ${CHAIN}; $tables -D OUTPUT -j ${CHAIN}
   for chain in ${CHAIN} ${DROP_CHAIN}; do $tables -F $chain; $tables -X $chain; done
 done 2>/dev/null
+{ ${REMOVE_REDIRECT}; } 2>/dev/null
 exit 0`;
 
 /**

@@ -18,6 +18,7 @@ import {
   type PodRequest,
   podRequestSchema,
 } from "./protocol.ts";
+import { answerProbes, probeService } from "./service-probe.ts";
 import { signalContainer } from "./signals.ts";
 import { TUNNEL_MARK, Tunnel } from "./tunnel.ts";
 
@@ -60,6 +61,12 @@ async function perform(request: AgentRequest | PodRequest): Promise<Json> {
       return null;
     case "signal":
       return signalContainer(request.containerId, request.signal, request.waitMs);
+    case "answer-probes":
+      return answerProbes(request.from);
+    case "probe-services":
+      return Promise.all(
+        request.targets.map((it) => probeService(it.address, it.port, request.timeoutMs)),
+      );
     case "write":
       for (const [name, content] of Object.entries(request.files)) {
         const file = path.join(AGENT_DATA_FOLDER, name);

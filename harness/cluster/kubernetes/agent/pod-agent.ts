@@ -1,11 +1,12 @@
 import type { Socket } from "node:net";
 import { PassThrough } from "node:stream";
 import { z } from "zod";
+import { HarnessError, messageOf } from "../../../core/errors.ts";
 import { eachLine } from "../../../node/line-splitter.ts";
 import { RequestLine } from "../../common/requests/request-line.ts";
 import { type AgentClient, agentOn } from "../../network/agent/agent-client.ts";
 import type { AgentRequest } from "../../network/agent/protocol.ts";
-import { untilStarted, type WatchedPod } from "../containers.ts";
+import { ARCHITECTURE_HINT, untilStarted, type WatchedPod } from "../containers.ts";
 import { AGENT_COMMAND } from "./agent-container.ts";
 import {
   HEARTBEAT,
@@ -23,6 +24,12 @@ export interface PodAgent extends AgentClient {
   /** False once the agent has exited, is unreachable or was closed. */
   isAlive(): boolean;
   signal(containerId: string, signal: Signal, waitMs: number): Promise<Signaled>;
+  answerProbes(from: readonly string[]): Promise<unknown>;
+  /** Resolves to the responses, in order. See `service-probe.ts`. */
+  probeServices(
+    targets: readonly { address: string; port: number }[],
+    timeoutMs: number,
+  ): Promise<readonly string[]>;
   write(files: Readonly<Record<string, string>>): Promise<unknown>;
   read(file: string): Promise<string>;
   /** Joins `socket` to a connection that the agent opens inside the pod. */
@@ -34,8 +41,19 @@ const START_MS = 45_000;
 
 /** Waits for an agent's container, and starts the agent in it. @throws HarnessError if either fails. */
 export async function startPodAgent(pod: WatchedPod, container: string): Promise<PodAgent> {
-  await untilStarted(pod, container);
   const target = [`--namespace=${pod.namespace}`, pod.name, `--container=${container}`];
+  try {
+    await untilStarted(pod, container);
+    return await connect(pod, target);
+  } catch (thrown) {
+    const log = await pod.kubectl.run(["logs", ...target]).catch(() => "");
+    if (!`${log} ${messageOf(thrown)}`.includes("exec format error")) throw thrown;
+    const message = `Faultline's image is for another CPU architecture than the machine of the pod ${pod.name}`;
+    throw new HarnessError(message, { hint: ARCHITECTURE_HINT });
+  }
+}
+
+async function connect(pod: WatchedPod, target: readonly string[]): Promise<PodAgent> {
   const child = pod.kubectl.spawn(["exec", "--stdin", ...target, "--", ...AGENT_COMMAND]);
   const write = (text: string) => child.stdin.writable && child.stdin.write(text);
   const tunnel = new Tunnel(write);
@@ -74,6 +92,9 @@ export async function startPodAgent(pod: WatchedPod, container: string): Promise
     isAlive: () => isAlive,
     signal: (containerId, signal, waitMs) =>
       line.ask(signaledSchema, { op: "signal", containerId, signal, waitMs }, waitMs),
+    answerProbes: (from) => line.ask(z.null(), { op: "answer-probes", from }),
+    probeServices: (targets, timeoutMs) =>
+      line.ask(z.array(z.string()), { op: "probe-services", targets, timeoutMs }, timeoutMs),
     write: (files) => line.ask(z.null(), { op: "write", files }),
     read: (file) => line.ask(z.string(), { op: "read", file }),
     forward: (socket, host, port) => tunnel.forward(socket, host, port),

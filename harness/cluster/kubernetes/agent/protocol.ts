@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { id } from "../../common/requests/reply.ts";
+import { CHAIN, PROBE_PORTS } from "../../network/agent/rules.ts";
 
 /**
  * A pod's agent is a network agent (see `network/agent/protocol.ts`) with a few more requests. Its input and output
@@ -17,6 +18,10 @@ export const PID_FILE = "/run/faultline-agent.pid";
 /** Where the agent of a pod that Faultline created sees the node's data. */
 export const AGENT_DATA_FOLDER = "/data";
 
+/** The agent responds to probes through Services on this port (see `service-probe.ts`). */
+export const ECHO_PORT = PROBE_PORTS.first + PROBE_PORTS.count;
+export const REMOVE_REDIRECT = `iptables -t nat -D PREROUTING -j ${CHAIN}; iptables -t nat -F ${CHAIN}; iptables -t nat -X ${CHAIN}`;
+
 const signal = z.enum(["SIGKILL", "SIGTERM", "SIGSTOP", "SIGCONT"]);
 export type Signal = z.infer<typeof signal>;
 
@@ -29,6 +34,13 @@ export const podRequestSchema = z.discriminatedUnion("op", [
     containerId: z.string().min(12),
     signal,
     waitMs: z.int().nonnegative(),
+  }),
+  z.strictObject({ id, op: z.literal("answer-probes"), from: z.array(z.ipv4()).readonly() }),
+  z.strictObject({
+    id,
+    op: z.literal("probe-services"),
+    targets: z.array(z.object({ address: z.ipv4(), port: z.int() })).readonly(),
+    timeoutMs: z.int().positive(),
   }),
   /** Paths are relative to the data folder. */
   z.strictObject({ id, op: z.literal("write"), files: z.record(z.string(), z.string()) }),

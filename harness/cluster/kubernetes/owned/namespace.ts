@@ -5,10 +5,10 @@ import type { NodeId } from "../../../core/ids.ts";
 import { labelsOf, RUN_LABEL } from "../../docker/labels.ts";
 import { agentContainer } from "../agent/agent-container.ts";
 import { AGENT_DATA_FOLDER } from "../agent/protocol.ts";
-import { listAll, NAMESPACES_PATH, podsPath, remove, send } from "../api.ts";
-import type { Image } from "../containers.ts";
+import { listAll, NAMESPACES_PATH, podsPath, remove, send, withQuery } from "../api.ts";
 import type { Kubectl } from "../kubectl.ts";
 import { type Pod, podSchema } from "../pod.ts";
+import type { KubernetesClusterOptions } from "./options.ts";
 
 export const AGENT_CONTAINER = "agent";
 export const DATA_VOLUME = "data";
@@ -33,12 +33,19 @@ export function namespaceNameOf(runId: string): string {
   return `faultline-${runId}`;
 }
 
-export async function createNamespace(kubectl: Kubectl, runId: string): Promise<RunNamespace> {
+/** With `dryRun`, the request passes admission control and changes nothing. */
+export async function createNamespace(
+  kubectl: Kubectl,
+  runId: string,
+  query: { readonly dryRun?: "All" } = {},
+): Promise<RunNamespace> {
   // The baseline level of Pod Security forbids NET_ADMIN.
   const labels = { ...LABELS, "pod-security.kubernetes.io/enforce": "privileged" };
   const metadata = { name: namespaceNameOf(runId), labels, annotations: labelsOf(runId) };
   const namespace = { apiVersion: "v1", kind: "Namespace", metadata };
-  return namespaceSchema.parse(await send(kubectl, "create", NAMESPACES_PATH, namespace)).metadata;
+  return namespaceSchema.parse(
+    await send(kubectl, "create", withQuery(NAMESPACES_PATH, query), namespace),
+  ).metadata;
 }
 
 /** The namespaces of runs. Each has Faultline's label, and a name that matches the run in its annotations. */
@@ -64,7 +71,7 @@ export async function createPod(
   kubectl: Kubectl,
   runId: string,
   node: NodeId,
-  image: Image,
+  { architecture, image }: Pick<KubernetesClusterOptions, "architecture" | "image">,
 ): Promise<Pod> {
   const agent = agentContainer({
     name: AGENT_CONTAINER,
@@ -86,6 +93,7 @@ export async function createPod(
       shareProcessNamespace: true,
       automountServiceAccountToken: false,
       enableServiceLinks: false,
+      nodeSelector: { "kubernetes.io/os": "linux", "kubernetes.io/arch": architecture },
       topologySpreadConstraints: [
         {
           maxSkew: 1,

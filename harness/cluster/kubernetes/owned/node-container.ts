@@ -1,10 +1,9 @@
 import { writeSync } from "node:fs";
 import { constants } from "node:os";
 import { LastOutput } from "../../common/last-output.ts";
-import { within } from "../../common/within.ts";
-import { podsPath, withQuery } from "../api.ts";
 import { addContainer, untilStarted, type WatchedPod } from "../containers.ts";
 import { type ContainerStatus, isActive, statusOf } from "../pod.ts";
+import { followLog } from "./follow-log.ts";
 
 /** One start of a node: an ephemeral container in the node's pod. */
 export interface NodeContainer {
@@ -19,43 +18,33 @@ export interface NodeContainer {
   lastOutput(): string;
 }
 
-/** How long to wait for the remaining output of a container that has exited. */
-const DRAIN_MS = 3_000;
-
 /** Starts the container, and streams its output to `logFile`. @throws HarnessError if it cannot start. */
 export async function startNodeContainer(
   pod: WatchedPod,
   container: { readonly name: string },
   logFile: string,
 ): Promise<NodeContainer> {
-  const { kubectl, uid, watch } = pod;
+  const { uid, watch } = pod;
   const { name } = container;
   await addContainer(pod, container);
   const { containerID = "" } = await untilStarted(pod, name);
   const output = new LastOutput(logFile);
-  const path = `${podsPath(pod.namespace)}/${pod.name}/log`;
-  const log = kubectl.spawn(["get", "--raw", withQuery(path, { container: name, follow: "true" })]);
-  const drained = new Promise((resolve) => log.once("close", resolve));
-  for (const stream of [log.stdout, log.stderr])
-    stream.on("data", (chunk: Buffer) => {
-      try {
-        writeSync(output.stderrFd, chunk);
-      } catch {
-        // A full disk on this machine must not abort the run here. The history writer reports it.
-      }
-    });
-  const ended = async (): Promise<string | null> => {
-    const how = await watch.until(() => {
-      const current = watch.get(uid);
-      return current && isActive(current) ? howEnded(statusOf(current, name)) : null;
-    });
-    await within(how ? DRAIN_MS : 0, drained, () => log.kill("SIGKILL"));
-    await drained;
+  const exited = watch.until(() => {
+    const current = watch.get(uid);
+    return current && isActive(current) ? howEnded(statusOf(current, name)) : null;
+  });
+  const ended = followLog(pod, name, exited, (line) => {
+    try {
+      writeSync(output.stderrFd, line);
+    } catch {
+      // A full disk on this machine must not abort the run here. The history writer reports it.
+    }
+  }).then(async () => {
     output.close();
-    return how ?? null;
-  };
+    return (await exited) ?? null;
+  });
   const id = containerID.replace(/^.*\/\//, "");
-  return { name, id, ended: ended(), lastOutput: () => output.log() };
+  return { name, id, ended, lastOutput: () => output.log() };
 }
 
 function howEnded(status: ContainerStatus | undefined): string | undefined {

@@ -13,6 +13,8 @@ export interface KubernetesClusterOptions extends Omit<ContainerClusterOptions, 
   readonly kubectl: Kubectl;
   /** Faultline's image, with the agent and the built-in programs. */
   readonly image: Image;
+  /** The CPU architecture of the images that Faultline built, such as `amd64`. Default: any. */
+  readonly architecture?: string | undefined;
   readonly runs: Runs;
   /** Receives the name of the namespace and the placement of the pods. */
   readonly printStatus?: (message: string) => void;

@@ -77,9 +77,13 @@ export class RunPods {
   }
 
   async #createPod(node: NodeId): Promise<void> {
-    const { image, kubectl } = this.#options;
+    const { kubectl } = this.#options;
     const watch = this.#watch;
-    const pod = watchedPod(kubectl, watch, await createPod(kubectl, this.#runId, node, image));
+    const pod = watchedPod(
+      kubectl,
+      watch,
+      await createPod(kubectl, this.#runId, node, this.#options),
+    );
     await watch.until(() => watch.get(pod.uid), WATCH_DELAY_MS);
     const agent = await startPodAgent(pod, AGENT_CONTAINER);
     const started = watch.get(pod.uid);

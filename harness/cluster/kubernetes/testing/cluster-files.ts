@@ -2,6 +2,8 @@ import path from "node:path";
 import { CNI_BIN } from "./programs.ts";
 
 export const NODE_ADDRESS = "10.90.0.1";
+export const POD_NETWORK = "10.91.0.0/20";
+export const SERVICE_NETWORK = "10.92.0.0/24";
 export const PAUSE_IMAGE = "faultline-test-pause:latest";
 /** Each is a user and a context of the same name. `tester` has no permissions until a test grants them. */
 const USERS = { admin: "system:masters", tester: "testers" };
@@ -21,7 +23,12 @@ export function clusterFiles(folder: string, secret: string): Readonly<Record<st
       cniVersion: "1.0.0",
       name: "pods",
       plugins: [
-        { type: "bridge", isGateway: true, ipam: { type: "host-local", subnet: "10.91.0.0/20" } },
+        {
+          type: "bridge",
+          isGateway: true,
+          hairpinMode: true,
+          ipam: { type: "host-local", subnet: POD_NETWORK, routes: [{ dst: SERVICE_NETWORK }] },
+        },
       ],
     }),
     "containerd.toml": [

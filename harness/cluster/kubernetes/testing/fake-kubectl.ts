@@ -12,7 +12,11 @@ export interface FakeRequest {
 /** A kubectl whose raw requests `respond` answers. A string is the reason of a failure, such as `NotFound`. */
 export function fakeKubectl(respond: (request: FakeRequest) => object | string) {
   const requests: FakeRequest[] = [];
-  const watches: { readonly request: FakeRequest; emit(event: object): void; end(): void }[] = [];
+  const watches: {
+    readonly request: FakeRequest;
+    emit(event: object | string): void;
+    end(): void;
+  }[] = [];
   const requestOf = ([verb = "", , url = ""]: readonly string[], input = ""): FakeRequest => {
     const { pathname, searchParams } = new URL(url, "http://api");
     const body = input === "" ? null : JSON.parse(input);
@@ -30,7 +34,8 @@ export function fakeKubectl(respond: (request: FakeRequest) => object | string) 
       const [stdout, stderr] = [new PassThrough(), new PassThrough()];
       const child = new EventEmitter();
       const end = () => void setImmediate(() => child.emit("close"));
-      const emit = (event: object) => void stdout.write(`${JSON.stringify(event)}\n`);
+      const emit = (event: object | string) =>
+        void stdout.write(typeof event === "string" ? event : `${JSON.stringify(event)}\n`);
       watches.push({ request: requestOf(args), emit, end });
       const process = Object.assign(child, { stdout, stderr, kill: end });
       return process as unknown as ReturnType<Kubectl["spawn"]>;

@@ -8,12 +8,15 @@ export interface KvWorkload {
   readonly namespace: string;
   readonly replicas: number;
   readonly hasBug: boolean;
+  /** The cluster IP of a Service `primary`, which followers then use. A second Service, `all`, leads to every pod. */
+  readonly service?: string;
+  readonly memoryLimit?: string;
 }
 
 /** Deploys `fixtures/kv.mjs` as the StatefulSet `kv` in a new namespace, and waits for its pods. */
 export async function deployKv(
   { image, kubectl }: Pick<SealedCluster, "image" | "kubectl">,
-  { hasBug, namespace, replicas }: KvWorkload,
+  { hasBug, memoryLimit, namespace, replicas, service }: KvWorkload,
 ): Promise<void> {
   const labels = { app: "kv" };
   const container = {
@@ -24,8 +27,10 @@ export async function deployKv(
     env: [
       { name: "BROADCAST", value: "10.91.15.255" },
       { name: "GROUP", value: namespace },
+      { name: "SERVICE", value: service ?? "" },
       { name: "BUG", value: hasBug ? "stale-read" : "" },
     ],
+    resources: { limits: { memory: memoryLimit } },
     volumeMounts: [{ name: "data", mountPath: "/data" }],
   };
   // The cluster has no volume provisioner. Its /var/lib is its own.
@@ -42,9 +47,25 @@ export async function deployKv(
       template: { metadata: { labels }, spec: pod },
     },
   };
+  const serviceOf = (name: string, spec: object) => ({
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: { name, namespace },
+    spec: { ports: [{ port: 8080 }], ...spec },
+  });
+  const primary = {
+    clusterIP: service,
+    selector: { "statefulset.kubernetes.io/pod-name": "kv-0" },
+  };
   const items = [
     { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } },
     statefulSet,
+    ...(service
+      ? [
+          serviceOf("primary", primary),
+          serviceOf("all", { selector: labels, ports: [{ port: 80, targetPort: 8080 }] }),
+        ]
+      : []),
   ];
   const list = JSON.stringify({ apiVersion: "v1", kind: "List", items });
   await kubectl(["create", "--validate=false", "--filename=-"], list);

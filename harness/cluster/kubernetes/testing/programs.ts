@@ -17,6 +17,7 @@ export const CLUSTER_PROGRAMS = {
   runc: "runc",
   etcd: "etcd-server",
   ip: "iproute2",
+  iptables: "iptables",
   openssl: "openssl",
   [`${CNI_BIN}/bridge`]: "containernetworking-plugins",
 };

@@ -10,10 +10,16 @@ import { messageOf } from "../../../core/errors.ts";
 import { connectDaemon } from "../../docker/daemon.ts";
 import { buildImage } from "../../docker/images/build-image.ts";
 import { ensureImages } from "../../docker/images/images.ts";
-import { clusterFiles, NODE_ADDRESS, PAUSE_IMAGE } from "./cluster-files.ts";
+import {
+  clusterFiles,
+  NODE_ADDRESS,
+  PAUSE_IMAGE,
+  POD_NETWORK,
+  SERVICE_NETWORK,
+} from "./cluster-files.ts";
 import { KUBERNETES_BIN } from "./programs.ts";
 
-/** A Kubernetes cluster of one machine, with the contexts `admin` and `tester`. It has no DNS and no kube-proxy. */
+/** A Kubernetes cluster of one machine, with the contexts `admin` and `tester`. It has kube-proxy, but no DNS. */
 export interface SealedCluster {
   /** With these variables, `kubectl` reaches this cluster and no other. */
   readonly env: Readonly<Record<string, string>>;
@@ -37,7 +43,7 @@ const KERNEL_SETTINGS = {
   "vm/panic_on_oom": 0,
 };
 const CONTROLLERS =
-  "namespace,serviceaccount,root-ca-cert-publisher,statefulset,deployment,replicaset";
+  "namespace,serviceaccount,root-ca-cert-publisher,statefulset,deployment,replicaset,endpointslice";
 
 /**
  * Starts a cluster in its own network, mount and PID namespaces. It has no route out and shares no socket or folder
@@ -91,7 +97,7 @@ export async function startSealedCluster(): Promise<SealedCluster> {
     daemon(
       "kube-apiserver",
       `--etcd-servers=http://127.0.0.1:2379 --advertise-address=${NODE_ADDRESS}`,
-      "--tls-cert-file=api.crt --tls-private-key-file=api.key --service-cluster-ip-range=10.92.0.0/24",
+      `--tls-cert-file=api.crt --tls-private-key-file=api.key --service-cluster-ip-range=${SERVICE_NETWORK}`,
       "--token-auth-file=tokens.csv --authorization-mode=RBAC --service-account-issuer=sealed",
       "--service-account-key-file=api.key --service-account-signing-key-file=api.key",
       "--kubelet-preferred-address-types=InternalIP --disable-admission-plugins=TaintNodesByCondition",
@@ -103,6 +109,12 @@ export async function startSealedCluster(): Promise<SealedCluster> {
     const alone = "--leader-elect=false --secure-port=0";
     daemon("kube-controller-manager", client, alone, `--controllers=${CONTROLLERS}`);
     daemon("kube-scheduler", client, alone);
+    // The limits of connection tracking are the machine's, and kube-proxy must leave them alone.
+    daemon(
+      "kube-proxy",
+      `${client} --proxy-mode=iptables --hostname-override=machine --cluster-cidr=${POD_NETWORK}`,
+      "--conntrack-max-per-core=0 --oom-score-adj=0",
+    );
     daemon(
       "kubelet",
       `${client} --config=kubelet.json --node-ip=${NODE_ADDRESS} --hostname-override=machine`,
@@ -133,6 +145,8 @@ function sealingCommands(): readonly string[] {
     "ip link set lo up",
     "ip link add machine0 up type bridge",
     `ip address add ${NODE_ADDRESS}/24 dev machine0`,
+    // Responses from a pod behind a Service must pass the packet filter too, which restores the Service's address.
+    "echo 1 >/proc/sys/net/bridge/bridge-nf-call-iptables",
     // This namespace has private copies of Docker's mounts. They would keep the disks of other tests busy.
     "findmnt -rno TARGET -t ext4,overlay | grep /docker/ | xargs -rn1 umount --lazy || true",
     // The cluster keeps all its state in these, including its images.

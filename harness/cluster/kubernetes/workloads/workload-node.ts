@@ -10,7 +10,7 @@ import { type PodAgent, startPodAgent } from "../agent/pod-agent.ts";
 import { podsPath, remove, withQuery } from "../api.ts";
 import { addContainer, type Image, type WatchedPod, watchedPod } from "../containers.ts";
 import type { Kubectl } from "../kubectl.ts";
-import { addressesOf, isActive, type Pod } from "../pod.ts";
+import { addressesOf, isActive, memoryLimitOf, type Pod } from "../pod.ts";
 import type { Place, PodNetwork } from "../pod-network.ts";
 import type { PodWatch } from "../pod-watch.ts";
 import { whyNotTestable } from "./find-pods.ts";
@@ -37,6 +37,8 @@ const DELETE_TIMEOUT_MS = 25_000;
 const DELETION_NOTICE_MS = 2_000;
 const LOG_LIMIT_BYTES = 16 * 1024 * 1024;
 const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
+const MEMORY_HINT =
+  "The agent counts toward the pod's memory limit. Raise the limit by 100 MiB for the test.";
 
 /** A node of an existing workload. It is one pod at a time, and moves to that pod's replacement. */
 export class WorkloadNode {
@@ -53,11 +55,14 @@ export class WorkloadNode {
   #isUp = false;
   #isClosed = false;
   #logsSince = new Date();
+  /** The ids of the containers that are known to have run out of memory. */
+  readonly #outOfMemory: Set<string>;
 
   constructor(options: WorkloadNodeOptions, pod: Pod) {
     this.#options = options;
     this.#pod = watchedPod(options.kubectl, options.watch, pod);
     this.#uids.add(this.#pod.uid);
+    this.#outOfMemory = new Set(outOfMemoryIn(pod));
   }
 
   get podName(): string {
@@ -107,6 +112,12 @@ export class WorkloadNode {
   /** Call this after each change of the pods. */
   update(): void {
     const { events, id } = this.#options;
+    const pod = this.#current();
+    for (const container of pod && memoryLimitOf(pod) ? outOfMemoryIn(pod) : []) {
+      if (this.#outOfMemory.has(container)) continue;
+      this.#outOfMemory.add(container);
+      events.onLost(id, "ran out of memory, perhaps because of Faultline's agent", MEMORY_HINT);
+    }
     const isUp = !this.#isHeld && this.#isUsable();
     if (isUp === this.#isUp) return;
     this.#isUp = isUp;
@@ -156,8 +167,12 @@ export class WorkloadNode {
       sinceTime: this.#logsSince.toISOString(),
       limitBytes: `${LOG_LIMIT_BYTES}`,
     });
-    this.#logsSince = new Date();
-    const text = await kubectl.run(["get", "--raw", request]).catch((it) => `${messageOf(it)}\n`);
+    const now = new Date();
+    const read = () => kubectl.run(["get", "--raw", request]);
+    const text = await read()
+      .catch(read)
+      .catch((it) => `${messageOf(it)}\n`);
+    this.#logsSince = now;
     try {
       mkdirSync(path.dirname(logFile), { recursive: true });
       appendFileSync(logFile, text);
@@ -235,4 +250,10 @@ export class WorkloadNode {
     const hint = `It was stopped, or the connection to the API server broke. To remove any rules that are left, run: ${heal}`;
     events.onLost(id, "lost its agent", hint);
   }
+}
+
+function outOfMemoryIn({ status }: Pod): readonly string[] {
+  return status.containerStatuses.flatMap(({ lastState }) =>
+    lastState?.terminated?.reason === "OOMKilled" ? (lastState.terminated.containerID ?? "") : [],
+  );
 }

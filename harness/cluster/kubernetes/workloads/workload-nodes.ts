@@ -22,6 +22,7 @@ import { controllerKindOf, isActive } from "../pod.ts";
 import { PodNetwork } from "../pod-network.ts";
 import { PodWatch } from "../pod-watch.ts";
 import { assignPods } from "./find-pods.ts";
+import type { Service } from "./services.ts";
 import { WorkloadNode } from "./workload-node.ts";
 
 export interface WorkloadOptions {
@@ -30,6 +31,8 @@ export interface WorkloadOptions {
   readonly capabilities: Capabilities;
   /** The image for the agents. */
   readonly image: Image;
+  /** Null if the user may not list them. */
+  readonly services: readonly Service[] | null;
   readonly server: Server;
   readonly nodes: readonly NodeId[];
   readonly settings: PlacedEndpoint["settings"];
@@ -43,9 +46,10 @@ export interface WorkloadOptions {
 
 const SCHEDULING_MS = 10_000;
 const RELEASE_TIMEOUT_MS = 10_000;
-const OPEN_ROUTES = [
-  "any traffic between nodes through a proxy, a load balancer or a node port was not blocked",
-];
+const OPEN_ROUTES =
+  "it cannot block traffic between nodes that goes through a proxy, a load balancer or a node port, if there is any";
+const UNKNOWN_SERVICES =
+  "it was not verified through Services, because the user may not list services and endpointslices";
 
 /** Uses the pods of existing workloads as nodes. */
 export class WorkloadNodes implements ExistingNodes {
@@ -59,6 +63,7 @@ export class WorkloadNodes implements ExistingNodes {
   readonly #members = new Map<NodeId, WorkloadNode>();
   /** The addresses of each node that the pods' rules were written for. */
   readonly #written = new Map<NodeId, string>();
+  readonly #gaps = [OPEN_ROUTES];
   #releasing: Promise<void> | null = null;
 
   constructor(options: WorkloadOptions) {
@@ -79,6 +84,7 @@ export class WorkloadNodes implements ExistingNodes {
       nodes,
       linkConditions,
       blockedPorts: options.partitionPorts,
+      services: options.services ?? [],
       portOf: (node) => addressOf(node, "", portsOf(server, node)).peerPort,
       // A pod's kernel answers probes before its containers run.
       stateOf: () => "running",
@@ -87,7 +93,7 @@ export class WorkloadNodes implements ExistingNodes {
     this.#network = network;
     const partition = async (grudge: Grudge) => ({
       ...(await network.partition(grudge)),
-      gaps: OPEN_ROUTES,
+      gaps: this.#gaps,
     });
     const targets = {
       links: () => ({ partition }),
@@ -126,6 +132,14 @@ export class WorkloadNodes implements ExistingNodes {
       printStatus(
         `Some pods cannot reach each other even without faults, perhaps because of a NetworkPolicy, so partitions cannot be verified: ${Object(evidence).disagreeing}`,
       );
+    const { services } = this.#options;
+    const verified = await this.#network.tryServices();
+    if (services === null) this.#gaps.push(UNKNOWN_SERVICES);
+    for (const { name } of services ?? [])
+      if (!verified.includes(name))
+        this.#gaps.push(
+          `it was not verified through the Service ${name}, whose probes got no response even without faults`,
+        );
     for (const [role, watch] of this.#watches) {
       watch.onChange(() => this.#onChange(role));
       this.#onChange(role);

@@ -40,6 +40,7 @@ export class NodeNetwork {
   /** The shape last applied with `tc`. "unknown" initially and after a partial failure. */
   #shape: Shape | null | "unknown" = "unknown";
   #device: string | null = null;
+  #state = NO_FAULTS;
 
   constructor(queue: PacketQueue) {
     this.#queue = queue;
@@ -59,7 +60,8 @@ export class NodeNetwork {
     if (ipv6Rules.length > 0) this.#ipv6 ??= new Firewall("ipv6");
     const droppedPackets =
       (await this.#ipv4.replace(rules)) + ((await this.#ipv6?.replace(ipv6Rules)) ?? 0);
-    const socketsClosed = await closeBroken(state);
+    const socketsClosed = await closeBroken(state, this.#state);
+    this.#state = state;
     const [ipv4, ipv6, problems] = await Promise.all([
       this.#ipv4.readBack(rules),
       this.#ipv6?.readBack(ipv6Rules),
@@ -97,12 +99,14 @@ export class NodeNetwork {
   async #supportedPart(
     requested: DesiredState,
   ): Promise<{ readonly state: DesiredState; readonly leftOut: string | null }> {
-    const drops = requested.drops.filter(({ what }) => what === "everything");
-    if (drops.length === requested.drops.length) return { state: requested, leftOut: null };
+    const isFull = ({ what }: { what: string }): boolean => what === "everything";
+    const { drops, outgoingDrops = [] } = requested;
+    if ([...drops, ...outgoingDrops].every(isFull)) return { state: requested, leftOut: null };
     this.#whyNoPayloadFilter ??= tryPayloadFilter();
     const reason = await this.#whyNoPayloadFilter;
     if (reason === null) return { state: requested, leftOut: null };
-    return { state: { ...requested, drops }, leftOut: `one-way partitions: ${reason}` };
+    const full = { drops: drops.filter(isFull), outgoingDrops: outgoingDrops.filter(isFull) };
+    return { state: { ...requested, ...full }, leftOut: `one-way partitions: ${reason}` };
   }
 
   async #netemFor(conditions: LinkConditions | null): Promise<string | null> {
@@ -142,11 +146,19 @@ export class NodeNetwork {
   }
 }
 
-async function closeBroken(state: DesiredState): Promise<number> {
-  const blocked = new Set([...state.drops.map(({ from }) => from), ...state.resets]);
+async function closeBroken(state: DesiredState, before: DesiredState): Promise<number> {
+  const unsent = ({ outgoingDrops = [] }: DesiredState) => outgoingDrops.map(({ to }) => to);
+  const blocked = new Set([
+    ...state.drops.map(({ from }) => from),
+    ...unsent(state),
+    ...state.resets,
+  ]);
+  const open = state.peers.filter((peer) => !blocked.has(peer));
+  // A connection to a Service may lead to any node.
+  const services = blocked.size === 0 ? (state.services ?? []) : [];
   const [reset, stuck] = await Promise.all([
     closeSockets(state.resets),
-    closeStuckSockets(state.peers.filter((peer) => !blocked.has(peer))),
+    closeStuckSockets([...open, ...services], unsent(before)),
   ]);
   return reset + stuck;
 }

@@ -25,20 +25,24 @@ const linkConditions = z.strictObject({
   reorderPpm: ppm,
 });
 
+const drop = { port: port.nullable(), what: z.enum(["everything", "payload"]) };
+
 const desiredState = z.strictObject({
   /**
    * Drops TCP packets from `from` if either end uses `port`, regardless of which side connected. With a null port,
    * drops every packet from there. `payload` lets TCP segments without data pass, so the other direction keeps working.
    */
-  drops: z
-    .array(
-      z.strictObject({
-        from: ipAddress,
-        port: port.nullable(),
-        what: z.enum(["everything", "payload"]),
-      }),
-    )
-    .readonly(),
+  drops: z.array(z.strictObject({ from: ipAddress, ...drop })).readonly(),
+  /**
+   * The same for the TCP packets that this node sends. A peer that connected through a Kubernetes Service receives
+   * them from the Service's address, so it cannot drop them itself.
+   */
+  outgoingDrops: z
+    .array(z.strictObject({ to: ipAddress, ...drop }))
+    .readonly()
+    .exactOptional(),
+  /** The addresses of Kubernetes Services that lead to nodes. `packet` applies to them as to `peers`. */
+  services: z.array(z.ipv4()).readonly().exactOptional(),
   /** Connections with these addresses are reset, and new ones are refused. */
   resets: z.array(z.ipv4()).readonly(),
   /** The conditions for every packet sent to a peer. */

@@ -60,3 +60,11 @@ it("detects missing, unexpected and reordered rules", () => {
     inOrder: false,
   });
 });
+
+it("drops only TCP at the sender, and queues packets to Services", () => {
+  const outgoingDrops = [{ to: "10.0.0.11", port: null, what: "everything" }];
+  expect(rulesOf({ ...NONE, peers: [], outgoingDrops, services: ["10.9.0.1"] }, true)).toEqual([
+    "-A FAULTLINE -d 10.0.0.11/32 -p tcp -j FAULTLINE-DROP",
+    expect.stringMatching(/-d 10.9.0.1\/32 .* NFQUEUE/),
+  ]);
+});

@@ -25,12 +25,12 @@ export const COPY_MARK = 0x46;
  */
 export function rulesOf(state: DesiredState, queued: boolean): readonly string[] {
   const rules = [
-    ...state.drops.filter(({ from }) => !isIPv6(from)).flatMap(dropRules),
+    ...partitionRules(state, "ipv4"),
     ...state.resets.flatMap((address) => [
       `-s ${address}/32 ${RESET_ALL_BUT_RESETS}`,
       `-d ${address}/32 ${RESET_ALL_BUT_RESETS}`,
     ]),
-    ...(queued ? state.peers : []).map(
+    ...(queued ? [...state.peers, ...(state.services ?? [])] : []).map(
       (address) =>
         `-d ${address}/32 -m mark ! --mark 0x${COPY_MARK.toString(16)} -j NFQUEUE --queue-num ${QUEUE_NUMBER} --queue-bypass`,
     ),
@@ -39,35 +39,50 @@ export function rulesOf(state: DesiredState, queued: boolean): readonly string[]
 }
 
 /** The rules for the IPv6 addresses of a state, in the format of `ip6tables -S`. */
-export function ipv6RulesOf({ drops }: DesiredState): readonly string[] {
-  const rules = drops.filter(({ from }) => isIPv6(from)).flatMap(dropRules);
-  return rules.map((rule) => `-A ${CHAIN} ${rule}`);
+export function ipv6RulesOf(state: DesiredState): readonly string[] {
+  return partitionRules(state, "ipv6").map((rule) => `-A ${CHAIN} ${rule}`);
 }
+
+/** {@link PROBE_PORTS} as iptables writes a range. */
+export const PROBE_RANGE = `${PROBE_PORTS.first}:${PROBE_PORTS.first + PROBE_PORTS.count - 1}`;
 
 /** The rules of {@link DROP_CHAIN}. Only the system's own packets reach the last one. */
 export function dropChainRules(family: Family): readonly string[] {
-  const ports = `${PROBE_PORTS.first}:${PROBE_PORTS.first + PROBE_PORTS.count - 1}`;
   return [
-    `-p tcp --sport ${ports} -j DROP`,
-    `-p tcp --dport ${ports} -j DROP`,
-    `-p udp --sport ${ports} -j DROP`,
+    `-p tcp --sport ${PROBE_RANGE} -j DROP`,
+    `-p tcp --dport ${PROBE_RANGE} -j DROP`,
+    `-p udp --sport ${PROBE_RANGE} -j DROP`,
     // Probes cause ICMP errors. IPv6 also uses ICMP to find neighbors, which the open direction of a link needs.
     family === "ipv4" ? "-p icmp -j DROP" : "-p ipv6-icmp -j RETURN",
     "-j DROP",
   ].map((rule) => `-A ${DROP_CHAIN} ${rule}`);
 }
 
+function partitionRules({ drops, outgoingDrops = [] }: DesiredState, family: Family): string[] {
+  const isOfFamily = (address: string): boolean => isIPv6(address) === (family === "ipv6");
+  return [
+    ...drops.flatMap((drop) => (isOfFamily(drop.from) ? dropRules("-s", drop.from, drop) : [])),
+    ...outgoingDrops.flatMap((drop) => (isOfFamily(drop.to) ? dropRules("-d", drop.to, drop) : [])),
+  ];
+}
+
 /** Matches both source and destination port, because a connection carries data both ways, whichever side opened it. */
-function dropRules({ from, port, what }: DesiredState["drops"][number]): readonly string[] {
-  const [bits, filter] = isIPv6(from) ? [128, IPV6_PAYLOAD_FILTER] : [32, PAYLOAD_FILTER];
+function dropRules(
+  end: "-s" | "-d",
+  address: string,
+  { port, what }: Omit<DesiredState["drops"][number], "from">,
+): readonly string[] {
+  const [bits, filter] = isIPv6(address) ? [128, IPV6_PAYLOAD_FILTER] : [32, PAYLOAD_FILTER];
   const payload =
     what === "payload" ? ` -m bpf --bytecode "${filter.length},${filter.join()}"` : "";
-  const everyPort = what === "payload" ? [` -p tcp${payload}`, " ! -p tcp"] : [""];
+  const incoming = what === "payload" ? [` -p tcp${payload}`, " ! -p tcp"] : [""];
+  // Only TCP hides a dropped outgoing packet from the program. Sending a datagram would fail with EPERM.
+  const everyPort = end === "-s" ? incoming : [` -p tcp${payload}`];
   const matches =
     port === null
       ? everyPort
       : ["--dport", "--sport"].map((side) => ` -p tcp -m tcp ${side} ${port}${payload}`);
-  return matches.map((match) => `-s ${from}/${bits}${match} -j ${DROP_CHAIN}`);
+  return matches.map((match) => `${end} ${address}/${bits}${match} -j ${DROP_CHAIN}`);
 }
 
 /**

@@ -18,3 +18,9 @@ it("finds the connections that will not retransmit soon", () => {
     ["(", "src", "10.0.0.10:40006", "and", "dst", "10.0.0.11:7000", ")"],
   ]);
 });
+
+it("takes the persist timer for a stuck connection only if this node dropped the packets", () => {
+  const output = "ESTAB 0 5 [::ffff:10.0.0.1]:80 [::ffff:10.0.0.2]:4000 timer:(persist,12sec,6)";
+  expect(stuckSockets(output, ["10.0.0.3"])).toEqual([]);
+  expect(stuckSockets(output, ["10.0.0.2"])).toHaveLength(1);
+});

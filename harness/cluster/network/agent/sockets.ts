@@ -23,11 +23,15 @@ export async function closeSockets(addresses: readonly string[]): Promise<number
 /**
  * After a long partition, the kernel can wait minutes before it retransmits, so the partition seems to continue. Closes
  * such connections, unless the retransmission timeout is capped. Resolves to their count.
+ * @param unsent the addresses to which this node has dropped its own packets.
  */
-export async function closeStuckSockets(addresses: readonly string[]): Promise<number> {
+export async function closeStuckSockets(
+  addresses: readonly string[],
+  unsent: readonly string[],
+): Promise<number> {
   if (addresses.length === 0 || (tcpRtoMaxMs() ?? Number.POSITIVE_INFINITY) <= SHORT_WAIT_MS)
     return 0;
-  const stuck = stuckSockets(await run("ss", ["-Hton", ...anyOf(addresses)]));
+  const stuck = stuckSockets(await run("ss", ["-Hton", ...anyOf(addresses)]), unsent);
   if (stuck.length === 0) return 0;
   await run("ss", [
     "-HtnK",
@@ -36,9 +40,11 @@ export async function closeStuckSockets(addresses: readonly string[]): Promise<n
   return stuck.length;
 }
 
-/** Whether data sent from this port is still unacknowledged. */
+/** Whether data sent from this port is still unacknowledged, or could not be sent. */
 export async function hasUnacknowledged(localPort: number): Promise<boolean> {
-  return /\bunacked:[1-9]/.test(await run("ss", ["-Htin", "sport", "=", `:${localPort}`]));
+  return /\b(unacked|notsent):[1-9]/.test(
+    await run("ss", ["-Htin", "sport", "=", `:${localPort}`]),
+  );
 }
 
 function anyOf(addresses: readonly string[]): readonly string[] {
@@ -46,9 +52,15 @@ function anyOf(addresses: readonly string[]): readonly string[] {
 }
 
 /** Finds the connections in `ss -Hton` output that will not retransmit soon, and returns `ss` filters for them. */
-export function stuckSockets(output: string): readonly (readonly string[])[] {
+export function stuckSockets(
+  output: string,
+  unsent: readonly string[] = [],
+): readonly (readonly string[])[] {
   return lines(output).flatMap((line) => {
-    const timer = /timer:\(on,([^,]*),/.exec(line)?.[1];
+    const [, kind, timer] = /timer:\((on|persist),([^,]*),/.exec(line) ?? [];
+    // The persist timer retries data that could not be sent. It also runs for a peer that merely reads slowly.
+    const isUnsent = unsent.some((it) => line.includes(` ${it}:`) || line.includes(`:${it}]:`));
+    if (kind === "persist" && !isUnsent) return [];
     if (timer === undefined || durationMs(timer) <= SHORT_WAIT_MS) return [];
     const [, , , local, remote] = line.trim().split(/\s+/);
     return local === undefined || remote === undefined ? [] : [filterFor(local, remote)];

@@ -11,7 +11,8 @@ export interface Shape {
 }
 
 export function shapeOf(state: DesiredState, netem: string | null): Shape | null {
-  const { peers, bandwidthKbit } = state;
+  const { bandwidthKbit, services = [] } = state;
+  const peers = [...state.peers, ...services];
   if (peers.length === 0 || (bandwidthKbit === null && netem === null)) return null;
   return { peers, bandwidthKbit, netem };
 }
