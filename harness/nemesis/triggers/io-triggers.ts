@@ -118,6 +118,6 @@ export function atIoEvents(
 }
 
 /** For example: `just before worker1 -> db: DELETE FROM outbox WHERE id = *`. */
-export function momentText({ event, node, when }: IoMoment): string {
+function momentText({ event, node, when }: IoMoment): string {
   return `just ${when} ${node} -> ${event}`;
 }
