@@ -21,7 +21,7 @@ const folder = writeProject({
   // After GIVE_UP_S without its database, it waits BACK_OFF_S before it connects again. The routes in NEEDS_DB then fail.
   "api.cjs": `
     const { BACK_OFF_S, GIVE_UP_S, NEEDS_DB, NODE, ONLY, POLL_MS } = process.env;
-    let [isUp, lostAt, count] = [false, null, 0];
+    let [isUp, lostAt, count, sold] = [false, null, 0, 0];
     (function connect() {
       require("node:net").connect(3000, "db1", () => ([isUp, lostAt] = [true, null])).on("error", () => {}).on("close", () => {
         [isUp, lostAt] = [false, lostAt ?? Date.now()];
@@ -31,6 +31,7 @@ const folder = writeProject({
     })();
     if (POLL_MS) setInterval(() => {}, POLL_MS);
     require("node:http").createServer(({ url }, response) => {
+      if (url === "/put" && ++sold > process.env.STOCK) return response.writeHead(500).end("sold out");
       const isBroken = process.env.BROKEN === url || ++count > process.env.LAST || (!isUp && NEEDS_DB.includes(url));
       response.writeHead(isBroken ? 500 : 200).end(isBroken ? "no database" : "0");
     }).listen(3000);`,
@@ -133,6 +134,12 @@ test.each([
   ["the request fails without faults too", app({ BACK_OFF_S: 0.3, BROKEN: "/total" }), {}],
 ])("stays unknown if %s", SLOW, async (_, system, changes) => {
   expect((await afterKill(system, changes)).verdict.valid).toBe("unknown");
+});
+
+test("a request that the system stops serving by design is no failure", SLOW, async () => {
+  const { history, verdict } = await afterKill(app({ BACK_OFF_S: 0.3, STOCK: 2 }));
+  expect(history.ops.some(({ f }) => f === "unrecovered")).toBe(true);
+  expect(verdict.valid, verdict.reason).toBe(true);
 });
 
 const hunted = (system, options) =>

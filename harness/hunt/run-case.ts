@@ -12,6 +12,7 @@ import { openTelemetry } from "../run/open-telemetry.ts";
 import { ALL_CAPABILITIES, planOf } from "../run/plan/plan.ts";
 import type { RunFlags } from "../run/plan/run-request.ts";
 import { serverNotes } from "../run/server-notes.ts";
+import { afterControlRun } from "./control-run.ts";
 import { plantedBugDetection } from "./detection/planted-bugs.ts";
 import { assertDeterministic } from "./determinism.ts";
 import { simulate, traceWithSources } from "./simulate.ts";
@@ -101,7 +102,8 @@ export async function runCase(
   const rates = plantedBugDetection(folder, testCase);
   const withSources = (hash: string | null) =>
     traceWithSources(plan, { subject: testCase, realtime: Date.now }, hash);
-  const data = await finish(folder, testCase, history, { problems, messages, withSources }, rates);
+  const checked = await afterControlRun(testCase, history, simulate);
+  const data = await finish(folder, checked, history, { problems, messages, withSources }, rates);
   const unsent = await telemetry?.end(data.verdict, history);
   if (unsent) log(`Could not send telemetry: ${unsent}`);
   return { data, folder };

@@ -8,6 +8,7 @@ import { type Story, storyOf } from "../report/story/story.ts";
 import { TERMINAL_STORY_ROWS } from "../report/story/story-lines.ts";
 import { finish } from "../run/finish.ts";
 import { createRunFolder, type RunFolder } from "../run/folder/run-folder.ts";
+import { afterControlRun } from "./control-run.ts";
 import { plantedBugDetection } from "./detection/planted-bugs.ts";
 import { groupOf } from "./fingerprint.ts";
 import { simulate, traceWithSources } from "./simulate.ts";
@@ -85,7 +86,7 @@ export async function simulateAndSave(
     withSources: findsSources ? () => traceWithSources(plan, { subject }, hash) : undefined,
     ...(trace?.isOfServices ? { messages: trace } : { trace }),
   };
-  const testCase = caseFor(plan, subject);
+  const testCase = await afterControlRun(caseFor(plan, subject), history, simulate);
   const rates = plantedBugDetection(folder, testCase);
   const data = await finish(folder, testCase, history, recorded, rates);
   return { data, fingerprint, folder, hash };

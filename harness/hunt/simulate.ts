@@ -12,7 +12,7 @@ import type { World } from "../simulator/engine/world.ts";
 import type { SimObserver } from "../simulator/programs/observer.ts";
 import { bothObservers } from "../simulator/programs/observer.ts";
 import { createTraceRecorder, type TraceRecorder } from "../simulator/programs/trace-recorder.ts";
-import { withControlRun } from "./control-run.ts";
+import { afterControlRun } from "./control-run.ts";
 import { fingerprintOf, groupOf } from "./fingerprint.ts";
 import { caseFor, type Subject } from "./subject.ts";
 
@@ -98,13 +98,11 @@ export async function simulate(plan: Plan, options: SimulateOptions): Promise<Si
   // The last line of the history was written just now.
   const originUs = seen.length === 0 ? 0 : nowUs - (history.ops.at(-1)?.time ?? 0) / 1_000;
   const timed = seen.map(([event, atUs]) => ({ ...event, atMs: (atUs - originUs) / US_PER_MS }));
-  const checked =
+  const checked = await afterControlRun(testCase, history, simulate);
+  const verdict =
     options.onlyInvariants && breach === null
       ? uncheckedVerdict(history, plan, "No invariant was violated, and no checker ran.")
-      : await analyze(history, { ...testCase, plan: { ...plan, driver: "sim" } });
-  const verdict = await withControlRun(checked, plan, history, async (control) => {
-    return (await simulate(control, { subject: options.subject })).history;
-  });
+      : await analyze(history, { ...checked, plan: { ...plan, driver: "sim" } });
   return {
     history,
     verdict,

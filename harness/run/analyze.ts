@@ -139,7 +139,7 @@ const NO_CHECKER: Checker = {
 
 /** All checkers that apply to a run. */
 export function checkersOf(testCase: Case, hasFailedAssertion = false): readonly Checker[] {
-  const { plan, workload } = testCase;
+  const { failsWithoutFaults = false, plan, workload } = testCase;
   const { isOneOfMany = false } = plan;
   const checkers = workload.checkers(claimedBy(testCase), plan.settings);
   // The workload may bring a recovery checker with other options.
@@ -156,7 +156,12 @@ export function checkersOf(testCase: Case, hasFailedAssertion = false): readonly
     ...(hasFailedAssertion || checksInvariants(testCase) ? [invariants()] : []),
     stats({ mayBeFruitless: isOneOfMany }),
     exceptions(),
-    availability({ byType: !isOneOfMany, nodes: plan.nodes, roles: plan.roles }),
+    availability({
+      failsWithoutFaults,
+      byType: !isOneOfMany,
+      nodes: plan.nodes,
+      roles: plan.roles,
+    }),
     nemesisCoverage(coverageOf(testCase)),
     ...(measuresBlocking(testCase) ? [blocking()] : []),
     ...(isOneOfMany || matchingResponsesNeeded(testCase) !== null

@@ -21,6 +21,8 @@ export interface Case {
   readonly workload: Workload;
   /** User-defined faults, which exist only in this process and not in the plan. Default: none. */
   readonly definedFaults?: readonly Fault<string>[];
+  /** Whether the requests that never succeeded again also fail in a run without faults. Default: false. */
+  readonly failsWithoutFaults?: boolean;
 }
 
 /**

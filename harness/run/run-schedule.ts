@@ -1,3 +1,4 @@
+import { clockSpreadMs } from "../../workloads/waiting.ts";
 import type { WorkloadOptions } from "../../workloads/workload.ts";
 import { wasNotServed } from "../client/outcomes.ts";
 import type { Cluster } from "../cluster/cluster.ts";
@@ -122,6 +123,7 @@ function recoveryOf(
   const required = workload.demands ?? workload.requiredOperations;
   return {
     timeoutMs: plan.recoveryTimeoutMs ?? system.recoveryTimeoutMs,
+    extraMs: clockSpreadMs,
     beyondClaim: plan.faultsBeyondClaim ?? [],
     toleratedOutageMs: system.toleratedOutageMs,
     isAlwaysProbed: plan.schedule?.generatesEnd === true,

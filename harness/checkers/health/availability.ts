@@ -39,6 +39,8 @@ export interface AvailabilityOptions {
   readonly byType?: boolean;
   /** All nodes, so that a time in which all were stopped counts as an outage. Default: only operations show outages. */
   readonly nodes?: readonly string[];
+  /** If true, requests that the simulator awaited in vain are no violation. Default: false. */
+  readonly failsWithoutFaults?: boolean;
   /** The nodes by role, so that an outage lasts as long as a whole role is stopped, even if clients send no more. */
   readonly roles?: Readonly<Record<string, readonly string[]>> | undefined;
 }
@@ -60,7 +62,8 @@ export function availability(options: AvailabilityOptions = {}): Checker {
       "no-restart": "A node could not start again after the faults were healed.",
     },
     async check(history) {
-      const stall = stallOf(history) ?? neverRecovered(history);
+      const stall =
+        stallOf(history) ?? (options.failsWithoutFaults ? null : neverRecovered(history));
       const details = figuresOf(history, byType, options);
       if (stall) return { ...stall, details };
       const excuse = excuseOf(history);

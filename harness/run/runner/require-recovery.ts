@@ -1,7 +1,7 @@
-import { clockSpreadMs } from "../../../workloads/waiting.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { faultRecords, faultWindows } from "../../core/faults/faults.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
+import type { History } from "../../core/history/history.ts";
 import { harnessNotes } from "../../core/history/notes.ts";
 import type { Op } from "../../core/history/op.ts";
 import { wasExecutedAt } from "../../core/history/operation-types.ts";
@@ -19,6 +19,8 @@ import { type Unserved, unservedSince } from "./unserved.ts";
 export interface RecoveryOptions {
   /** Default: between {@link WAIT_MS}`.least` and `.most`, depending on how busy the programs are. */
   readonly timeoutMs: number | undefined;
+  /** The time that the faults of a history add to the wait. */
+  readonly extraMs: (history: History) => number;
   /** The faults from which the system need not recover. */
   readonly beyondClaim: readonly string[];
   /** The longest fault from which the system must recover. Default: any. */
@@ -133,7 +135,8 @@ function noteLost(journal: Journal, { nodes, requests, since, ...wait }: Lost): 
     ...wait,
     nodes: [...nodes],
     requests: requests.map(({ isRejected: _, wasServed: __, ...request }) => request),
-    hasStopped: requests.some(({ wasServed }) => wasServed) && lastSuccess(journal).index < since,
+    hasStopped:
+      requests.some((it) => it.wasServed && !it.isRejected) && lastSuccess(journal).index < since,
   });
 }
 
@@ -168,7 +171,7 @@ async function lostAfterWait(
   journal.note({ note: "recovery-wait" });
   const since = journal.history().lineCount - 1;
   const [startNs, eventsBefore] = [clock.now(), eventCount()];
-  const leastMs = (timeoutMs ?? WAIT_MS.least) + clockSpreadMs(journal.history());
+  const leastMs = (timeoutMs ?? WAIT_MS.least) + options.extraMs(journal.history());
   const mostMs = timeoutMs === undefined ? WAIT_MS.most : leastMs;
   for (;;) {
     const waitedMs = Math.round((clock.now() - startNs) / NS_PER_MS);
