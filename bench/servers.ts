@@ -14,7 +14,7 @@ import {
 } from "../systems-under-test/servers/testing/run-configuration.ts";
 
 /**
- * Runs each configuration of the third-party servers repeatedly, and prints the table for docs/servers.md. Each result
+ * Runs each configuration of the third-party servers repeatedly, and prints the table for the servers' README. Each result
  * is appended to a file, and runs that are already in the file are skipped.
  *
  *     node dist/bench/servers.js redis nats --runs 10
@@ -98,7 +98,7 @@ function rowOf(system: System, configuration: Configuration): string {
   ];
   const set = Object.entries(settings).map((pair) => `\`${pair.join("=")}\``);
   const cells = [
-    `[${system.name}](../systems-under-test/servers/${system.name}/README.md)`,
+    `[${system.name}](${system.name}/README.md)`,
     set.join(", "),
     claimed,
     heldIn(own),

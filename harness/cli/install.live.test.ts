@@ -157,6 +157,7 @@ describe("installed from npm pack into a user's project", () => {
     expect(exitCode, all).toBe(0);
     const twice = await vitest(project, "ids.test.ts");
     expect(twice).toMatch(/INVALID {2}ids[\s\S]*FAULTLINE_SEED=\d+ npx vitest run ids.test.ts/);
+    expect(await vitest(project, "restart.test.ts")).toContain("expected 'n1-1' not to be 'n1-1'");
     expect(await vitest(project, "limiter.test.ts")).toMatch(
       /INVALID {2}limiter[\s\S]*11 requests/,
     );

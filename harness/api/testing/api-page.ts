@@ -18,41 +18,31 @@ export function apiPage(): string {
   const entriesOf = (symbols: readonly ts.Symbol[]): readonly Entry[] =>
     symbols.map((symbol) => entryOf(symbol, checker)).sort((a, b) => (a.name < b.name ? -1 : 1));
   const entries = entriesOf(exportsOf(ENTRY));
-  const mentioned = entriesOf(typesMentionedBy(exportsOf(ENTRY), checker)).map(
-    ({ text }) => `#${text}`,
-  );
   const parts = entriesOf(exportsOf(PARTS))
     .filter(({ isValue }) => isValue)
-    .map(({ name, docstring }) => `| \`${name}\` | ${withoutLinks(firstSentence(docstring))} |`);
+    .map(({ name }) => `\`${name}\``);
   const section = (title: string, isValue: boolean): string =>
     [`## ${title}`, ...entries.filter((it) => it.isValue === isValue).map(({ text }) => text)].join(
       "\n\n",
     );
-  return `${[INTRODUCTION, section("Functions and values", true), section("Types", false), MENTIONED_INTRODUCTION, ...mentioned, `${PARTS_INTRODUCTION}\n${parts.join("\n")}`].join("\n\n")}\n`;
+  return `${[INTRODUCTION, section("Functions and values", true), section("Types", false), PARTS_INTRODUCTION, parts.join(", ")].join("\n\n")}\n`;
 }
 
 const INTRODUCTION = `# API reference
 
-[Faultline in your own tests](in-your-tests.md) shows how to use the exports of \`faultline\`. This page is generated from
-the docstrings in the source. To update it, build and run \`npx vitest run harness/api/api-page --update\`.`;
+[Faultline in your own tests](in-your-tests.md) shows how to use the exports of \`faultline\`. Your editor shows the types that
+these declarations refer to.
 
-const MENTIONED_INTRODUCTION = `## Supporting types
-
-The declarations above refer to these types. They are not exported.`;
+<!-- Generated. To update: npm run build && npx vitest run api-page --update -->`;
 
 const PARTS_INTRODUCTION = `## Parts
 
 \`faultline/parts\` exports the building blocks of the built-in workloads. Use them to write a complete \`Workload\` or
-\`Checker\`: \`import { mix, random } from "faultline/parts"\`. See the folders in \`workloads/\` for examples.
-
-| Export | Description |
-|---|---|`;
+\`Checker\`: \`import { mix, random } from "faultline/parts"\`. Your editor shows the docstring of each, and the folders in \`workloads/\` have examples.`;
 
 interface Entry {
   readonly name: string;
   readonly isValue: boolean;
-  /** The docstring, without tags. */
-  readonly docstring: string;
   readonly text: string;
 }
 
@@ -66,10 +56,14 @@ function entryOf(exported: ts.Symbol, checker: ts.TypeChecker): Entry {
   const words = [docstring, tags.join("\n")].filter((text) => text !== "").map(withoutLinks);
   return {
     name,
-    docstring,
-    isValue: (symbol.flags & ts.SymbolFlags.Value) !== 0,
+    isValue: (symbol.flags & ts.SymbolFlags.Value) !== 0 && !isTypeOnly(exported),
     text: [`### \`${name}\``, ...words, `\`\`\`ts\n${code}\n\`\`\``].join("\n\n"),
   };
+}
+
+/** A class that is exported with `export type` cannot be constructed. */
+function isTypeOnly({ declarations = [] }: ts.Symbol): boolean {
+  return declarations.some(ts.isTypeOnlyImportOrExportDeclaration);
 }
 
 function resolved(symbol: ts.Symbol, checker: ts.TypeChecker): ts.Symbol {
@@ -79,25 +73,6 @@ function resolved(symbol: ts.Symbol, checker: ts.TypeChecker): ts.Symbol {
 function isUndocumented({ declarations = [] }: ts.Symbol): boolean {
   return declarations.some(
     (it) => ts.isExportSpecifier(it) && /@(deprecated|internal)/.test(it.getFullText()),
-  );
-}
-
-/** The types that the exports refer to directly, and that are not exported themselves. */
-function typesMentionedBy(
-  exports: readonly ts.Symbol[],
-  checker: ts.TypeChecker,
-): readonly ts.Symbol[] {
-  const known = exports.map((it) => resolved(it, checker));
-  const found = new Set<ts.Symbol>();
-  const visit = (node: ts.Node): void => {
-    const symbol = ts.isIdentifier(node) && checker.getSymbolAtLocation(node);
-    if (symbol) found.add(resolved(symbol, checker));
-    ts.forEachChild(node, visit);
-  };
-  for (const { declarations = [] } of known) declarations.forEach(visit);
-  const typeFlags = ts.SymbolFlags.Interface | ts.SymbolFlags.TypeAlias;
-  return [...found].filter(
-    (it) => it.flags & typeFlags && !known.includes(it) && it.declarations?.every(isOwnSource),
   );
 }
 
@@ -114,10 +89,6 @@ function isOwnSource(declaration: ts.Declaration): boolean {
 function codeOf(declaration: ts.Declaration): string {
   const statement = ts.isVariableDeclaration(declaration) ? declaration.parent.parent : declaration;
   return statement.getText();
-}
-
-function firstSentence(docstring: string): string {
-  return /^.+?(?:\.(?= |$)|$)/.exec(docstring.replace(/\s+/g, " "))?.[0] ?? "";
 }
 
 function withoutLinks(text: string): string {

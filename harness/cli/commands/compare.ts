@@ -48,7 +48,7 @@ export const compareCommand: Command = {
         type: "string",
         array: true,
       })
-      .example("$0 compare", "print the table of docs/replication.md")
+      .example("$0 compare", "compare all replicated systems")
       .example("$0 compare raft-kv primary-backup --seeds 5", "compare two systems over five runs"),
   handler: async ({ systems = [], ...argv }) => {
     const { json, seeds: seedCount } = flagsOf("compare")(FLAGS, argv);

@@ -17,6 +17,7 @@ const FEW_FAULTS = 4;
 const MAX_OTHER_OPERATIONS = 4;
 const MAX_MENTIONED = 2;
 const VALUE_CHARS = 60;
+const WAIT_FOR_TASKS = "settle";
 const ERROR_LINE = /^\s*(?:[\w.]*(?:Error|Exception)\b|panic|fatal|error).*/im;
 
 const VERBS = new Map<string, readonly [start: string, end: string]>([
@@ -51,10 +52,12 @@ function operationSteps({ history }: RunData, finding: ReportFinding): readonly 
   const others = history.operations.filter(
     (it) =>
       !isFinal(it) &&
+      it.invoke.f !== WAIT_FOR_TASKS &&
       it.invoke.time / NS_PER_US <= untilUs &&
       !named.some(({ invoke }) => invoke.index === it.invoke.index),
   );
-  const isFew = others.length + named.length <= FEW_OPERATIONS;
+  // A counterexample of three operations or more is complete.
+  const isFew = ordinary.length < 3 && others.length + named.length <= FEW_OPERATIONS;
   // A user's check names no operation, but its message usually has the id that one of them submitted.
   const message = ordinary.length === 0 && named.length > 0 ? (finding.steps[0] ?? "") : "";
   const words = [...new Set(message.match(/[\w-]+/g))];

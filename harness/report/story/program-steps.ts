@@ -181,7 +181,7 @@ function nextStepOf(end: TraceEvent, events: readonly TraceEvent[]): TraceEvent 
     (it, at) => it.kind !== "ended" && keyOf(own[at - 1]) === keyOf(last),
   );
   const isCertain = keyOf(last) !== "" && new Set(followers.map(keyOf)).size === 1;
-  return isCertain ? followers[0] : undefined;
+  return isCertain && followers[0]?.stack ? followers[0] : undefined;
 }
 
 /** The step for a program that ended by itself. */

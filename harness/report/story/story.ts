@@ -9,7 +9,7 @@ import { TraceIndex } from "./trace-index.ts";
 import { weighed } from "./weights.ts";
 
 /** Taken from a step's weight for each told step that has the same line and operation. */
-const REPETITION_POINTS = 1.5;
+const REPETITION_POINTS = 4;
 
 /** The few events that caused a violation. */
 export interface Story {
@@ -86,7 +86,7 @@ function withPrograms(
         Math.abs((index.readAtUs.get(event.id) ?? -2) - call.atUs) <= 1;
       return { ...(candidates.find(isCall)?.step ?? call), weight: WEIGHTS.named };
     });
-  const others = weighed(candidates, told, index);
+  const others = weighed(candidates, [...told, ...calls], index);
   const twin = (step: Step) => others.find(({ event }) => event === step.event);
   const isCall = (step: Step): boolean => calls.some(({ event }) => event === step.event);
   return [

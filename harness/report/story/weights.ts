@@ -3,13 +3,12 @@ import type { TraceEvent } from "../../core/history/trace.ts";
 import { type Step, WEIGHTS } from "./step.ts";
 import type { TraceIndex } from "./trace-index.ts";
 
-/** What each property adds to the weight of a program's step. Steps that end below `least` are never told. */
+/** What each property adds to the weight of a program's step. */
 const POINTS = {
-  least: 4,
   ofNamedOperation: 6,
   ofOtherOperation: 4,
-  /** It has an id or another rare word from one of the operations' steps. */
-  sharesWord: 4,
+  /** It has a rare id from one of the operations' steps. */
+  sharesId: 4,
   toOtherService: 3,
   rare: 3,
   routine: -4,
@@ -18,16 +17,21 @@ const POINTS = {
   repeated: 3,
   ledToRepeated: 4,
   justBeforeStop: 3,
+  /** What a program did after an effect that the finding names, and until the next one. */
+  justAfterCall: 4,
+  betweenCalls: 1,
   /** Handshakes, heartbeats and waiting for work. */
   setup: -12,
   background: -2,
-  timer: -4,
+  timer: -9,
 } as const;
 
+/** A lighter step is never told. */
+const LEAST_WEIGHT = 4;
 const RARE_COUNT = 4;
 const ROUTINE_COUNT = 12;
-const MAX_SHARED_WORD_COUNT = 8;
-const STEPS_BEFORE_STOP = 2;
+const MAX_SHARED_ID_COUNT = 8;
+const NEIGHBORS = 2;
 const TROUBLE = /\((?:never |no response|response lost|arrives after)|→ (?:ERROR|5\d\d)/;
 const SETUP =
   /^(?:connect|login|close|PREPARE|EXECUTE|AUTH|HELLO|CLIENT|INFO|SCRIPT|PING\w*|ws p[io]ng|open|mkdir|B\w*(?:POP|MOVE)\w*)$/;
@@ -49,75 +53,98 @@ export function weighed(
 ): readonly Step[] {
   const operations = new Map(told.map(({ operation, weight }) => [operation, weight]));
   operations.delete(null);
-  const wordsOf = ({ event }: Candidate): readonly string[] =>
-    [event, index.responses.get(event.id)].flatMap(idsIn);
   const kinds = countsOf(all.map(kindOf));
-  const words = countsOf(all.flatMap(wordsOf));
-  const isRareWord = (word: string): boolean => (words.get(word) ?? 0) <= MAX_SHARED_WORD_COUNT;
-  const marks = new Set(
-    all
-      .filter(({ step }) => operations.has(step.operation))
-      .flatMap(wordsOf)
-      .filter(isRareWord),
+  const countOf = (it: Candidate): number => kinds.get(kindOf(it)) ?? 0;
+  const sharing = sharingIds(all, ({ step }) => operations.has(step.operation), index);
+  const repeats = repetitions(
+    all.filter((it) => countOf(it) <= RARE_COUNT),
+    index,
   );
-  // With long polling, a response is what gets delivered twice.
-  const pushed = ({ event }: Candidate) =>
-    event.kind === "sent" && /^GET /.test(event.type) ? index.responses.get(event.id) : event;
-  const repeats = [...groupBy(all, (it) => contentOf(pushed(it)))]
-    .filter(([content, same]) => content !== "" && isRepetition(same))
-    .map(([, same]) => same)
-    .filter(([first]) => first && (kinds.get(kindOf(first)) ?? 0) <= RARE_COUNT);
   const repeated = new Set(repeats.flat());
   const causes = new Set(repeats.flat().map(({ event }) => event.request));
-  const beforeStops = new Set(
-    told
-      .filter(({ kind }) => kind === "fault" || kind === "crash")
-      .flatMap(({ atUs, who }) =>
-        all
-          .filter(
-            ({ event, step }) =>
-              step.atUs <= atUs && !isBackground(event) && who.split(",").includes(step.who),
-          )
-          .slice(-STEPS_BEFORE_STOP),
-      ),
-  );
+  const calls = told.filter(({ kind }) => kind === "program");
+  const { afterCalls, beforeStops } = neighbors(all, told);
   return all.flatMap((candidate) => {
     const { event, step } = candidate;
-    const count = kinds.get(kindOf(candidate)) ?? 0;
-    const isRepeated = repeated.has(candidate);
+    const count = countOf(candidate);
     const ofOperation = operations.get(step.operation);
-    const holds: Readonly<Record<Exclude<keyof typeof POINTS, "least">, boolean>> = {
+    if (step.operation !== null && ofOperation === undefined) return [];
+    const holds: Readonly<Record<keyof typeof POINTS, boolean>> = {
       ofNamedOperation: ofOperation === WEIGHTS.named,
       ofOtherOperation: ofOperation === WEIGHTS.otherOperation,
-      sharesWord: ofOperation === undefined && wordsOf(candidate).some((it) => marks.has(it)),
+      sharesId: ofOperation === undefined && sharing.has(candidate),
       toOtherService: event.kind === "sent" && event.type.includes(" /") && count <= RARE_COUNT,
       rare: count <= RARE_COUNT,
       routine: count > ROUTINE_COUNT && ofOperation === undefined,
       troubled: TROUBLE.test(step.text),
-      repeated: isRepeated,
-      ledToRepeated: causes.has(event.id) && !isRepeated,
-      timer: event.kind === "local" && event.of === "timer",
+      repeated: repeated.has(candidate),
+      ledToRepeated: causes.has(event.id) && !repeated.has(candidate),
       justBeforeStop: beforeStops.has(candidate),
-      setup:
-        (event.kind === "sent" || event.kind === "local") &&
-        (SETUP.test(event.type) || step.text.endsWith("→ 101")),
+      justAfterCall: afterCalls.has(candidate),
+      betweenCalls:
+        calls.some(({ atUs }) => atUs < step.atUs) && calls.some(({ atUs }) => atUs > step.atUs),
+      setup: ("type" in event && SETUP.test(event.type)) || step.text.endsWith("→ 101"),
       background: isBackground(event),
+      timer: event.kind === "local" && event.of === "timer",
     };
-    const weight = Object.entries(holds).reduce(
-      (sum, [name, isSo]) => sum + (isSo ? POINTS[name as keyof typeof holds] : 0),
+    const weight = Object.entries(POINTS).reduce(
+      (sum, [name, points]) => sum + (holds[name as keyof typeof POINTS] ? points : 0),
       0,
     );
-    const isOfOtherRequest =
-      ofOperation === undefined &&
-      index.rootOf(event).lane !== event.lane &&
-      step.operation !== null;
-    if (weight < POINTS.least || (isOfOtherRequest && !holds.justBeforeStop)) return [];
-    const text =
-      isRepeated && !repeats.some(([first]) => first === candidate)
-        ? `${step.text}, again`
-        : step.text;
-    return [{ ...step, text, weight }];
+    const isAgain = holds.repeated && !repeats.some(([first]) => first === candidate);
+    return weight < LEAST_WEIGHT
+      ? []
+      : [{ ...step, text: `${step.text}${isAgain ? ", again" : ""}`, weight }];
   });
+}
+
+/** The steps that have a rare id in common with one of the chosen ones. */
+function sharingIds(
+  all: readonly Candidate[],
+  isChosen: (it: Candidate) => boolean,
+  index: TraceIndex,
+): ReadonlySet<Candidate> {
+  const idsOf = ({ event }: Candidate): readonly string[] =>
+    [event, index.responses.get(event.id)].flatMap(idsIn);
+  const counts = countsOf(all.flatMap(idsOf));
+  const isRare = (id: string): boolean => (counts.get(id) ?? 0) <= MAX_SHARED_ID_COUNT;
+  const ids = new Set(all.filter(isChosen).flatMap(idsOf).filter(isRare));
+  return new Set(all.filter((it) => idsOf(it).some((id) => ids.has(id))));
+}
+
+/** The last steps of each node that a fault or a crash hit, and the first steps after each call of a mock. */
+function neighbors(all: readonly Candidate[], told: readonly Step[]) {
+  const stepsOf = ({ who }: Step) => all.filter(({ step }) => who.split(",").includes(step.who));
+  const before = (it: Step) =>
+    stepsOf(it)
+      .filter(({ event }) => event.atUs <= it.atUs && !isBackground(event))
+      .slice(-NEIGHBORS);
+  const after = (it: Step) =>
+    stepsOf(it)
+      .filter(({ event }) => event.id > (it.event ?? Infinity))
+      .slice(0, NEIGHBORS);
+  return {
+    beforeStops: new Set(
+      told.filter(({ kind }) => kind === "fault" || kind === "crash").flatMap(before),
+    ),
+    afterCalls: new Set(told.filter(({ kind }) => kind === "program").flatMap(after)),
+  };
+}
+
+/** The groups of steps that send the same. With long polling, it is a response that is delivered twice. */
+function repetitions(
+  all: readonly Candidate[],
+  index: TraceIndex,
+): readonly (readonly Candidate[])[] {
+  const groups = groupBy(all, ({ event }) =>
+    contentOf(
+      event.kind === "sent" && event.type.startsWith("GET ")
+        ? index.responses.get(event.id)
+        : event,
+    ),
+  );
+  groups.delete("");
+  return [...groups.values()].filter(isRepetition);
 }
 
 /** Equal messages are no repetition if they are polls, or come from different operations or calls. */
