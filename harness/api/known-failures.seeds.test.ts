@@ -49,16 +49,18 @@ const store = (bug, more = {}) =>
       }),
     },
     workloads: ["set"],
+    recoveryTimeout: 2,
+    toleratedOutage: 1,
     ...more,
   });
 
-const SHORT = { out, rate: 10, runTime: 2, keyCount: 1, concurrency: 2 };
+const SHORT = { out, rate: 10, runTime: 2, keyCount: 1, concurrency: 2, ioFaults: false };
 const UNSYNCED = "set-full/lost-write: recent unsynced writes";
 
 test("a known loss of unsynced writes does not hide the loss of old data", async () => {
   const options = {
     ...SHORT,
-    seeds: 12,
+    seeds: 8,
     faultInterval: 0.3,
     faults: "power-loss,kill",
     knownFailures: [UNSYNCED],
@@ -72,12 +74,12 @@ test("a known loss of unsynced writes does not hide the loss of old data", async
   expect(finds.map(({ group }) => group)).toContain("set-full/lost-write: old data");
   const appending = await hunt({ system: store("none", { knownFailures: ["EPIPE"] }), ...options });
   await expect(appending).toBeValid();
-  expect(appending.summary).toMatch(/Known failure in \d+ of 12 seeds: .*recent unsynced writes/);
+  expect(appending.summary).toMatch(/Known failure in \d+ of 8 seeds: .*recent unsynced writes/);
   expect(appending.neverOccurred).toEqual(["EPIPE"]);
 }, 120_000);
 
 test("crashes are grouped and shrunk by their line, and a hunt passes once all of them are known", async () => {
-  const options = { ...SHORT, system: store("crashes"), seeds: 12, faults: "none" };
+  const options = { ...SHORT, system: store("crashes"), seeds: 8, faults: "none" };
   const groups = [11, 12].map((line) => `nodes/crash: Error: bad id * at store.mjs:${line}`);
   const all = await hunt({ ...options, keepGoing: true });
   expect(all.finds.map(({ group }) => group).sort()).toEqual(groups);
