@@ -1,6 +1,6 @@
 import { faultRecords, faultWindows } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
-import { notedLines } from "../../core/history/notes.ts";
+import { hasCrashed, notedLines } from "../../core/history/notes.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { spanText } from "../../core/time/span-text.ts";
 import { withoutValues } from "../../core/verdicts/failure-groups.ts";
@@ -13,6 +13,8 @@ const ERROR_LINE = /^\s*(?:Uncaught )?\w*Error\b.*/m;
 export function neverRecovered(history: History): Omit<CheckerResult, "details"> | null {
   const { note, op } = notedLines(history).find((it) => it.note.note === "unrecovered") ?? {};
   if (note?.note !== "unrecovered" || op === undefined) return null;
+  // A crash loop is the cause, and has a finding of its own.
+  if (hasCrashed(history)) return null;
   const { hasStopped, isLongEnough, nodes, requests, waitedMs } = note;
   const hadFaults = faultWindows(history).length > 0;
   // Without a fault, a request that fails while others succeed may be failing by design.

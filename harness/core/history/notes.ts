@@ -139,6 +139,13 @@ export function harnessNotes(history: History): readonly HarnessNote[] {
   return notedLines(history).map(({ note }) => note);
 }
 
+/** Whether a node exited although no fault stopped it. */
+export function hasCrashed(history: History): boolean {
+  return harnessNotes(history).some(
+    (it) => it.note === "incident" && it.kind === "exited" && it.cause === undefined,
+  );
+}
+
 /** The overload of a history, with its start and end. Null if there is none. */
 export function overloadIn(
   history: History,

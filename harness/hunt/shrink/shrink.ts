@@ -72,7 +72,7 @@ export async function shrink(
   budget: ShrinkBudget,
   options: ShrinkOptions = {},
 ): Promise<Shrunk> {
-  if (!fingerprint.startsWith("availability/no-"))
+  if (!/^(availability\/no-|nodes\/crash)/.test(fingerprint))
     return shrinkWith({}, plan, fingerprint, simulate, budget, options);
   // Each failing candidate costs the whole wait for recovery. A brief wait can mislead, so the result gets the full one.
   return shrinkWith(BRIEF_WAIT, plan, fingerprint, simulate, budget, options).catch((thrown) => {

@@ -2,7 +2,7 @@ import type { Cluster } from "../../cluster/cluster.ts";
 import { faultRecords, faultWindows } from "../../core/faults/faults.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
 import type { History } from "../../core/history/history.ts";
-import { harnessNotes } from "../../core/history/notes.ts";
+import { hasCrashed } from "../../core/history/notes.ts";
 import type { Op } from "../../core/history/op.ts";
 import { wasExecutedAt } from "../../core/history/operation-types.ts";
 import { type NodeId, NS_PER_MS } from "../../core/ids.ts";
@@ -150,11 +150,8 @@ function isExcused({ cluster, journal }: WaitingPhase, options: RecoveryOptions)
     ({ fault, fromNs, toNs }) =>
       beyondClaim.includes(fault) || (toNs ?? fromNs) - fromNs > longestNs,
   );
-  const hasCrashed = harnessNotes(journal.history()).some(
-    (it) => it.note === "incident" && it.kind === "exited" && it.cause === undefined,
-  );
   const isCorrupted = cluster.nodes.some((node) => cluster.processes.isCorrupted(node));
-  return isBeyondClaim || hasCrashed || isCorrupted;
+  return isBeyondClaim || hasCrashed(journal.history()) || isCorrupted;
 }
 
 /**
