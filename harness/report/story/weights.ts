@@ -13,7 +13,7 @@ const POINTS = {
   rare: 3,
   routine: -4,
   /** A message or its response was lost, late or an error. */
-  troubled: 3,
+  lostOrLate: 3,
   repeated: 3,
   ledToRepeated: 4,
   justBeforeStop: 3,
@@ -32,7 +32,7 @@ const RARE_COUNT = 4;
 const ROUTINE_COUNT = 12;
 const MAX_SHARED_ID_COUNT = 8;
 const NEIGHBORS = 2;
-const TROUBLE = /\((?:never |no response|response lost|arrives after)|→ (?:ERROR|5\d\d)/;
+const LOST_OR_LATE = /\((?:never |no response|response lost|arrives after)|→ (?:ERROR|5\d\d)/;
 const SETUP =
   /^(?:connect|login|close|PREPARE|EXECUTE|AUTH|HELLO|CLIENT|INFO|SCRIPT|PING\w*|ws p[io]ng|open|mkdir|B\w*(?:POP|MOVE)\w*)$/;
 
@@ -76,7 +76,7 @@ export function weighed(
       toOtherService: event.kind === "sent" && event.type.includes(" /") && count <= RARE_COUNT,
       rare: count <= RARE_COUNT,
       routine: count > ROUTINE_COUNT && ofOperation === undefined,
-      troubled: TROUBLE.test(step.text),
+      lostOrLate: LOST_OR_LATE.test(step.text),
       repeated: repeated.has(candidate),
       ledToRepeated: causes.has(event.id) && !repeated.has(candidate),
       justBeforeStop: beforeStops.has(candidate),
