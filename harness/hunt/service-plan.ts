@@ -3,6 +3,7 @@ import { timingWith } from "../core/plans/overload.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import { random, type Seed } from "../core/random.ts";
 import { traitsOf } from "../run/drivers/node-traits.ts";
+import { replicasOf } from "../run/scenario-shape.ts";
 import type { System } from "../system/system.ts";
 import { LONG_OUTAGE_MS } from "./shrink/outages.ts";
 import { type DrawSettings, swarmPlan } from "./swarm.ts";
@@ -124,16 +125,11 @@ function withLongOutage(plan: Plan, base: Plan, system: System): Plan {
 
 /** Replaces the faults of a replicated system's plan with the scenario that restarts all nodes while some lag. */
 function withLaggingRestart(plan: Plan, base: Plan, system: System): Plan {
-  const groups = Object.values(plan.roles ?? { all: plan.nodes });
   const crashes = base.faults.filter((fault) => fault === "kill" || fault === "power-loss");
   const isChosen = base.aimedFaults ?? base.overload ?? base.timeLimitMs !== SERVICE_RUN_TIME_MS;
-  if (isChosen || groups.every(({ length }) => length < 3)) return plan;
+  if (isChosen || Object.keys(replicasOf(plan, system)).length === 0) return plan;
   if (crashes.length === 0 || !base.faults.includes("pause")) return plan;
-  if (
-    system.rejoinMs ||
-    (system.toleratedOutageMs ?? Number.POSITIVE_INFINITY) < LAGGING_RUN.timeLimitMs
-  )
-    return plan;
+  if ((system.toleratedOutageMs ?? Number.POSITIVE_INFINITY) < LAGGING_RUN.timeLimitMs) return plan;
   return {
     ...plan,
     ...LAGGING_RUN,

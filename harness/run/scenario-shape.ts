@@ -1,4 +1,6 @@
+import type { Plan } from "../core/plans/plan.ts";
 import type { ScenarioOptions } from "../nemesis/policies/scenarios/scenarios.ts";
+import type { System } from "../system/system.ts";
 import type { Case } from "./case.ts";
 import { traitsOf } from "./drivers/node-traits.ts";
 
@@ -10,21 +12,38 @@ type Shape = Pick<
 /** What the definition of a system says about the scenarios that suit it. */
 export function shapeOf({ plan, system }: Case): Shape {
   const { server, startMs } = traitsOf(system);
-  const { driver, isOneOfMany, nodes, roles = {} } = plan;
+  const { driver, isOneOfMany, nodes, optionalFaults, roles = {} } = plan;
   const defined = Object.entries(server?.roles ?? {});
   const hasRoles = Object.keys(roles).length > 1;
   const canFailOver = hasRoles
     ? defined.some(([name, { isLeader }]) => isLeader && (roles[name]?.length ?? 0) > 1)
     : server !== null && system.hasLeaders && nodes.length > 1;
   const needed = defined.flatMap(([, { dependsOn = [] }]) => dependsOn);
-  const workers = defined.filter(([name, it]) => !it.client && !it.mock && !needed.includes(name));
+  const workers = defined.filter(
+    ([name, it]) => !(it.client || it.mock || it.isLeader || needed.includes(name)),
+  );
   return {
     startMs,
-    replicas: system.servesWhenWhole === "all" ? {} : hasRoles ? roles : { majority: nodes },
+    replicas: replicasOf(plan, system),
     // A server that restarts slowly has time for few scenarios.
     laggingAfter: isOneOfMany ? 0 : server ? 2 : undefined,
-    startsWithFailover: canFailOver && !isOneOfMany,
+    startsWithFailover: canFailOver && !isOneOfMany && optionalFaults !== undefined,
     // A simulated process starts at once.
     workerRoles: hasRoles && driver !== "sim" ? workers.map(([name]) => name) : [],
   };
+}
+
+/**
+ * The groups of nodes for a restart with lagging nodes, by the target that selects each. There are none if a majority
+ * may be unable to restart or serve on its own.
+ */
+export function replicasOf(
+  { nodes, roles = {} }: Plan,
+  system: System,
+): Readonly<Record<string, Plan["nodes"]>> {
+  const { needsOperator, rejoinMs, servesWhenWhole } = system;
+  if (needsOperator || rejoinMs || servesWhenWhole === "all" || traitsOf(system).server?.recover)
+    return {};
+  const groups = Object.keys(roles).length > 1 ? roles : { majority: nodes };
+  return Object.fromEntries(Object.entries(groups).filter(([, { length }]) => length >= 3));
 }

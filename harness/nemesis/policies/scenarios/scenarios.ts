@@ -25,7 +25,7 @@ export interface ScenarioOptions extends PolicyOptions, SystemShape {
   readonly failoverMs?: number | undefined;
   /** Operation types that may be unavailable during any fault. Default: none. */
   readonly mayStop?: ((f: string) => boolean) | undefined;
-  /** Groups of nodes in which a majority should be able to serve, by the target that selects a group. Default: none. */
+  /** Groups of three or more nodes in which a majority should be able to serve, by the target that selects a group. Default: none. */
   readonly replicas?: Readonly<Record<string, readonly NodeId[]>> | undefined;
   /** The number of scenarios before the first restart with lagging nodes. Default: as many as between two of them. */
   readonly laggingAfter?: number | undefined;
@@ -155,7 +155,7 @@ class Scenarios implements Policy {
   #laggingRestart(situation: Situation, nowNs: TimeNs): Decision | null {
     const { failoverMs = 0, failovers, faults, replicas = {}, seed, startMs = 0 } = this.#options;
     const { count, laggingAt, tracker } = this.#state;
-    if (count < laggingAt || situation.membersChange || situation.rejoinMs) return null;
+    if (count < laggingAt || situation.membersChange) return null;
     const fits = spareMs(situation, []) >= scenarioMsOf(situation);
     if (count > 0 && !(fits && tracker.hasServed())) return null;
     const stream = random(seed, "lagging", count);
@@ -163,7 +163,7 @@ class Scenarios implements Policy {
       const usable = stream.shuffle(faults).filter(({ targets }) => targets.includes(target));
       const pause = usable.find(({ name }) => PAUSE.some((it) => it === name));
       const crash = usable.find(({ name }) => name === "kill" || name === "power-loss");
-      if (nodes.length < 3 || !pause || !crash) continue;
+      if (!pause || !crash) continue;
       const waits = {
         writeWaitMs: Math.max(PATIENCE_MS, failoverMs, 2 * (failovers?.longestMs ?? 0)),
         restartWaitMs: Math.max(PATIENCE_MS, Math.round(RESTART_WAIT * startMs)),
