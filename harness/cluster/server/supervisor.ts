@@ -7,7 +7,7 @@ import type { Server } from "./server.ts";
 
 const RESTART_DELAY_MS = 200;
 /** After this many exits in a row without a heal, the delay grows. Each start of a simulated node costs CPU time. */
-const QUICK_RESTARTS = 12;
+const QUICK_RESTARTS = 20;
 const LONGEST_DELAY_MS = 300_000;
 /** Exits are in a row if each comes less than this after the restart. */
 const STABLE_MS = 2_000;
