@@ -88,7 +88,8 @@ function remarks(findings: HuntFindings, flags: HuntFlags): readonly string[] {
     const more = entries.length > MAX_LISTED ? [`  and ${entries.length - MAX_LISTED} more`] : [];
     return entries.length === 0 ? [] : [heading, ...shown, ...more];
   };
-  const thin = Math.max(tally.idle, tally.starved);
+  // Heavy faults starve some seeds of any system.
+  const thin = Math.max(tally.idle, 2 * tally.starved > tally.seeds ? tally.starved : 0);
   const neverHeld = unmetGoals(tally.marks);
   const goals = `Not tested: ${countOf(neverHeld.length, "`sometimes` assertion")} never held in ${all}:`;
   return [
