@@ -33,7 +33,7 @@ export async function npmInstall(project: string, ...args: readonly string[]): P
 
 /** Packs both packages from the last build. Returns the folder. */
 async function pack(folder: string): Promise<string> {
-  const which = ["--workspaces", "--include-workspace-root"];
+  const which = ["--workspace", "porcupine-ts", "--include-workspace-root"];
   const flags = ["--ignore-scripts", "--pack-destination", folder];
   await execa("npm", ["pack", ...which, ...flags], { cwd: ROOT });
   return folder;
