@@ -3,8 +3,8 @@ import type { History } from "../core/history/history.ts";
 import { harnessNotes } from "../core/history/notes.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { Case } from "../run/case.ts";
+import { BRIEF_WAIT, LONG_OUTAGE_MS, outageOf, withOutageOf } from "./outages.ts";
 import { scheduleOf } from "./replay/schedule-of.ts";
-import { BRIEF_WAIT, LONG_OUTAGE_MS, outageOf, withOutageOf } from "./shrink/outages.ts";
 
 /**
  * If some requests never succeeded again, repeats the run without its faults. If they fail then too, the cause is the

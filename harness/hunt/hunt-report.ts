@@ -10,8 +10,8 @@ import { unmetGoals } from "../simulator/engine/sometimes.ts";
 import { isBuiltIn } from "../system/registry.ts";
 import type { Find, HuntResult } from "./hunt.ts";
 import type { HuntFlags } from "./hunt-request.ts";
+import { lengthOf, outageOf } from "./outages.ts";
 import type { SavedRun } from "./save-run.ts";
-import { lengthOf, outageOf } from "./shrink/outages.ts";
 import type { ShrunkRun } from "./shrink/shrink-run.ts";
 import type { Occurrences } from "./tally.ts";
 

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { defineSystem, defineWorkload, httpClient, hunt } from "../api/index.ts";
 import { writeProject } from "../simulator/nodejs/testing/run-programs.ts";
-import { lengthOf, outageOf } from "./shrink/outages.ts";
+import { lengthOf, outageOf } from "./outages.ts";
 import { simulate } from "./simulate.ts";
 import { BASE_PLAN } from "./testing/base-plan.ts";
 

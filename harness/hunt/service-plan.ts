@@ -5,7 +5,7 @@ import { random, type Seed } from "../core/random.ts";
 import { traitsOf } from "../run/drivers/node-traits.ts";
 import { replicasOf } from "../run/scenario-shape.ts";
 import type { System } from "../system/system.ts";
-import { LONG_OUTAGE_MS } from "./shrink/outages.ts";
+import { LONG_OUTAGE_MS } from "./outages.ts";
 import { type DrawSettings, swarmPlan } from "./swarm.ts";
 
 /** The default maximum time of a run's faults, in virtual time. */

@@ -4,7 +4,7 @@ import { HarnessError } from "../../core/errors.ts";
 import type { ScheduledOperation } from "../../core/faults/schedule.ts";
 import { notedLines } from "../../core/history/notes.ts";
 import type { Plan } from "../../core/plans/plan.ts";
-import { mapTimes } from "../shrink/times.ts";
+import { mapTimes } from "../outages.ts";
 import { simulate } from "../simulate.ts";
 import type { Subject } from "../subject.ts";
 import {

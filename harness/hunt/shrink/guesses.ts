@@ -1,10 +1,11 @@
 /** Passes that guess the end result of another pass, which would need many runs to get there. */
 import type { ScheduledFault, ScheduledOperation } from "../../core/faults/schedule.ts";
+import { mapTimes } from "../outages.ts";
 import { tryEach } from "./contents.ts";
 import { ddminInBatches } from "./ddmin.ts";
 import { otherNoise, type Search } from "./search.ts";
 import { QUIET } from "./simpler.ts";
-import { GAP_MS, longestGaps, mapTimes, SHORTEST_MS } from "./times.ts";
+import { GAP_MS, longestGaps, SHORTEST_MS } from "./times.ts";
 
 const ALL_QUIET = Object.assign({}, ...QUIET);
 const CRASHES = ["kill", "power-loss", "terminate"];

@@ -11,11 +11,10 @@ import {
 } from "./guesses.ts";
 import { dropLiveness } from "./liveness.ts";
 import { dropNodes, renumberClients } from "./nodes.ts";
-import { shortenOutage } from "./outages.ts";
 import type { Search, ShrinkBudget } from "./search.ts";
 import { quietNoise, simplifyValues, weakenFaults } from "./simpler.ts";
 import { countsOf } from "./size.ts";
-import { closeGaps, roundTimes, shortenFaults } from "./times.ts";
+import { closeGaps, roundTimes, shortenFaults, shortenOutage } from "./times.ts";
 import { truncateAfterViolation } from "./truncate.ts";
 
 type Passes = readonly (readonly [name: string, pass: (search: Search) => Promise<void>])[];

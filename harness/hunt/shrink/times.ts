@@ -1,6 +1,11 @@
 import type { Schedule, ScheduledFault } from "../../core/faults/schedule.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { lengthOf, mapTimes, outageOf, withOutageOf } from "../outages.ts";
 import type { Search } from "./search.ts";
+
+const SHORT_MS = 1_000;
+/** The search for the shortest outage ends when the bounds are within this factor. */
+const PRECISION = 1.15;
 
 /** Repeatedly halves each fault's duration, from either end, while the violation remains. */
 export async function shortenFaults(search: Search): Promise<void> {
@@ -96,15 +101,13 @@ async function roundOperations(search: Search, round: (ms: number) => number): P
   await search.try({ schedule: { ...schedule, operations } });
 }
 
-export function mapTimes(schedule: Schedule, change: (ms: number) => number): Schedule {
-  const { operations, faults } = schedule;
-  return {
-    ...schedule,
-    operations: operations.map((each) => ({ ...each, atMs: change(each.atMs) })),
-    faults: faults.map((each) => ({
-      ...each,
-      startAtMs: change(each.startAtMs),
-      stopAtMs: change(each.stopAtMs),
-    })),
-  };
+/** Searches for the shortest outage that still fails. This makes all later candidates cheaper. */
+export async function shortenOutage(search: Search): Promise<void> {
+  for (let passingMs = 0; !search.isOver; ) {
+    const outage = outageOf(search.plan);
+    if (outage === undefined || lengthOf(outage) <= PRECISION * passingMs) return;
+    const ms = passingMs === 0 ? SHORT_MS : Math.round(Math.sqrt(passingMs * lengthOf(outage)));
+    if (!(await search.try({ schedule: withOutageOf(search.schedule, outage, ms) })))
+      passingMs = ms;
+  }
 }
