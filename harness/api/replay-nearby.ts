@@ -1,5 +1,6 @@
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
+import { UsageError } from "../core/errors.ts";
 import type { ScheduledFault, ScheduledOperation } from "../core/faults/schedule.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { Validity } from "../core/verdicts/verdict.ts";
@@ -76,6 +77,11 @@ export async function replayNearby(options: ReplayNearbyOptions): Promise<Replay
   const { system } = subject;
   assertStartable(system, "sim");
   const saved = planOfSaved({ named, operations, faults, plan }, subject);
+  // Otherwise a fault on a node that has been renamed would be dropped, and the test would pass without it.
+  if (saved.schedule.faults.length < faults.length)
+    throw new UsageError(`A fault has no node or no duration: ${JSON.stringify(faults)}`, {
+      hint: `The nodes are ${saved.nodes.join(", ")}, and stopAtMs must be later than startAtMs.`,
+    });
   const { runs: most = traitsOf(system).isOpaque ? 60 : 400, violation } = own;
   const seedCount = Math.floor(most / SEED_EVERY);
   const huntOptions = {

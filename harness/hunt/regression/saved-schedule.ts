@@ -1,6 +1,6 @@
 import { UsageError } from "../../core/errors.ts";
 import type { ScheduledFault, ScheduledOperation } from "../../core/faults/schedule.ts";
-import { type Plan, planSchema } from "../../core/plans/plan.ts";
+import { planSchema } from "../../core/plans/plan.ts";
 import { groupName, isListedAs } from "../../core/verdicts/failure-groups.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import type { Given } from "../../options/parse-options.ts";
@@ -54,22 +54,8 @@ export function planOfSaved(saved: SavedSchedule, { system, workload }: Subject)
       hint: "Correct the test, or write it again with faultline replay --save-test.",
     });
   }
-  assertNodesExist(plan, faults);
   const recording = { plan: normalizePlan(plan), history: null };
   return replayable(recording, "sim", capabilities, system).plan as ScheduledPlan;
-}
-
-/** A fault on a node that has been renamed would be dropped, and the test would pass without it. */
-function assertNodesExist(plan: Plan, faults: readonly ScheduledFault[]): void {
-  const alone = (fault: ScheduledFault) => ({
-    ...plan,
-    schedule: { operations: [], faults: [fault] },
-  });
-  const lost = faults.find((fault) => normalizePlan(alone(fault)).faults.length === 0);
-  if (lost === undefined) return;
-  throw new UsageError(`This fault has no node or no duration: ${JSON.stringify(lost)}`, {
-    hint: `The nodes are ${plan.nodes.join(", ")}, and stopAtMs must be later than startAtMs.`,
-  });
 }
 
 /** @param violation as in `knownFailures`. Default: any. */

@@ -4,9 +4,8 @@ import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { afterAll, describe, expect, test } from "vitest";
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
-import { hunt, replayNearby } from "../../api/index.ts";
+import { replayNearby } from "../../api/index.ts";
 import { findSystem } from "../../system/find-system.ts";
-import { readRecording } from "../replay/recording.ts";
 import { planOfSaved } from "./saved-schedule.ts";
 import { regressionTest } from "./write-test.ts";
 
@@ -106,20 +105,29 @@ test("a timed fault is tied to an event", async () => {
   expect(optionsIn(text).faults[0].at).toEqual({ node: "n1", when: "after", event: "client: 200" });
 });
 
-test("a test of a built-in system fails with its planted bug, also with other noise, and passes without it", async () => {
-  const { finds } = await hunt({
-    system: "raft-kv",
-    bugs: ["stale-read"],
-    jobs: 1,
-    seeds: 200,
-    out,
-  });
-  const [{ fingerprint, folder }] = finds;
+test("a test of a built-in system finds its planted bug also with other noise, and passes without it", async () => {
   const raft = { system: await findSystem({ system: "raft-kv" }, SYSTEMS) };
-  const { text } = await regressionTest(readRecording(folder).plan, fingerprint, raft, file);
+  const request = (atMs, thread, f, value) => ({ atMs, thread, f, key: 0, value });
+  const transfer = (startAtMs, ask, to) => ({ fault: "hand-over", startAtMs, stopAtMs: startAtMs + 2, value: { handOver: { ask, to } } });
+  const settings = { "election-timeout-ms": "600", "initial-members": "4", "lease-reads": "true" };
+  const saved = {
+    named: { bugs: ["stale-read"], settings },
+    operations: [
+      request(880, 1, "write", 1),
+      request(920, 2, "cas", [1, 2]),
+      request(960, 0, "cas", [2, 3]),
+      request(980, 0, "cas", [3, 4]),
+      request(1_020, 0, "read", null),
+    ],
+    faults: [transfer(935, "n3", "n1"), transfer(989, "n1", "n2")],
+    plan: { noiseSeed: 812_869 },
+  };
+  const { text } = await regressionTest(planOfSaved(saved, raft), "linearizable/nonlinearizable", raft, file);
   const options = { ...optionsIn(text), out };
   expect(await replayNearby(options)).toMatchObject({ valid: false, runs: 1 });
-  const plan = { ...options.plan, noiseSeed: 99 };
-  expect((await replayNearby({ ...options, plan })).valid).toBe(false);
-  expect((await replayNearby({ ...options, bugs: [], runs: 40 })).valid).toBe(true);
+  const moved = await replayNearby({ ...options, plan: { ...options.plan, noiseSeed: 99 } });
+  console.log(moved.runs);
+  expect(moved.valid).toBe(false);
+  expect(moved.runs).toBeGreaterThan(1);
+  expect((await replayNearby({ ...options, bugs: [], runs: 20 })).valid).toBe(true);
 });

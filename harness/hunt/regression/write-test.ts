@@ -83,7 +83,10 @@ export async function regressionTest(
   let saved = savedAs(await withTiedFaults(failing, subject, fails));
   for (const name of Object.keys(saved.plan).filter((it) => it !== "engines")) {
     const { [name]: _, ...plan } = saved.plan;
-    if (await fails(planOfSaved({ ...saved, plan }, subject))) saved = { ...saved, plan };
+    const shorter = planOfSaved({ ...saved, plan }, subject);
+    const hasAllFaults = shorter.schedule.faults.length === saved.faults.length;
+    // Some fields cannot run without each other, such as the nodes and their roles.
+    if (hasAllFaults && (await fails(shorter).catch(() => false))) saved = { ...saved, plan };
   }
   const isEarly = ended === null && violation.startsWith("final-check/");
   const remark =
