@@ -86,7 +86,7 @@ export async function withMovedFault(
     });
 }
 
-/** Changes the noise, and the gaps between all times. Their order stays. */
+/** Changes the noise, or the gaps between all times, or both. The order of the times stays. */
 export function withOtherTimes(plan: ScheduledPlan, n: number): ScheduledPlan {
   const stream = random(plan.noiseSeed, "nearby", n);
   const spreadUs = 1_000 * (n === 1 ? 0 : stream.pick(SPREADS_MS));
@@ -100,7 +100,8 @@ export function withOtherTimes(plan: ScheduledPlan, n: number): ScheduledPlan {
   }
   return {
     ...plan,
-    noiseSeed: otherNoise(plan.noiseSeed, n),
+    // The noise decides which node leads, and a schedule names its nodes.
+    noiseSeed: spreadUs > 0 && stream.chance(1, 2) ? plan.noiseSeed : otherNoise(plan.noiseSeed, n),
     timeLimitMs: Math.max(0, Math.round(plan.timeLimitMs + nowMs - lastMs)),
     schedule: mapTimes(plan.schedule, (atMs) => changed.get(atMs) ?? atMs),
   };

@@ -109,7 +109,7 @@ test("a test of a built-in system finds its planted bug also with other noise, a
   const raft = { system: await findSystem({ system: "raft-kv" }, SYSTEMS) };
   const request = (atMs, thread, f, value) => ({ atMs, thread, f, key: 0, value });
   const transfer = (startAtMs, ask, to) => ({ fault: "hand-over", startAtMs, stopAtMs: startAtMs + 2, value: { handOver: { ask, to } } });
-  const settings = { "election-timeout-ms": "600", "initial-members": "4", "lease-reads": "true" };
+  const settings = { "election-timeout-ms": "600", "initial-members": "4", "lease-reads": "true", "max-clock-drift-ppm": "100000", "snapshot-every": "100" };
   const saved = {
     named: { bugs: ["stale-read"], settings },
     operations: [
@@ -126,7 +126,6 @@ test("a test of a built-in system finds its planted bug also with other noise, a
   const options = { ...optionsIn(text), out };
   expect(await replayNearby(options)).toMatchObject({ valid: false, runs: 1 });
   const moved = await replayNearby({ ...options, plan: { ...options.plan, noiseSeed: 99 } });
-  console.log(moved.runs);
   expect(moved.valid).toBe(false);
   expect(moved.runs).toBeGreaterThan(1);
   expect((await replayNearby({ ...options, bugs: [], runs: 20 })).valid).toBe(true);
