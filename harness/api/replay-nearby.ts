@@ -76,7 +76,7 @@ export async function replayNearby(options: ReplayNearbyOptions): Promise<Replay
   const { named, ...subject } = await definitionsIn({ ...rest, ...(path && { config: path }) });
   const { system } = subject;
   assertStartable(system, "sim");
-  const saved = planOfSaved({ named, operations, faults, plan }, subject);
+  const saved = planOfSaved({ named, violation: own.violation, operations, faults, plan }, subject);
   // Otherwise a fault on a node that has been renamed would be dropped, and the test would pass without it.
   if (saved.schedule.faults.length < faults.length)
     throw new UsageError(`A fault has no node or no duration: ${JSON.stringify(faults)}`, {

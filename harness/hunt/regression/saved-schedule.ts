@@ -16,6 +16,7 @@ import { type ScheduledPlan, SETTLE_MS, timesOf } from "./nearby.ts";
 export interface SavedSchedule {
   /** The options that choose the workload, the settings and the planted bugs. */
   readonly named: Given;
+  readonly violation?: string | undefined;
   readonly operations: readonly ScheduledOperation[];
   readonly faults: readonly ScheduledFault[];
   /** The fields in which the plan differs from that of a default run. */
@@ -33,6 +34,8 @@ export function planOfSaved(saved: SavedSchedule, { system, workload }: Subject)
   const capabilities = simCapabilities(system);
   const usual = planOf(flags, 1, new Date(), capabilities, system, workload);
   const settleMs = SETTLE_MS + (system.failoverMs ?? 0) + (system.rejoinMs ?? 0);
+  // The requests that probe for recovery could overwrite the evidence of lost data.
+  const end = /^(availability|nodes|logs)\b/.test(saved.violation ?? "nodes") || "unprobed";
   const given = {
     ...usual,
     concurrency: Math.max(1, ...operations.map(({ thread }) => thread + 1 || 1)),
@@ -43,7 +46,7 @@ export function planOfSaved(saved: SavedSchedule, { system, workload }: Subject)
     // A failure that is known to a hunt must still fail its test.
     knownFailures: [],
     ...saved.plan,
-    schedule: { operations, faults, generatesEnd: !saved.plan.livenessMs },
+    schedule: { operations, faults, generatesEnd: !saved.plan.livenessMs && end },
   };
   const { data: plan, error } = planSchema.unwrap().strict().safeParse(given);
   if (plan === undefined) {

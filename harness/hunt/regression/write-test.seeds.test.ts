@@ -108,8 +108,19 @@ test("a timed fault is tied to an event", async () => {
 test("a test of a built-in system finds its planted bug also with other noise, and passes without it", async () => {
   const raft = { system: await findSystem({ system: "raft-kv" }, SYSTEMS) };
   const request = (atMs, thread, f, value) => ({ atMs, thread, f, key: 0, value });
-  const transfer = (startAtMs, ask, to) => ({ fault: "hand-over", startAtMs, stopAtMs: startAtMs + 2, value: { handOver: { ask, to } } });
-  const settings = { "election-timeout-ms": "600", "initial-members": "4", "lease-reads": "true", "max-clock-drift-ppm": "100000", "snapshot-every": "100" };
+  const transfer = (startAtMs, ask, to) => ({
+    fault: "hand-over",
+    startAtMs,
+    stopAtMs: startAtMs + 2,
+    value: { handOver: { ask, to } },
+  });
+  const settings = {
+    "election-timeout-ms": "600",
+    "initial-members": "4",
+    "lease-reads": "true",
+    "max-clock-drift-ppm": "100000",
+    "snapshot-every": "100",
+  };
   const saved = {
     named: { bugs: ["stale-read"], settings },
     operations: [
@@ -122,7 +133,12 @@ test("a test of a built-in system finds its planted bug also with other noise, a
     faults: [transfer(935, "n3", "n1"), transfer(989, "n1", "n2")],
     plan: { noiseSeed: 812_869 },
   };
-  const { text } = await regressionTest(planOfSaved(saved, raft), "linearizable/nonlinearizable", raft, file);
+  const { text } = await regressionTest(
+    planOfSaved(saved, raft),
+    "linearizable/nonlinearizable",
+    raft,
+    file,
+  );
   const options = { ...optionsIn(text), out };
   expect(await replayNearby(options)).toMatchObject({ valid: false, runs: 1 });
   const moved = await replayNearby({ ...options, plan: { ...options.plan, noiseSeed: 99 } });

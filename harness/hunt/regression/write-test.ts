@@ -49,7 +49,7 @@ export async function regressionTest(
   const { faults, operations } = mapTimes(shrunk.schedule, rounded);
   const named = { workload, settings, bugs };
   const savedAs = (plan: ScheduledPlan): SavedSchedule => {
-    const bare = { named, ...plan.schedule, plan: {} };
+    const bare = { named, violation, ...plan.schedule, plan: {} };
     const usual = planOfSaved(bare, subject);
     const differs = ([name, value]: [string, unknown]): boolean =>
       !NOT_STATED.includes(name) && !isDeepStrictEqual(value, Reflect.get(usual, name));
