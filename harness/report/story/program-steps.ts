@@ -150,7 +150,12 @@ export function withLosses(step: Step, { events }: Trace, index: TraceIndex): St
   const remarks = then.flatMap((event) => {
     if (event.kind === "ended" && event.stack)
       return step.remarks.map((it) => ({ ...it, ...index.codeOf(event.stack) }));
-    if (event.kind === "ended") return remarkOf("before its next step,", nextStepOf(event, events));
+    if (event.kind === "ended")
+      // The values are those of another occasion.
+      return remarkOf("before its next step,", nextStepOf(event, events)).map((it) => ({
+        ...it,
+        text: it.text.replace(/ [[{].*/, ""),
+      }));
     if (event.kind !== "power-lost") return [];
     const lost = event.lostEvents ?? [];
     const named = lost

@@ -15,6 +15,8 @@ const POINTS = {
   /** A message or its response was lost, late or an error. */
   lostOrLate: 3,
   repeated: 3,
+  /** It has the same message twice. */
+  doubled: 6,
   ledToRepeated: 4,
   justBeforeStop: 3,
   /** What a program did after an effect that the finding names, and until the next one. */
@@ -57,13 +59,16 @@ export function weighed(
   const countOf = (it: Candidate): number => kinds.get(kindOf(it)) ?? 0;
   const sharing = sharingIds(all, ({ step }) => operations.has(step.operation), index);
   const repeats = repetitions(
-    all.filter((it) => countOf(it) <= RARE_COUNT),
+    all.filter((it) => countOf(it) <= ROUTINE_COUNT),
     index,
   );
   const repeated = new Set(repeats.flat());
   const causes = new Set(repeats.flat().map(({ event }) => event.request));
   const calls = told.filter(({ kind }) => kind === "program");
-  const { afterCalls, beforeStops } = neighbors(all, told);
+  const { afterCalls, beforeStops } = neighbors(all, [
+    ...told,
+    ...repeats.flatMap((it) => it.at(-1)?.step ?? []),
+  ]);
   return all.flatMap((candidate) => {
     const { event, step } = candidate;
     const count = countOf(candidate);
@@ -78,6 +83,7 @@ export function weighed(
       routine: count > ROUTINE_COUNT && ofOperation === undefined,
       lostOrLate: LOST_OR_LATE.test(step.text),
       repeated: repeated.has(candidate),
+      doubled: isDoubled(event),
       ledToRepeated: causes.has(event.id) && !repeated.has(candidate),
       justBeforeStop: beforeStops.has(candidate),
       justAfterCall: afterCalls.has(candidate),
@@ -112,7 +118,7 @@ function sharingIds(
   return new Set(all.filter((it) => idsOf(it).some((id) => ids.has(id))));
 }
 
-/** The last steps of each node that a fault or a crash hit, and the first steps after each call of a mock. */
+/** The last steps of each node that a fault or a crash hit, and the first steps after each call of a mock and each repetition. */
 function neighbors(all: readonly Candidate[], told: readonly Step[]) {
   const stepsOf = ({ who }: Step) => all.filter(({ step }) => who.split(",").includes(step.who));
   const before = (it: Step) =>
@@ -154,6 +160,11 @@ function isRepetition(same: readonly Candidate[]): boolean {
   const isOneAction = new Set(calls).size <= 1 && new Set(operations).size <= 1;
   const isFew = same.length > 1 && same.length <= RARE_COUNT;
   return isFew && isOneAction;
+}
+
+function isDoubled(event: TraceEvent): boolean {
+  const messages = event.kind === "sent" ? `${event.type} ${event.detail}`.split("; ") : [];
+  return new Set(messages).size < messages.length;
 }
 
 function isBackground(event: TraceEvent): boolean {
