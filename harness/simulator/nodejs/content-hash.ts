@@ -5,6 +5,8 @@ import type { HashedContent, Segment } from "./incarnation.ts";
 
 /** A stack frame on a line of its own or inside a JSON string. Frames differ between versions of Node.js. */
 const FRAMES = /(?:\n|\\n) +at (?:[^\n\\"]|\\[^n])*/g;
+/** The properties of a printed error start after its last frame, or after its message if no frame is shown. */
+const PROPERTIES_START = / \{$/gm;
 const UPGRADE = /\r\nupgrade: websocket\r\n/i;
 
 /** Adds what one node sends, writes and prints to the hash of the run, except what depends on where the project is. */
@@ -45,7 +47,7 @@ export class ContentHash implements HashedContent {
   }
 
   addPrinted(text: string): void {
-    const withoutFrames = text.replace(FRAMES, "");
+    const withoutFrames = text.replace(FRAMES, "").replace(PROPERTIES_START, "");
     const hasFolder = this.#anyFolder.test(withoutFrames);
     this.#world.addToHash(
       wordOf(hasFolder ? withoutFrames.replace(this.#folders, "") : withoutFrames),
