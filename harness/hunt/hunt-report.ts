@@ -164,7 +164,8 @@ function violationLines(
   const accept = `to accept this failure, add ${JSON.stringify(group)} to knownFailures`;
   return [
     `✗ ${group}  seed ${found.plan.seed}`,
-    `  ${reason}`,
+    // Next to lines of code, the lines of the history need their name.
+    `  ${isBuiltIn(subject.system) ? reason : reason.replace(/\blines? \d/, "history $&")}`,
     ...storyLines(run.story),
     ...(shrunk === null ? [] : [shrunkLine(shrunk)]),
     ...outageLines(run.plan),

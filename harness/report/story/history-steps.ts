@@ -71,7 +71,10 @@ function operationSteps({ history }: RunData, finding: ReportFinding): readonly 
   // What led to a crash is what the node was doing then.
   const isPending = ({ completion }: Operation): boolean =>
     completion?.type !== "ok" || completion.time / NS_PER_US >= untilUs;
-  const context = named.length === 0 ? others.filter(isPending) : isFew ? others : [];
+  const isCrash = finding.anomaly === "crash";
+  // In a system that never recovers, all later operations fail like the first.
+  const pending = others.filter(isPending).slice(0, isCrash ? undefined : 1);
+  const context = named.length === 0 ? pending : isFew ? others : [];
   const rest = context.filter((it) => !main.includes(it)).slice(-MAX_OTHER_OPERATIONS);
   return [
     ...main.map((it) => operationStep(it, isFinal(it) ? WEIGHTS.otherOperation : WEIGHTS.named)),

@@ -59,11 +59,18 @@ export class TraceIndex {
     const best = (some: typeof all) => some.toSorted((a, b) => a.sites - b.sites)[0];
     const ownAt = all.findIndex(({ frame }) => !frame.isInPackage);
     const own = best(all.filter(({ frame }) => !frame.isInPackage));
-    const inner = best(ownAt === -1 ? all : all.slice(0, ownAt));
+    const inPackages = ownAt === -1 ? all : all.slice(0, ownAt);
+    // The package that the user called makes the decisions, and those below it only carry them out.
+    const called = packageOf(inPackages.at(-1)?.frame);
+    const inner = best(inPackages.filter(({ frame }) => packageOf(frame) === called));
     const isEnough = !withPackage && own !== undefined && own.sites <= MAX_SITES_OF_A_CALL;
     const frames = [own, isEnough ? undefined : inner].flatMap((it) => it?.frame ?? []);
     return { frames, stack: all.map(({ frame }) => frame) };
   }
+}
+
+function packageOf(frame: Frame | undefined): string | undefined {
+  return /^(?:@[^/]+\/)?[^/]+/.exec(frame?.file ?? "")?.[0];
 }
 
 /** What the events from one place in a program have in common: the start of their text, without values. */

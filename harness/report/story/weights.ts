@@ -179,7 +179,7 @@ function kindOf({ step }: Candidate): string {
 /** Empty unless the event is a message with some value in it. The query of a URL often changes with each try. */
 function contentOf(event: TraceEvent | undefined): string {
   const detail = event?.kind === "sent" ? event.detail.replace(/^(\/[^?\s]*)\?\S*/, "$1") : "";
-  return event?.kind === "sent" && /\d/.test(detail)
+  return event?.kind === "sent" && /\w\W*\d\b/.test(detail)
     ? `${event.lane} ${event.to} ${event.type} ${detail}`
     : "";
 }

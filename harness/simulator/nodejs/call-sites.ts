@@ -7,7 +7,8 @@ import { captureStack, type Place, placesOf } from "./stacks.ts";
 /** The resources whose callbacks continue the code that created them. Others, such as an HTTP parser, serve many requests. */
 const CONTINUATIONS = /^(PROMISE|TickObject|Microtask|Simulated)/;
 const MAX_OWN_PLACES = 4;
-const MAX_PACKAGE_PLACES = 12;
+/** For each package. */
+const MAX_PACKAGE_PLACES = 8;
 const MAX_ANCESTORS = 50;
 
 /** A point in a program's execution, and what led to it. */
@@ -114,10 +115,7 @@ export class CallSites {
       if (known !== undefined || own.some(isOwn)) break;
     }
     for (const [at, own] of unfinished.reverse()) {
-      const all = [...new Map([...own, ...places].map((it) => [keyOf(it), it])).values()];
-      const inPackages = all.filter((it) => !isOwn(it)).slice(0, MAX_PACKAGE_PLACES);
-      const inProgram = all.filter(isOwn).slice(0, MAX_OWN_PLACES);
-      places = all.filter((it) => inPackages.includes(it) || inProgram.includes(it));
+      places = shortened([...own, ...places]);
       this.#places.set(at, places);
     }
     return places;
@@ -140,8 +138,21 @@ export class CallSites {
   }
 }
 
-function isOwn({ isInPackage }: Place): boolean {
-  return !isInPackage;
+/** Keeps the first few places of each package, and the function that the user's code called. */
+function shortened(all: readonly Place[]): readonly Place[] {
+  const called = all.findIndex(isOwn) - 1;
+  const kept = new Map<string | undefined, Set<string>>();
+  return all.filter((place, at) => {
+    const keys = kept.get(place.packageName) ?? new Set();
+    const hasRoom = keys.size < (isOwn(place) ? MAX_OWN_PLACES : MAX_PACKAGE_PLACES);
+    const isKept = at === called || (hasRoom && !keys.has(keyOf(place)));
+    if (isKept) kept.set(place.packageName, keys.add(keyOf(place)));
+    return isKept;
+  });
+}
+
+function isOwn({ packageName }: Place): boolean {
+  return packageName === undefined;
 }
 
 export function keyOf({ file, line }: Place): string {

@@ -182,7 +182,8 @@ export class SourceRecorder {
 }
 
 /** A frame with the lines around it, so that a report can show them on another machine. */
-function frameOf({ file, isInPackage, line }: Place): Frame {
+function frameOf({ file, line, packageName }: Place): Frame {
+  const isInPackage = packageName !== undefined;
   const lines = attempt(() => readFileSync(file, "utf8").split(/\r?\n/)) ?? [];
   const firstLine = Math.max(1, line - LINES_AROUND);
   const code = lines.slice(firstLine - 1, line + LINES_AROUND).map((it) => it.slice(0, LINE_CHARS));

@@ -88,7 +88,8 @@ export function originOf(importers: readonly string[]) {
 export interface Place {
   readonly file: string;
   readonly line: number;
-  readonly isInPackage: boolean;
+  /** Undefined for the user's own code. */
+  readonly packageName: string | undefined;
   /** True if the function waits in an `await`, and so is not really on the stack. */
   readonly isAwaiting: boolean;
 }
@@ -126,7 +127,7 @@ function placeAt(position: string, isAwaiting: boolean): readonly Place[] {
   if (isOwn(position) || position.includes(OWN_UNDICI)) return [];
   const [, file = "", line] = /^(.*):(\d+):\d+$/.exec(withSourcePositions(pathOf(position))) ?? [];
   if (!isAbsolute(file)) return [];
-  return [{ file, line: Number(line), isInPackage: PACKAGE.test(file), isAwaiting }];
+  return [{ file, line: Number(line), packageName: PACKAGE.exec(file)?.[1], isAwaiting }];
 }
 
 const ownFormat = Error.prepareStackTrace;
