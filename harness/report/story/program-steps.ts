@@ -56,13 +56,14 @@ export function localText({ detail, of, type }: Extract<TraceEvent, { kind: "loc
 
 /** Says if the process ended before a sync did. */
 function syncText(
-  { id, lane, type }: Extract<TraceEvent, { kind: "local" }>,
+  { detail, id, lane, type }: Extract<TraceEvent, { kind: "local" }>,
   { byId }: TraceIndex,
 ): string {
   for (let at = id; type === "start of fsync" && byId.has(at); at++) {
     const later = byId.get(at);
-    if (later?.lane === lane && later.kind === "synced") break;
-    if (later?.lane === lane && later.kind === "ended") return " (never finishes)";
+    if (later?.lane !== lane) continue;
+    if (later.kind === "local" && later.type === "fsync" && later.detail === detail) break;
+    if (later.kind === "ended") return " (never finishes)";
   }
   return "";
 }

@@ -103,6 +103,34 @@ test("a race has a column for each request, without the polls and the line that 
   expect(told(data, 3)).toHaveLength(3);
 });
 
+test("only a sync that the end of the process interrupted is said to never finish", () => {
+  const file = (type, detail) => ({
+    kind: "local",
+    lane: "api1",
+    of: "file",
+    type,
+    detail,
+    stack: [0],
+    request: 0,
+  });
+  const events = [
+    { kind: "called", lane: "p0", op: { index: 0 } },
+    file("start of fsync", "slow"),
+    file("start of fsync", "fast"),
+    file("fsync", "fast"),
+    { kind: "ended", lane: "api1", why: null },
+  ].map((event, id) => ({ ...event, id, atUs: 50_000 + id }));
+  const data = failed(
+    operation(0, "add", 1),
+    { message: "Lost", ops: [0, 1] },
+    { events, frames: [{ file: "api.ts", line: 1, isInPackage: false, code: [], firstLine: 1 }] },
+  );
+  expect(told(data).filter((it) => it.includes("fsync"))).toEqual([
+    "#1 0.050 s api1 start of fsync slow (never finishes) api.ts:1",
+    "#2 0.050 s api1 start of fsync fast api.ts:1",
+  ]);
+});
+
 test("a run without a violation has no story", () => {
   expect(storyOf(runData(new History([]), {}), 13)).toBeNull();
 });
