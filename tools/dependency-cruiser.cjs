@@ -132,7 +132,7 @@ module.exports = {
   ],
   options: {
     doNotFollow: { path: "node_modules" },
-    exclude: { path: "(^|/)dist/|^bench/fixtures/real-bugs/" },
+    exclude: { path: "(^|/)dist/|^bench/fixtures/(findings|real-bugs)/" },
     tsConfig: { fileName: "tsconfig.json" },
     tsPreCompilationDeps: true,
     enhancedResolveOptions: {
