@@ -36,3 +36,11 @@ test("the rest of a printed line with a path still counts", async () => {
     await hashOf('console.log(__filename, "b");'),
   );
 });
+
+test("a printed error has the same hash with and without stack frames", async () => {
+  const frame = "\n    at process.processImmediate (node:internal/timers:483:21)";
+  const printing = (frames, code) =>
+    hashOf(`console.error(${JSON.stringify(`Error: write${frames} {\n  code: '${code}'\n}`)});`);
+  expect(await printing(frame, "ENOSPC")).toBe(await printing("", "ENOSPC"));
+  expect(await printing(frame, "ENOSPC")).not.toBe(await printing(frame, "EIO"));
+});
