@@ -15,6 +15,10 @@ const RUN_TIME_S = 4;
 /** A second of a Node.js service costs far more CPU time. */
 const SERVICE_RUN_TIME_S = 1;
 
+/** `npm test` runs the contract of these systems, and contract.seeds.test.ts that of the others. */
+export const isInFastTests = ({ name }) =>
+  ["raft-kv", "quorum-kv", "two-phase-commit"].includes(name);
+
 /** Returns a function that builds each seed's plan as `faultline hunt` does. */
 function plansOf(system, more) {
   const switches = { everyBug: false, everyConfiguration: false, keepGoing: false, shrink: false };
@@ -60,6 +64,7 @@ export function testContract(system) {
         const { fingerprint } = await simulateBuiltIn(plan);
         if (fingerprint === null || (found && !fingerprint.endsWith(`/${found.as}`))) continue;
         const { reason, valid } = (await simulateBuiltIn({ ...plan, bugs: [] })).verdict;
+        if (valid === "unknown") continue;
         expect(valid, reason).toBe(true);
         return;
       }

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { testContract } from "./built-in.contract.ts";
+import { isInFastTests, testContract } from "./built-in.contract.ts";
 import { CATALOGUE, SIMULATED } from "./registry.ts";
 
 test("docs/catalog.md lists each built-in system under its group", () => {
@@ -13,5 +13,4 @@ test("docs/catalog.md lists each built-in system under its group", () => {
   expect(listed.map(([, name]) => name)).toEqual(expected);
 });
 
-// The others are in contract.seeds.test.ts.
-describe.each(SIMULATED.filter(({ overload }) => !overload))("$name", testContract);
+describe.each(SIMULATED.filter(isInFastTests))("$name", testContract);

@@ -7,6 +7,9 @@ const LONGEST: readonly string[] = [
   "containers.docker.test.ts",
   "learn.live.test.ts",
   "contract.test.ts",
+  "contract.seeds.test.ts",
+  "install.live.test.ts",
+  "simulation-tutorials.live.test.ts",
 ];
 
 /** Starts the slowest files first. If one of them started last, it would finish long after all the others. */
