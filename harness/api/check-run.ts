@@ -3,7 +3,9 @@ import { SYSTEMS } from "../../systems-under-test/registry.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import { UsageError } from "../core/errors.ts";
 import { readHistory } from "../history/reading/read-history.ts";
+import { afterControlRun } from "../hunt/control-run.ts";
 import { plantedBugDetection } from "../hunt/detection/planted-bugs.ts";
+import { simulate } from "../hunt/simulate.ts";
 import type { RunData } from "../report/run-data.ts";
 import { caseOf, recordedCase, recordedSystem } from "../run/case.ts";
 import { type CheckSettings, timeoutMsOf } from "../run/check/check-options.ts";
@@ -61,5 +63,8 @@ export async function checkRun(
       ? caseOf(plan, system ?? recordedSystem(plan, SYSTEMS), workload)
       : await recordedCase(plan, SYSTEMS);
   const rates = plantedBugDetection(folder, testCase);
-  return { data: await finish(folder, testCase, history, null, rates), folder };
+  // Without the programs, as in a bundle, nothing shows that a fault caused requests to fail for good.
+  const unproven = { ...testCase, failsWithoutFaults: true };
+  const checked = await afterControlRun(testCase, history, simulate).catch(() => unproven);
+  return { data: await finish(folder, checked, history, null, rates), folder };
 }
