@@ -62,7 +62,13 @@ async function writeEntries() {
   });
   const files = fs.readdirSync("dist/types");
   fs.mkdirSync("dist/types/commonjs");
-  for (const file of files) fs.copyFileSync(`dist/types/${file}`, `dist/types/commonjs/${file}`);
+  for (const file of files) {
+    const text = fs.readFileSync(`dist/types/${file}`, "utf8");
+    // Bundling drops the comments with which zod silences errors in its own declarations.
+    const quiet = text.includes("interface $ZodObject<") ? `// @ts-nocheck\n${text}` : text;
+    for (const folder of ["types", "types/commonjs"])
+      fs.writeFileSync(`dist/${folder}/${file}`, quiet);
+  }
   fs.writeFileSync("dist/types/commonjs/package.json", '{ "type": "commonjs" }\n');
   // Every supported version of Node.js can require an ES module.
   for (const name of names)

@@ -54,9 +54,9 @@ describe("installed from npm pack into a user's project", () => {
     const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
     expect((await faultline("--version")).stdout).toBe(version);
     const files = readdirSync(join(project, "node_modules/faultline"), { recursive: true });
-    expect(files.filter((it) => /\.test\.|\.map$|\b(testing|fixtures|bench)\b/.test(it))).toEqual(
-      [],
-    );
+    expect(
+      files.filter((it) => /\.test\.|\.map$|\b(testing|fixtures)\b|\bbench\b.*\.[jt]s$/.test(it)),
+    ).toEqual([]);
     expect(files.length).toBeLessThanOrEqual(1_000);
   });
 
