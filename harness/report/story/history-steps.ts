@@ -101,7 +101,9 @@ function faultSteps(data: RunData, finding: ReportFinding, fromUs: number): read
     );
   const records = faultRecords(data.history);
   const blamed = all.filter(isBlamed);
-  const since = all.filter(({ toNs }) => (toNs ?? Infinity) / NS_PER_US >= fromUs);
+  const later = all.filter(({ toNs }) => (toNs ?? Infinity) / NS_PER_US >= fromUs);
+  // A final check comes after all faults.
+  const since = later.length > 0 ? later : all.slice(-FEW_FAULTS);
   const likely = since.toSorted((a, b) => Number(VERBS.has(b.fault)) - Number(VERBS.has(a.fault)));
   const isShrunk = Boolean(data.plan?.schedule) && all.length <= FEW_FAULTS;
   const chosen = isShrunk ? all : blamed.length > 0 ? blamed : likely;
