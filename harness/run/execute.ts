@@ -26,7 +26,8 @@ import { guardMemory } from "./memory-guard.ts";
 import { activityOf, triggersOf } from "./run-schedule.ts";
 import type { Journal } from "./runner/journal.ts";
 import type { LivenessOptions } from "./runner/liveness.ts";
-import { type RunOptions, type RunPhase, runPlan } from "./runner/run.ts";
+import { runPlan } from "./runner/run.ts";
+import type { RunOptions, RunPhase } from "./runner/run-options.ts";
 import { votersOf } from "./voters.ts";
 
 /** A client that follows redirects makes several calls for one operation. */

@@ -74,15 +74,15 @@ const SHORT = { faults: 3, operations: 8 };
  */
 const FRUGAL_STAGES: readonly Stage[] = [
   {
-    passes: [...only("outage"), ["operations", (search) => guessSmallest(search, 2)]],
+    passes: [...named("outage"), ["operations", (search) => guessSmallest(search, 2)]],
     retries: 0,
     isOnce: true,
   },
   {
     passes: [
-      ...only("end"),
+      ...named("end"),
       ["operations", keepNear],
-      ...only("faults"),
+      ...named("faults"),
       ["operations", (search) => guessSmallest(search, 6)],
       ["noise", quietAll],
       ["operations", dropUnnamedFirst],
@@ -96,11 +96,11 @@ const FRUGAL_STAGES: readonly Stage[] = [
   {
     passes: [
       ["noise", quietAll],
-      ...only("noise", "faults", "nodes", "fault strengths"),
+      ...named("noise", "faults", "nodes", "fault strengths"),
       ["durations", briefFaults],
-      ...only("durations"),
+      ...named("durations"),
       ["gaps", closeAllGaps],
-      ...only("client numbers", "values"),
+      ...named("client numbers", "values"),
       ["times", roundAll],
     ],
     retries: 0,
@@ -119,7 +119,7 @@ export function stagesFor(fingerprint: string, { isFrugal }: ShrinkBudget): read
   return isFrugal ? FRUGAL_STAGES : STAGES;
 }
 
-function only(...names: readonly string[]): Passes {
+function named(...names: readonly string[]): Passes {
   return PASSES.filter(([name]) => names.includes(name));
 }
 

@@ -6,7 +6,7 @@ import type { Inspection, Trace } from "../../core/history/trace.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import type { Case } from "../case.ts";
 import type { RunFolder } from "../folder/run-folder.ts";
-import type { RunOptions } from "../runner/run.ts";
+import type { RunOptions } from "../runner/run-options.ts";
 import type { Watch } from "../runner/watch.ts";
 import type { Mocks } from "./mocks.ts";
 

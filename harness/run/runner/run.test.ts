@@ -18,7 +18,8 @@ import {
   untilOk,
 } from "../../generator/index.ts";
 import type { NemesisPackage } from "../../nemesis/package.ts";
-import { type RunOptions, runPlan } from "./run.ts";
+import { runPlan } from "./run.ts";
+import type { RunOptions } from "./run-options.ts";
 import { VirtualClock } from "./testing/virtual-clock.ts";
 
 interface Setup {

@@ -1,125 +1,27 @@
 import type { Cluster, MessageCounts } from "../../cluster/cluster.ts";
 import { messageOf } from "../../core/errors.ts";
-import { largerHeapHint } from "../../core/heap.ts";
 import type { History } from "../../core/history/history.ts";
-import type { Op } from "../../core/history/op.ts";
-import { NEMESIS, type NodeId, NS_PER_MS } from "../../core/ids.ts";
-import type { Overload } from "../../core/plans/overload.ts";
-import type { Plan } from "../../core/plans/plan.ts";
-import type { Seed } from "../../core/random.ts";
-import type { Clock } from "../../core/time/clock.ts";
+import { NEMESIS, NS_PER_MS } from "../../core/ids.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
 import { blockedSpans } from "../../core/verdicts/blocking.ts";
 import type { Generator, ThreadId } from "../../generator/generator.ts";
-import {
-  any,
-  concat,
-  limit,
-  nemesis,
-  nothing,
-  onLane,
-  onThreads,
-  timeLimit,
-} from "../../generator/index.ts";
+import { any, concat, nemesis, nothing, onLane, timeLimit } from "../../generator/index.ts";
 import type { Nemesis, NemesisPackage } from "../../nemesis/package.ts";
-import { awaitConnections, outstandingTypes, untilRecovered } from "./await-recovery.ts";
-import { patiently } from "./final-reads.ts";
+import { awaitConnections } from "./await-recovery.ts";
 import { Interpreter } from "./interpreter.ts";
 import { Journal } from "./journal.ts";
-import { type LivenessOptions, requireProgress } from "./liveness.ts";
 import { holdOutage } from "./long-outage.ts";
-import { hasServedSinceFaults, resumable } from "./operator-recovery.ts";
-import { type RecoveryOptions, requireRecovery, type WaitingPhase } from "./require-recovery.ts";
+import { resumable } from "./operator-recovery.ts";
 import { RunClock } from "./run-clock.ts";
+import { awaitRecovery, end, endEarly, phaseOf, recoverIfNeeded } from "./run-end.ts";
+import { homeOf, type RunOptions } from "./run-options.ts";
 import { until } from "./until.ts";
-import type { LogObserver, LogsRead, Watch } from "./watch.ts";
-import {
-  createClientWorker,
-  createNemesisWorker,
-  type OpenClient,
-  type Worker,
-} from "./workers.ts";
-
-export const RUN_PHASES = [
-  "starting",
-  "faults",
-  "healing",
-  "liveness",
-  "final",
-  "stopping",
-] as const;
-export type RunPhase = (typeof RUN_PHASES)[number];
-
-export interface RunOptions {
-  readonly clock: Clock;
-  /** Decides which free client gets each operation. The generators have their own seeds. */
-  readonly seed: Seed;
-  readonly cluster: Cluster;
-  readonly concurrency: number;
-  /** The nodes that clients connect to. Default: all nodes. */
-  readonly clientNodes?: readonly NodeId[];
-  /** Called after healing; see `ClusterSetup.recover`. If it acts, the clients run for another recovery period. */
-  readonly recover?: ((hasServed: boolean) => Promise<string | null>) | undefined;
-  readonly openClient: OpenClient;
-  /** The client operations for the main phase, already rate-limited. */
-  readonly generator: Generator;
-  /** The overload that `generator` applies, which the history records. Default: none. */
-  readonly overload?: Overload | undefined;
-  /** The final client operations, which run after all faults are healed. They may depend on the history so far. */
-  readonly finalGenerator: Generator | ((history: History) => Generator | null) | null;
-  /** The final operations end when none has succeeded for this long. Default: {@link FINAL_TIMEOUT_MS}. */
-  readonly finalTimeoutMs?: number | undefined;
-  /** How long a started node may take to be ready. Extends the heal and final timeouts. Default: 0. */
-  readonly startMs?: number | undefined;
-  readonly nemeses: readonly NemesisPackage[];
-  /** The scenario scheduler, which drives all packages that have no generator. It also sees client events. */
-  readonly scheduler?: Generator | null;
-  readonly timeLimitMs: number;
-  /** The time added to `timeLimitMs` so far, as for a failover. Default: the limit counts from the first operation. */
-  readonly extensionMs?: () => number;
-  /** The fault-free period at the end of the time limit, in which the cluster must recover. */
-  readonly recoveryMs: number;
-  /** How long clients may continue after the time limit if the system has not recovered yet. Default: 0. */
-  readonly recoveryWaitMs?: number;
-  /**
-   * If set, a liveness phase replaces healing and the final operations: a majority must make progress while the other
-   * nodes stay faulty. Faults then last until the time limit and beyond.
-   */
-  readonly liveness?: LivenessOptions | null;
-  /** Simulator only: a system that never recovers is a finding. Default: such a run is inconclusive. */
-  readonly recovery?: RecoveryOptions | undefined;
-  /** Simulator only: comes first, and does not count against the time limit. Default: none. */
-  readonly longOutage?: Plan["longOutage"] | undefined;
-  /** Checks invariants on the nodes' internal state. The first violation ends the run. */
-  readonly watch?: Watch | undefined;
-  /** Notes in the history what the nodes log. Default: their logs are not read. */
-  readonly logWatch?: LogObserver;
-  /** The timeout for each client operation. */
-  readonly opTimeoutMs: number;
-  /** Operation types to which that timeout does not apply. Default: none. */
-  readonly waitingOperations?: readonly string[] | undefined;
-  /** Called before the cluster starts. */
-  readonly onJournal?: (journal: Journal) => void;
-  /** Stops the workload and the faults. Active faults are healed. */
-  readonly interrupt: AbortSignal;
-  /** Ends the workload and the faults early. Unlike after `interrupt`, recovery and the final operations follow. */
-  readonly memoryShort?: AbortSignal | undefined;
-  /** Receives each history entry as it is recorded. */
-  readonly sink: (op: Op) => void;
-  /** The wall-clock time in milliseconds since 1970. Omitted for simulated runs. */
-  readonly realtime?: (() => number) | undefined;
-  readonly onPhase: (phase: RunPhase) => void;
-  readonly log: (message: string) => void;
-}
+import type { LogsRead } from "./watch.ts";
+import { createClientWorker, createNemesisWorker, type Worker } from "./workers.ts";
 
 /** Timeouts for steps that have no other limit, so that no phase of a run can hang. */
 const NEMESIS_OP_TIMEOUT_MS = 30_000;
-const HEAL_TIMEOUT_MS = 45_000;
-export const FINAL_TIMEOUT_MS = 10_000;
 const STOP_TIMEOUT_MS = 15_000;
-const AFTER_RECOVER_MS = 2_000;
-/** The most operations in the recovery period of a run that is short of memory. */
-const LAST_OPERATIONS = 1_000;
 
 /**
  * Executes one run: starts the cluster, runs clients and faults until the time limit, heals, runs the final operations,
@@ -219,133 +121,12 @@ async function drive(options: RunOptions, journal: Journal): Promise<void> {
   }
 }
 
-/** Does what the end of the time limit would have done: heals the faults, and lets the clients show recovery. */
-async function endEarly(
-  options: RunOptions,
-  journal: Journal,
-  interpreter: Interpreter,
-  clients: ReturnType<typeof resumable>,
-): Promise<void> {
-  const { interrupt, liveness, log, recoveryMs } = options;
-  journal.note({ note: "memory-short", hint: largerHeapHint() });
-  log("Memory is running short. Stopping the run early, to check what it has recorded.");
-  if (liveness || interrupt.aborted) return;
-  await interpreter.run(healing(options));
-  await interpreter.run(timeLimit(recoveryMs, limit(LAST_OPERATIONS, clients.resume())), interrupt);
-}
-
-function healing({ nemeses }: RunOptions): Generator {
-  const healers = nemeses.map(({ name, finalGenerator }) => onLane(name, finalGenerator));
-  return timeLimit(HEAL_TIMEOUT_MS, any(...healers));
-}
-
-async function recoverIfNeeded(
-  { interrupt, liveness, recover, recoveryMs }: RunOptions,
-  journal: Journal,
-  interpreter: Interpreter,
-  clients: ReturnType<typeof resumable>,
-): Promise<void> {
-  if (!recover || liveness || interpreter.isHalted || interrupt.aborted) return;
-  const why = await recover(hasServedSinceFaults(journal.history()));
-  if (why === null) return;
-  journal.note({ note: "recover-hook", why });
-  // The clients' requests show whether the hook helped.
-  await interpreter.run(
-    timeLimit(Math.max(recoveryMs, AFTER_RECOVER_MS), clients.resume()),
-    interrupt,
-  );
-}
-
-async function awaitRecovery(
-  { clock, interrupt, log, recoveryWaitMs: limitMs = 0 }: RunOptions,
-  journal: Journal,
-  interpreter: Interpreter,
-  clients: Generator,
-): Promise<void> {
-  if (limitMs === 0 || interpreter.isHalted || interrupt.aborted) return;
-  const outstanding = outstandingTypes(journal.history());
-  if (outstanding === null) return;
-  if (outstanding.failing.size > 0)
-    log(`Waiting up to ${limitMs / 1_000} s for the system to recover.`);
-  await interpreter.run(
-    untilRecovered(clients, outstanding, { limitMs, startNs: clock.now() }),
-    interrupt,
-  );
-}
-
 /** Records a nemesis operation that an invariant violation interrupted, because it may have caused the violation. */
 function recordUnderWay(nemesis: Nemesis, journal: Journal): void {
   const begun = nemesis.underWay?.() ?? null;
   if (begun === null) return;
   const { f, record } = begun;
   journal.record({ process: NEMESIS, type: "info", f, value: { ...record } });
-}
-
-/** Runs the last phase after the workload ends: healing (after an interrupt), liveness, or the final operations. */
-async function end(options: RunOptions, journal: Journal, interpreter: Interpreter): Promise<void> {
-  const { interrupt, liveness = null, onPhase, recovery } = options;
-  if (interrupt.aborted) {
-    onPhase("healing");
-    await interpreter.run(healing(options));
-  } else if (liveness) {
-    onPhase("liveness");
-    await requireProgress({ ...phaseOf(options, journal, interpreter), liveness });
-  } else if (recovery) {
-    const read = (isBrief?: boolean) => readFinalState(options, journal, interpreter, isBrief);
-    const hasReads = () => finalReadsOf(options, journal) !== null;
-    await requireRecovery(phaseOf(options, journal, interpreter), recovery, { hasReads, read });
-  } else {
-    await readFinalState(options, journal, interpreter);
-  }
-}
-
-function phaseOf(options: RunOptions, journal: Journal, interpreter: Interpreter): WaitingPhase {
-  const { concurrency, interrupt, watch } = options;
-  return {
-    ...options,
-    journal,
-    homes: Array.from({ length: concurrency }, (_, thread) => homeOf(options, thread)),
-    eventCount: () => watch?.eventCount() ?? 0,
-    async drive(generator) {
-      await interpreter.run(generator, interrupt);
-      return !interpreter.isHalted && !interrupt.aborted;
-    },
-  };
-}
-
-function finalReadsOf({ finalGenerator }: RunOptions, journal: Journal): Generator | null {
-  return typeof finalGenerator === "function" ? finalGenerator(journal.history()) : finalGenerator;
-}
-
-async function readFinalState(
-  options: RunOptions,
-  journal: Journal,
-  interpreter: Interpreter,
-  isBrief = false,
-): Promise<void> {
-  const { clock, finalTimeoutMs = FINAL_TIMEOUT_MS, startMs = 0 } = options;
-  const reads = finalReadsOf(options, journal);
-  if (reads === null) return;
-  options.onPhase("final");
-  journal.note({ note: "final-phase" });
-  const firstMs = (isBrief ? 0 : startMs) + finalTimeoutMs;
-  // A longer run writes more keys.
-  const totalMs = firstMs + options.timeLimitMs;
-  const limits = { startNs: clock.now(), firstMs, nextMs: finalTimeoutMs, totalMs, isBrief };
-  await interpreter.run(patiently(onLiveNodes(options, reads), limits), options.interrupt);
-}
-
-/** Excludes clients of nodes that are still down after healing. They would retry until the timeout. */
-function onLiveNodes(options: RunOptions, generator: Generator): Generator {
-  const { cluster, concurrency } = options;
-  const threads = Array.from({ length: concurrency }, (_, thread) => thread);
-  const { processes } = cluster;
-  const served = threads.filter((thread) => {
-    const home = homeOf(options, thread);
-    return !processes.isCorrupted(home) && processes.state(home) !== "down";
-  });
-  if (served.length === 0) return nothing;
-  return onThreads((thread) => served.some((each) => each === thread), generator);
 }
 
 /** Each lane heals its faults when they end, while the clients continue. With a liveness phase, nothing is healed. */
@@ -389,9 +170,4 @@ function createWorkers(options: RunOptions, journal: Journal): ReadonlyMap<Threa
     workers.set(name, createNemesisWorker({ clock, nemesis, ...limits }));
   }
   return workers;
-}
-
-function homeOf({ clientNodes, cluster }: RunOptions, thread: number): NodeId {
-  const nodes = clientNodes ?? cluster.nodes;
-  return nodes[thread % nodes.length] as NodeId;
 }
