@@ -120,7 +120,7 @@ test("the command line finds a read that skips its write-back, and another proce
     "--faults",
     "partition,pause,packet",
     "--seed",
-    "20",
+    "25",
     "--no-shrink",
     "--jobs",
     "1",

@@ -3,7 +3,7 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 /** To update this list, run `npm run test:slowest`. */
 const LONGEST: readonly string[] = [
   "docker-cluster.docker.test.ts",
-  "processes.namespaces.servers.test.ts",
+  "processes.nightly.namespaces.servers.test.ts",
   "containers.docker.test.ts",
   "learn.live.test.ts",
   "contract.test.ts",

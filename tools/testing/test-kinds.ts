@@ -54,6 +54,12 @@ export const TEST_KINDS: Readonly<Record<string, TestKind>> = {
     whyNot: () => (process.env.FAULTLINE_MANUAL ? null : "FAULTLINE_MANUAL is not set"),
     mayBeMissing: true,
   },
+  nightly: {
+    needs: "the time of a nightly run",
+    programs: {},
+    whyNot: () => (process.env.FAULTLINE_NIGHTLY ? null : "run `npm run test:nightly`"),
+    mayBeMissing: true,
+  },
   stacks: {
     needs: "the packages of the services in tools/fixtures/stacks",
     programs: {},

@@ -21,7 +21,10 @@ test("an Express service that acknowledges before it syncs", { timeout: TIMEOUT_
 
 test("a quorum read without a write-back", { timeout: TIMEOUT_MS }, async () => {
   const register = tutorial("simulate-your-service.md", "register");
-  expect((await register.find("--no-shrink")).fingerprint).toBe("ladder/nonlinearizable");
+  // The page's hunt, without the 47 seeds that pass.
+  expect((await register.find("--no-shrink", "--seed", "48")).fingerprint).toBe(
+    "ladder/nonlinearizable",
+  );
   await register.expectFixed();
 });
 
