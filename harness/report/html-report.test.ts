@@ -73,8 +73,8 @@ describe("the report of a failed run", () => {
   it("puts the sections in reading order", () => {
     const ids = tagsOf(html).filter(({ name, closing }) => name === "section" && !closing);
     expect(ids.map(({ attributes }) => attributes.get("id"))).toEqual([
-      "story",
       "proof",
+      "story",
       "timeline",
       "reproduce",
       "effort",

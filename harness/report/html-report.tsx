@@ -62,18 +62,17 @@ function Report({ data, findings, windows }: ReportProps) {
   const isInvalid = data.verdict.valid === false;
   const isCoverageLast = isInvalid || data.unchecked !== undefined;
   const story = data.plan && storyOf(data, STORY_ROWS);
+  const storySection = story && <StorySection story={story} data={data} />;
+  const storyPlace = story && (isStoryFirst(data, findings[0]) ? "first" : "second");
   const coverage = <CoverageSection data={data} exposures={exposures} />;
   return (
     <main>
       <HeadlineSection data={data} findings={findings} />
-      <Contents
-        data={data}
-        hasStory={story !== null}
-        hasFinding={findings.length > 0 || isInvalid}
-      />
-      {story && <StorySection story={story} data={data} />}
+      <Contents data={data} storyPlace={storyPlace} hasFinding={findings.length > 0 || isInvalid} />
+      {storyPlace === "first" && storySection}
       {isCoverageLast ? null : coverage}
       <CounterexampleSection findings={findings} windows={windows} invalid={isInvalid} />
+      {storyPlace === "second" && storySection}
       <MeasurementsSection data={data} />
       <ExplorerSection data={data} />
       {data.trace && isInvalid ? <CausesSection data={data} trace={data.trace} /> : null}
@@ -91,23 +90,31 @@ function Report({ data, findings, windows }: ReportProps) {
   );
 }
 
+/** In a long run without lines of code, the counterexample says more, unless it lacks the operations and faults behind it. */
+function isStoryFirst({ messages, plan, trace }: RunData, finding?: ReportFinding): boolean {
+  const isOfEffects = Boolean(finding?.nemesisOps.length) || finding?.checker === "final-check";
+  return Boolean(plan?.schedule ?? messages?.frames) || (trace === null && isOfEffects);
+}
+
 /** The table of contents, in page order. The verdict determines which section comes first. */
 function Contents({
   data,
   hasFinding,
-  hasStory,
+  storyPlace,
 }: {
   readonly data: RunData;
   readonly hasFinding: boolean;
-  readonly hasStory: boolean;
+  readonly storyPlace: "first" | "second" | null;
 }) {
+  const story = ["story", "Story"] as const;
   const coverage = ["effort", "Test coverage"] as const;
   const isInvalid = data.verdict.valid === false;
   const isCoverageLast = isInvalid || data.unchecked !== undefined;
   const sections: readonly (readonly [string, string])[] = [
-    ...(hasStory ? [["story", "Story"] as const] : []),
+    ...(storyPlace === "first" ? [story] : []),
     ...(isCoverageLast ? [] : [coverage]),
     ...(hasFinding ? [["proof", isInvalid ? "Counterexample" : "Findings"] as const] : []),
+    ...(storyPlace === "second" ? [story] : []),
     ...(measurementsOf(data).length > 0 ? [["measurements", "Measurements"] as const] : []),
     ["timeline", "Timeline"],
     ...(data.trace && isInvalid ? [["causes", "Causal trace"] as const] : []),

@@ -2,7 +2,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { packageRoot } from "../../node/compiled-entry.ts";
-import { addPackage, TIMEOUT_MS, tutorial } from "./testing/simulation-tutorial.ts";
+import { addPackage, TIMEOUT_MS, tutorial, useProject } from "./testing/simulation-tutorial.ts";
+
+useProject();
 
 test("the README's example finds a double charge, and the fix passes", {
   timeout: TIMEOUT_MS,

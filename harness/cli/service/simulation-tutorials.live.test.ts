@@ -4,7 +4,10 @@ import {
   expectShrunkAndReplayed,
   TIMEOUT_MS,
   tutorial,
+  useProject,
 } from "./testing/simulation-tutorial.ts";
+
+useProject();
 
 test("an Express service that acknowledges before it syncs", { timeout: TIMEOUT_MS }, async () => {
   const guests = tutorial("simulate-your-service.md", "guests");

@@ -1,6 +1,13 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { expectShrunkAndReplayed, TIMEOUT_MS, tutorial } from "./testing/simulation-tutorial.ts";
+import {
+  expectShrunkAndReplayed,
+  TIMEOUT_MS,
+  tutorial,
+  useProject,
+} from "./testing/simulation-tutorial.ts";
+
+useProject();
 
 test("an item that READ COMMITTED oversells", { timeout: TIMEOUT_MS }, async () => {
   const store = tutorial("find-a-transaction-race.md", "store");

@@ -1,5 +1,3 @@
-// Importing this file installs the packed Faultline in a new project, before the tests of the importing file.
-
 import {
   mkdirSync,
   mkdtempSync,
@@ -20,12 +18,17 @@ import { installPacked } from "../../testing/install-packed.ts";
 const FIXED_SEEDS = process.env.SYSTEM_SEEDS ?? "3";
 export const TIMEOUT_MS = 600_000;
 
-const project = realpathSync(mkdtempSync(join(tmpdir(), "faultline-simulate-")));
-beforeAll(async () => {
-  await installPacked(project);
-  for (const name of ["express", "pg"]) addPackage(name);
-}, TIMEOUT_MS);
-afterAll(() => rm(project, { recursive: true }), TIMEOUT_MS);
+let project = "";
+
+/** Installs the packed Faultline in a new project, for the tests of the calling file. Test files share this module. */
+export function useProject(): void {
+  beforeAll(async () => {
+    project = realpathSync(mkdtempSync(join(tmpdir(), "faultline-simulate-")));
+    await installPacked(project);
+    for (const name of ["express", "pg"]) addPackage(name);
+  }, TIMEOUT_MS);
+  afterAll(() => rm(project, { recursive: true }), TIMEOUT_MS);
+}
 
 export function addPackage(name: string): void {
   const link = join(project, "node_modules", name);
