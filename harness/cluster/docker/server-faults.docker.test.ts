@@ -2,7 +2,7 @@ import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterAll, beforeAll, expect, it, vi } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, it, vi } from "vitest";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { createDockerCluster } from "./docker-cluster.ts";
 import { dockerForTests } from "./testing/docker-for-tests.ts";
@@ -16,7 +16,9 @@ const PROGRAM = `
     let answer = "ok";
     try {
       if (f === "time") answer = Date.now();
-      else if (f === "traced") answer = !fs.readFileSync("/proc/self/status", "utf8").includes("TracerPid:\\t0");
+      // strace attaches to the other threads only when it has the main thread under control.
+      else if (f === "traced") answer = [...new Set(fs.readdirSync("/proc/self/task").map((id) =>
+        !fs.readFileSync("/proc/self/task/" + id + "/status", "utf8").includes("TracerPid:\\t0")))];
       else if (f === "read") answer = fs.readFileSync("/data/file", "utf8");
       else if (f === "alternate")
         for (const n of [1, 2, 3, 4, 5, 6]) fs[n % 2 ? "fsyncSync" : "fdatasyncSync"](fs.openSync("/data/" + n, "w"));
@@ -52,6 +54,7 @@ beforeAll(async () => {
   });
   await cluster.start();
 });
+afterEach(() => cluster.processes.state("n1") === "down" && cluster.processes.restart("n1"));
 afterAll(() => cluster.stop());
 
 it("power loss discards unsynced writes, and is verified without the server's help", async () => {
@@ -124,7 +127,6 @@ it.each([
     holds: true,
     evidence: { nth, call: expect.stringMatching(call) },
   });
-  await cluster.processes.restart("n1");
 });
 
 it("leaves a server running that makes fewer calls than nth", async () => {

@@ -47,7 +47,7 @@ while read -r command && [ -n "$command" ]; do
   if [ "$command" = arm ]; then
     kill $!; wait $! 2>/dev/null; echo armed; counting=
     strace "$@" &
-    while grep -qs '^TracerPid:.0' $last/status && grep -qs '^State:.[^Z]' /proc/$!/status; do sleep 0.01; done
+    while grep -qs '^TracerPid:.0' $last/task/*/status && grep -qs '^State:.[^Z]' /proc/$!/status; do sleep 0.01; done
   fi
   resume
 done
@@ -55,9 +55,10 @@ kill $!; wait $!
 [ -z "$counting" ] || resume
 echo "still traced: $(cat /proc/[0-9]*/task/*/status 2>/dev/null | grep -c '^TracerPid:.[1-9]')"
 `;
-const OPTIONS = ["--follow-forks", "--decode-fds=path", "--string-limit=0", "--signal=none"];
+const OPTIONS = ["--follow-forks", "--decode-fds=path", "--string-limit=0"];
 /** strace ends the line of each call that it tampered with in this way. */
 const TAMPERED = /\((INJECTED|DELAYED)\)$/;
+const STOPPED = "--- stopped by SIGSTOP ---";
 const THREAD = /^\[pid +(\d+)\] /;
 const UNFINISHED = " <unfinished ...>";
 const RESUMED = /^<\.\.\. \w+ resumed>/;
@@ -82,6 +83,9 @@ export class Strace {
   #stillTraced = 0;
   /** The calls that must still pass. Null once the rules apply. */
   #toSkip: number | null;
+  /** The threads that have made a counted call, and have not stopped since. */
+  readonly #stopping = new Set<string>();
+  #isArming = false;
 
   /** @throws HarnessError if strace cannot attach. */
   static async attach(
@@ -95,6 +99,7 @@ export class Strace {
     const counting = skip > 0 ? `--inject=${traced}:${STOP}` : "";
     const args = [
       ...OPTIONS,
+      `--signal=${skip > 0 ? "SIGSTOP" : "none"}`,
       `--trace=${traced}`,
       ...rules.map(({ action, calls }) => `--inject=${setOf(calls)}:${action}`),
     ];
@@ -147,9 +152,10 @@ export class Strace {
     const text = line.replace(THREAD, "");
     if (text.endsWith(UNFINISHED)) this.#unfinished.set(thread, text.replace(UNFINISHED, ""));
     else if (text === "armed") this.#toSkip = null;
+    else if (text === STOPPED) this.#onStopped(thread);
     else if (TAMPERED.test(text) && this.#toSkip !== null) {
-      if (--this.#toSkip >= 0)
-        this.#helper.streams.input.write(this.#toSkip > 0 ? "resume\n" : "arm\n");
+      this.#toSkip--;
+      this.#stopping.add(thread);
     } else if (TAMPERED.test(text)) {
       const call = text.replace(RESUMED, () => this.#unfinished.get(thread) ?? "");
       this.first ??= call.replaceAll(/ +/g, " ");
@@ -158,6 +164,13 @@ export class Strace {
     } else if (/^strace: Process \d+ attached/.test(text)) this.#attached.resolve();
     else if (text.startsWith("strace: ")) this.#problem = text;
     else if (text.startsWith("still traced: ")) this.#stillTraced = Number(text.split(": ")[1]);
+  }
+
+  /** strace drops a signal that it holds when it detaches, so the process must have stopped before strace is replaced. */
+  #onStopped(thread: string): void {
+    if (this.#toSkip === null || this.#isArming || !this.#stopping.delete(thread)) return;
+    this.#isArming = this.#toSkip <= 0;
+    this.#helper.streams.input.write(this.#isArming ? "arm\n" : "resume\n");
   }
 }
 
