@@ -1,88 +1,43 @@
 import { HarnessError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
-import { deriveSeed, type Seed } from "../../core/random.ts";
+import { deriveSeed } from "../../core/random.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
 import type { NotTested } from "../../core/verdicts/not-tested.ts";
 import type { Message } from "../../node/message.ts";
-import { SimClock } from "../../simulator/engine/sim-clock.ts";
-import type { World } from "../../simulator/engine/world.ts";
 import { EventLoop } from "../../simulator/nodejs/event-loop.ts";
 import { useNetwork } from "../../simulator/nodejs/hosts.ts";
-import type { ServiceObserver } from "../../simulator/nodejs/incarnation.ts";
 import { IoEvents } from "../../simulator/nodejs/io-events.ts";
-import { DATA_FOLDER, ServiceNode } from "../../simulator/nodejs/service-node.ts";
+import type { ServiceNode } from "../../simulator/nodejs/service-node.ts";
 import {
   CLIENT,
   type Ending,
-  outside,
   running,
-  SimProcess,
+  type SimProcess,
 } from "../../simulator/nodejs/sim-process.ts";
 import { destroySockets } from "../../simulator/nodejs/sockets/socket-patches.ts";
 import { Tcp } from "../../simulator/nodejs/tcp/tcp.ts";
 import { untilWriting } from "../../simulator/programs/until-writing.ts";
-import type { Engine, EngineOptions, SimulatedServer } from "../../simulator/servers/server.ts";
 import { hasDatabases, SQLITE_LIMIT } from "../../simulator/servers/sqlite/database-files.ts";
-import type { IoListener, LinkConditions, MessageCounts } from "../cluster.ts";
+import type { IoListener, MessageCounts } from "../cluster.ts";
 import { BaseCluster } from "../common/base-cluster.ts";
 import { type FaultControls, faultControls } from "../fault-table.ts";
 import { onceFailure, onceTimeoutMsOf } from "../server/once-roles.ts";
-import {
-  launchOf,
-  onceNodeOf,
-  portsOf,
-  roleNameOf,
-  roleOf,
-  startInOrder,
-} from "../server/roles.ts";
-import {
-  addressOf,
-  type Mock,
-  type PlacedEndpoint,
-  type Role,
-  reachedAt,
-  type Server,
-} from "../server/server.ts";
+import { onceNodeOf, portsOf, roleOf, startInOrder } from "../server/roles.ts";
+import type { PlacedEndpoint } from "../server/server.ts";
 import { ServerAdapter } from "../server/server-adapter.ts";
 import { ENDINGS, restart, SERVICE_FAULTS, type ServiceTarget } from "./service-faults.ts";
+import {
+  clientProcessOf,
+  nodeOf,
+  type RealSetup,
+  type ServiceClusterOptions,
+} from "./service-processes.ts";
 import { verifiedLinks } from "./shared-faults.ts";
-
-/** How the simulator runs a role that is a third-party server. */
-export interface RoleEngine {
-  readonly engine: Engine;
-  readonly options: EngineOptions;
-}
-
-/** What is left of the roles that ran once, outside the simulator. */
-export type RealSetup = {
-  /** The output of each of those roles. */
-  readonly outputs: Readonly<Record<string, string>>;
-  /** The folder with the resulting data of each server role. */
-  readonly data: Readonly<Record<string, string>>;
-};
 
 export interface PlayOptions {
   readonly realSetup?: RealSetup | null;
   /** The only hosts that run. Default: all. */
   readonly only?: readonly NodeId[];
-}
-
-export interface ServiceClusterOptions {
-  readonly world: World;
-  readonly server: Server;
-  readonly nodes: readonly NodeId[];
-  readonly settings: Readonly<Record<string, string>>;
-  /** The enabled planted bugs. Default: none. */
-  readonly bugs?: readonly string[];
-  /** Default: all roles are Node.js programs. */
-  readonly engines?: ReadonlyMap<Role, RoleEngine>;
-  /** The working directory of the nodes. */
-  readonly folder: string;
-  readonly seed: Seed;
-  readonly linkConditions: LinkConditions;
-  /** As in the plan. Default: 0. */
-  readonly diskLatencyMs?: number | undefined;
-  readonly observer: ServiceObserver;
 }
 
 interface Member {
@@ -145,7 +100,7 @@ export class ServiceCluster extends BaseCluster<Member> {
       io: this.#io,
     });
     useNetwork(this.#loop, this.#tcp);
-    this.#client = this.#createClient();
+    this.#client = clientProcessOf(options, this.#loop);
     for (const name of this.hosts) this.members.set(name, this.#createMember(name));
     const links = verifiedLinks(nodes, this.#tcp.links, () => this.#tcp.links.heldPackets);
     this.controls = faultControls(SERVICE_FAULTS, {
@@ -304,54 +259,18 @@ export class ServiceCluster extends BaseCluster<Member> {
   }
 
   #createMember(name: NodeId): Member {
-    const { bugs = [], folder, nodes, observer, seed, server, settings } = this.#options;
-    const addressAt = (node: NodeId) => addressOf(node, node, portsOf(server, node));
-    const reached = (node: NodeId) => reachedAt(addressAt(node), node, addressAt(node).port);
-    const placed = {
-      ...addressAt(name),
-      nodes: nodes.map(addressAt),
-      settings,
-      bugs,
-      dataFolder: DATA_FOLDER,
-    };
-    const used = this.#options.engines?.get(roleOf(server, name));
-    const initialData = () =>
-      this.#play.realSetup?.data[roleNameOf(server, name) ?? ""] ?? used?.options.initialData;
     // Incidents involve the clients, so each gets an event of its own.
-    const reportDeparture = (message: string): void =>
-      void this.#client.schedule(0, "departure", () => this.incidentLog.departure(name, message));
-    const { mock } = roleOf(server, name);
+    const incident = (kind: "departure" | "refusal") => (message: string) =>
+      void this.#client.schedule(0, kind, () => this.incidentLog[kind](name, message));
     const member: Member = {
-      node: new ServiceNode({
+      ...nodeOf(this.#options, name, {
         simulation: this.#loop,
-        name,
-        openServer: mock
-          ? async () => simulatedMock(mock, placed.port)
-          : used &&
-            (async (machine) =>
-              (await used.engine.load()).open(
-                { ...used.options, initialData: initialData() },
-                {
-                  machine,
-                  port: placed.port,
-                  files: () => launchOf(server, placed).files,
-                  reportDeparture,
-                },
-              )),
-        seed,
-        folder,
-        diskLatencyMs: this.#options.diskLatencyMs,
-        observer,
         io: this.#io,
-        launch: () => {
-          const launch = outside(() => launchOf(server, placed));
-          return { ...launch, command: launch.command ?? [] };
-        },
+        realSetup: () => this.#play.realSetup,
         onEnd: (ending) => this.#onEnd(member, ending),
-        onRefusal: (message) =>
-          this.#client.schedule(0, "refusal", () => this.incidentLog.refusal(name, message)),
+        onRefusal: incident("refusal"),
+        reportDeparture: incident("departure"),
       }),
-      endpoint: { ...reached(name), nodes: nodes.map(reached), settings },
       adapter: null,
       isReady: false,
       isStopping: false,
@@ -361,40 +280,9 @@ export class ServiceCluster extends BaseCluster<Member> {
     };
     return member;
   }
-
-  #createClient(): SimProcess {
-    const { observer, seed, world } = this.#options;
-    const clock = new SimClock(world, 0);
-    return new SimProcess({
-      simulation: this.#loop,
-      machine: {
-        node: CLIENT,
-        seed: deriveSeed(seed, CLIENT),
-        dataFolder: DATA_FOLDER,
-        observer,
-        nowUs: () => world.nowUs,
-        wallClockMs: () => clock.realtime(),
-      },
-      number: 1,
-      env: process.env,
-      cwd: process.cwd(),
-      argv: process.argv,
-      onEnd: () => {},
-    });
-  }
 }
 
 /** On the other drivers a reply travels as JSON, which also converts values such as dates. */
 function asSent(reply: Message): Message {
   return JSON.parse(JSON.stringify(reply));
-}
-
-/** A mock also listens on the ports of `http:` and `https:`, where calls to its real host name arrive. */
-function simulatedMock({ createServer }: Mock, port: number): SimulatedServer {
-  return {
-    main() {
-      for (const each of [port, 80, 443]) createServer?.().listen(each);
-    },
-    close: async () => {},
-  };
 }

@@ -1,7 +1,7 @@
 import { rolesOf, settingsOf } from "../../cluster/server/roles.ts";
 import type { Role, Server } from "../../cluster/server/server.ts";
 import { folderOf } from "../../cluster/server/versions.ts";
-import type { RoleEngine } from "../../cluster/sim/service-cluster.ts";
+import type { RoleEngine } from "../../cluster/sim/service-processes.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import type { NotTested } from "../../core/verdicts/not-tested.ts";

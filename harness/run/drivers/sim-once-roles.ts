@@ -15,7 +15,8 @@ import {
 } from "../../cluster/server/roles.ts";
 import { addressOf, reachedAt, type Server } from "../../cluster/server/server.ts";
 import { mapRoles, trackingEndpoints } from "../../cluster/server/tracked-endpoints.ts";
-import { type RealSetup, ServiceCluster } from "../../cluster/sim/service-cluster.ts";
+import { ServiceCluster } from "../../cluster/sim/service-cluster.ts";
+import type { RealSetup } from "../../cluster/sim/service-processes.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";

@@ -1,5 +1,6 @@
 import type { Server } from "../../cluster/server/server.ts";
-import { type RealSetup, ServiceCluster } from "../../cluster/sim/service-cluster.ts";
+import { ServiceCluster } from "../../cluster/sim/service-cluster.ts";
+import type { RealSetup } from "../../cluster/sim/service-processes.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { deriveSeed } from "../../core/random.ts";
 import { Assertions } from "../../simulator/engine/assertions.ts";
