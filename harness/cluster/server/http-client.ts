@@ -1,5 +1,4 @@
 import http from "node:http";
-import { text as textOf } from "node:stream/consumers";
 import { traceparent } from "../../client/correlation.ts";
 import { UsageError } from "../../core/errors.ts";
 import { unknownName } from "../../core/unknown-name.ts";
@@ -103,6 +102,9 @@ const READ_ONLY_METHODS = ["GET", "HEAD"];
 /** A server or a proxy gave up waiting, so the handler may still run. */
 const TIMEOUT_STATUSES = [408, 499];
 const SHOWN_CHARACTERS = 200;
+const UTF8 = new TextDecoder();
+/** Spares most other texts the cost of a syntax error. */
+const JSON_START = /^\s*[-\d"[{tfn]/;
 
 /** For these requests of built-in workloads, some error statuses are regular results. */
 const REFUSALS: Readonly<Record<string, { statuses: readonly number[]; result: Json }>> = {
@@ -158,18 +160,26 @@ function bodyOf({ form, json, text }: HttpRequest): { body: string | undefined; 
   return { body: String(new URLSearchParams(fields)), type: "application/x-www-form-urlencoded" };
 }
 
-async function send(options: http.RequestOptions, body?: string): Promise<HttpResponse> {
-  const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
-    http.request(options, resolve).on("error", reject).end(body);
+/** Reads with events, which cost a fraction of a stream's async iterator. */
+function send(options: http.RequestOptions, body?: string): Promise<HttpResponse> {
+  return new Promise((resolve, reject) => {
+    const read = (response: http.IncomingMessage): void => {
+      const chunks: Buffer[] = [];
+      response.on("data", (chunk) => chunks.push(chunk)).on("error", reject);
+      response.on("end", () => {
+        const { headers, statusCode: status = 0 } = response;
+        const text = UTF8.decode(Buffer.concat(chunks));
+        resolve({ status, headers, text, json: jsonIn(text) });
+      });
+    };
+    http.request(options, read).on("error", reject).end(body);
   });
-  const text = await textOf(response);
-  return { status: response.statusCode ?? 0, headers: response.headers, text, json: jsonIn(text) };
 }
 
 /** The value of a JSON text, or undefined if the text is not JSON. */
 export function jsonIn(text: string): Json | undefined {
   try {
-    return text === "" ? undefined : JSON.parse(text);
+    return JSON_START.test(text) ? JSON.parse(text) : undefined;
   } catch {
     return undefined;
   }

@@ -19,7 +19,7 @@ import { REDUNDANT_MODULES, TRACING_HOOKS } from "./node-options.ts";
 import { type Patch, patchValue } from "./patches.ts";
 import { consoleObject, exitState, onUncaught, processObject } from "./process-object.ts";
 import { Changes } from "./shared-objects.ts";
-import type { SimProcess } from "./sim-process.ts";
+import type { SimProcess, Simulation } from "./sim-process.ts";
 import type { MessagePort } from "./threads/message-ports.ts";
 import { threadsModule } from "./threads/workers.ts";
 
@@ -36,6 +36,7 @@ const REGISTRATIONS =
   /^(tsx(\/cjs|\/esm)?|esbuild-register|(ts-node|source-map-support|@swc-node)\/register.*)$/;
 const REQUIRED = /\brequire\("([^"]+)"\)/g;
 
+const tables = new WeakMap<Simulation, Map<string, unknown>>();
 const projects = new Map<string, Project>();
 /** The files whose static imports have been compiled. */
 const checked = new WeakMap<object, Project>();
@@ -154,6 +155,12 @@ export function runProgram(process: SimProcess, program: Program, disk: NodeDisk
   );
 }
 
+function tablesOf(simulation: Simulation): Map<string, unknown> {
+  const own = tables.get(simulation) ?? new Map<string, unknown>();
+  tables.set(simulation, own);
+  return own;
+}
+
 function loaderSlot(): { loader?: Loader } {
   return {};
 }
@@ -217,6 +224,7 @@ function createLoader(process: SimProcess, program: Program, disk: NodeDisk): Lo
     cwd: () => process.cwd,
     packageFolders: () => process.env.NODE_PATH?.split(delimiter) ?? [],
     onEvaluate: () => changes.attend(),
+    tables: tablesOf(process.simulation),
     importing: process.importing,
   });
   process.local(loaderSlot).loader = loader;

@@ -106,3 +106,19 @@ test("each start has a new pid, and the old one is unused", async () => {
   });
   expect(lines).toEqual(["running", "SIGTERM 15", "ESRCH", "SIGTERM 15"]);
 });
+
+test("the tables of MIME types are built once in each run, and other packages at each start", async () => {
+  const main = `
+    const marks = [require("mime-types").types, require("statuses").message];
+    console.log(marks.map((it) => (it.starts = (it.starts ?? 0) + 1)).join(" "), require("mime-types").lookup("a.json"));
+    setInterval(() => {}, 1e4);`;
+  const drive = (cluster, wait) =>
+    wait(100)
+      .then(() => restart(cluster, "n1"))
+      .then(() => wait(100));
+  for (const _ of ["first run", "second run"])
+    expect((await runPrograms({ files: { "main.cjs": main }, drive })).lines).toEqual([
+      "1 1 application/json",
+      "2 1 application/json",
+    ]);
+});

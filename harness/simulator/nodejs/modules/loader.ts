@@ -26,7 +26,12 @@ export interface LoaderOptions {
   /** Called before a file is evaluated. */
   readonly onEvaluate?: () => void;
   readonly importing?: (() => string)[];
+  /** The exports of the {@link TABLES} that any process of the run has evaluated, by file. Default: nothing is shared. */
+  readonly tables?: Map<string, unknown>;
 }
+
+/** Packages that only hold lookup tables. Building those takes more than half of the start of an Express service. */
+const TABLES = /node_modules[\\/]mime-(db|types)[\\/]index\.js$/;
 
 /**
  * All modules of one process, however they are imported. Files are read and compiled once and evaluated again for each
@@ -50,7 +55,13 @@ export class Loader {
       mainModule: undefined,
       resolve: (specifier, parent, folders) => this.#resolve(specifier, parent, "require", folders),
       read: (file) => this.#read(file),
-      evaluate: (module, source, file) => this.#evaluate(module, source, file),
+      evaluate: (module, source, file) => {
+        const tables = TABLES.test(file) ? options.tables : undefined;
+        if (tables?.has(file)) return void Object.assign(module, { exports: tables.get(file) });
+        const result = this.#evaluate(module, source, file);
+        tables?.set(file, module.exports);
+        return result;
+      },
     };
     this.Module = moduleClass(this.#host);
     this.es = new EsModules({
