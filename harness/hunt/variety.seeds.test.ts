@@ -69,3 +69,19 @@ test("a burst starts together on one key, and keeps the rate and the unique valu
   expect(invocations.length).toBeGreaterThan(55);
   expect(invocations.length).toBeLessThan(110);
 });
+
+test("clients slow down in the recovery period if the plan says so", async () => {
+  const countsWith = async (changes) => {
+    const operations = await operationsWith({ rate: 100, recoveryMs: 1_000, ...changes });
+    const early = operations.filter(({ invoke }) => invoke.time < 1e9).length;
+    return [early, operations.length - early];
+  };
+  const [[early, late], [sameEarly, fewer]] = [
+    await countsWith({}),
+    await countsWith({ recoveryRate: 20 }),
+  ];
+  expect(sameEarly).toBe(early);
+  expect(late).toBeGreaterThan(80);
+  expect(fewer).toBeGreaterThan(14);
+  expect(fewer).toBeLessThan(28);
+});

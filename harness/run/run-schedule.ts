@@ -299,7 +299,12 @@ function speedInBursts(size: number): (timeMs: number, count: number) => number 
 
 function atRate(plan: Plan, generator: Generator): Generator {
   if (plan.rate === 0) return clients(sleep(plan.timeLimitMs));
-  const speedAt = plan.overload ? speedWith(plan.overload) : speedInBursts(burstSizeOf(plan));
+  const { overload, rate, recoveryMs, recoveryRate = rate, timeLimitMs } = plan;
+  const usual = overload ? speedWith(overload) : speedInBursts(burstSizeOf(plan));
+  const speedAt = (timeMs: number, count: number): number =>
+    recoveryRate < rate && timeMs >= timeLimitMs - recoveryMs
+      ? recoveryRate / rate
+      : usual(timeMs, count);
   const staggered = stagger(deriveSeed(plan.seed, "rate"), 1_000 / plan.rate, generator, speedAt);
   return restAfter(wasNotServed, BACKOFF_MS, staggered);
 }

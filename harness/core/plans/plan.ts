@@ -91,6 +91,8 @@ export const planSchema = z
       .exactOptional(),
     /** Operations per second over all workers. 0 means no operations. */
     rate: z.number().nonnegative(),
+    /** The most operations per second in the recovery period. Default: `rate`. */
+    recoveryRate: z.number().positive().exactOptional(),
     /** Operations start in groups of this many, at the same average rate. Default: 1. */
     burstSize: z.number().int().positive().exactOptional(),
     concurrency: z.number().int().positive(),
