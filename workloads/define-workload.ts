@@ -26,7 +26,7 @@ import type { Workload, WorkloadCalling } from "./workload.ts";
 
 /** One type of request that clients send. */
 export interface Request extends OldRequestOptions {
-  /** Generates the argument of each request. `count` is the number of requests so far. Default: no argument. */
+  /** Generates the argument of each request. `count` is the number of requests so far, and never repeats. Default: no argument. */
   readonly argument?: (draw: Random, count: number) => Json;
   /** Whether the request is read-only, so that a timeout is a `fail` and not an `info`. Default: false. */
   readonly isRead?: boolean;
@@ -56,6 +56,9 @@ export interface WorkloadOfRequests<Method extends string = string, Final extend
 const OPTIONS = ["name", "summary", "requests", "finalRequests", "finalCheck", "checkers"];
 const MAX_KEY_CHOICES = 1_000;
 const FINAL_OPTIONS = ["request", "within", "check"];
+
+/** Users take `count` for a unique id, so the requests that check recovery continue far beyond the workload's own. */
+const FIRST_REQUIRED_COUNT = 10_000_000;
 
 /**
  * Builds a workload from its requests. A full {@link Workload}, with its own generator and client, is returned as is.
@@ -112,8 +115,12 @@ export function defineWorkload<Method extends string = string, Final extends str
         ? null
         : clients(eachThread(concat(...finalRequests.map((f) => finalOperation(f, seed))))),
     waitingOperations: awaited ? [awaited.request] : [],
-    requiredOperations: (client, { seed }, attempt) =>
-      [...requests.keys()].map((f) => draw(f, random(seed, "demand", client, attempt, f), attempt)),
+    requiredOperations(client, { concurrency, seed }, attempt) {
+      const first = FIRST_REQUIRED_COUNT + (attempt * concurrency + client) * requests.size;
+      return [...requests.keys()].map((f, at) =>
+        draw(f, random(seed, "demand", client, attempt, f), first + at),
+      );
+    },
     openClient(session, home, options) {
       const client = homeClient(
         { session, home, callTimeoutMs: options.callTimeoutMs },

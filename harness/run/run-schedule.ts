@@ -113,8 +113,8 @@ export function activityOf(
   return { ...activity, overload: plan.overload, recovery };
 }
 
-/** Keeps the values of probes apart from those of the workload and of the liveness check. */
-const FIRST_PROBE = 1_000_000;
+/** Keeps the values of probes apart from those of the liveness check. Values derived from it should still fit in 32 bits. */
+const FIRST_PROBE = 100_000;
 
 function recoveryOf(
   { plan, system, workload }: Case,
