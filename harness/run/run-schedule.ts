@@ -99,7 +99,7 @@ export function activityOf(
     failovers:
       system.hasLeaders === false
         ? null
-        : new Failovers({ clock, cluster, extendsRun, log, timeoutMs }),
+        : new Failovers({ clock, cluster, extendsRun, log, roles, timeoutMs }),
   };
   const { schedule } = normalizePlan(plan);
   const activity =

@@ -13,6 +13,8 @@ import { viewsOf } from "../views.ts";
 export interface FailoverOptions {
   readonly cluster: Cluster;
   readonly clock: Clock;
+  /** The nodes of each role. Default: all nodes are alike. */
+  readonly roles?: Readonly<Record<string, readonly NodeId[]>> | undefined;
   /** The maximum time that a fault waits for another node to lead. */
   readonly timeoutMs: number;
   /** Whether the run is extended by the time spent waiting, by at most `timeoutMs` in all. */
@@ -123,8 +125,10 @@ export class Failovers {
     const known = record.nodes.find((node) => incumbents.has(node));
     const from = known ?? (takesOutLeader(target) ? record.nodes[0] : undefined);
     const candidates = cluster.nodes.filter((node) => !record.nodes.includes(node));
-    if (record.outcome !== "installed" || from === undefined || candidates.length === 0)
-      return record;
+    if (record.outcome !== "installed" || from === undefined) return record;
+    // Only a node of the same role can take over.
+    const peers = Object.values(this.#options.roles ?? {}).find((it) => it.includes(from));
+    if (!candidates.some((node) => peers?.includes(node) ?? true)) return record;
     const isAwaited = failoverWithinMs > 0;
     const sinceNs = clock.now();
     const outage = {

@@ -33,7 +33,7 @@ export async function runFaults(cluster: FakeCluster, list: string, setup: Setup
   const clock = new VirtualClock();
   const messages: string[] = [];
   const log = (message: string): void => void messages.push(message);
-  const failovers = failover ? new Failovers({ ...failover, clock, cluster, log }) : null;
+  const failovers = failover ? new Failovers({ ...failover, clock, cluster, log, roles }) : null;
   const extensionMs = (): number => failovers?.extensionMs ?? 0;
   const aims = parseFaultList(list);
   const faults = faultsNamed(aims.map(({ fault }) => fault));

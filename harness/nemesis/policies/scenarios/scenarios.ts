@@ -16,8 +16,8 @@ import {
   selectScenario,
   spareMs,
   unseenOf,
-  workerScenario,
 } from "./select-scenario.ts";
+import { workerCrash } from "./worker-crash.ts";
 
 export interface ScenarioOptions extends PolicyOptions, SystemShape {
   readonly faults: readonly Fault<string>[];
@@ -74,8 +74,6 @@ const LAGGING_AFTER = 5;
 const PATIENCE_MS = 5_000;
 /** A fraction of `startMs` that ends before the timeout of the readiness probe. */
 const RESTART_WAIT = 0.4;
-/** How many intervals workers run before each crash. The times vary, because the time to their first job is unknown. */
-const WORKER_UPTIMES = [0.8, 1.6, 0.8, 3.2];
 const NEVER = Number.POSITIVE_INFINITY;
 
 /** Runs fault scenarios one after another. Each starts once the previous one has healed and operations succeed again. */
@@ -127,27 +125,30 @@ class Scenarios implements Policy {
     const started = { startedNs: nowNs, waitedMs, longestMs, crashesAt: new Map() };
     const lagging = this.#with({ ...started, scenario: [] }).#laggingRestart(situation, nowNs);
     if (lagging) return lagging;
-    const chosen = this.#choose(situation, nowNs);
-    const { scenario } = chosen;
+    const chosen = this.#choose(situation, nowNs, Math.max(0, ...last.map(({ dueNs }) => dueNs)));
+    const { scenario, startedNs = nowNs } = chosen;
     const injections = scenario.map(({ afterMs, fault, lastsMs, target }) => ({
       fault,
       value: failovers?.startValue(fault, target, spareMs(situation, scenario)) ?? { target },
-      atNs: nowNs + afterMs * NS_PER_MS,
+      atNs: startedNs + afterMs * NS_PER_MS,
       healAt: (_: TimeNs, completedNs: TimeNs) => completedNs + lastsMs * NS_PER_MS,
       retries: 3,
     }));
     return { kind: "inject", injections, rest: this.#with({ ...started, ...chosen }) };
   }
 
-  #choose(situation: Situation, nowNs: TimeNs): Partial<State> & Pick<State, "scenario"> {
+  #choose(
+    situation: Situation,
+    nowNs: TimeNs,
+    healedNs: TimeNs,
+  ): Partial<State> & Pick<State, "scenario"> {
     const { count, needsFailover, workerCrashes, workersUpNs } = this.#state;
     const failover = needsFailover && failoverScenario(situation);
     if (failover) return { scenario: failover, needsFailover: false };
-    const uptimeNs = this.#partNs(WORKER_UPTIMES[workerCrashes % WORKER_UPTIMES.length] ?? 0);
     // Even a slow run, which repeats no fault, crashes its workers.
     const withAll = { ...situation, faults: this.#options.faults };
-    const crash = nowNs >= workersUpNs + uptimeNs && workerScenario(withAll, workerCrashes);
-    if (crash) return { scenario: crash, workerCrashes: workerCrashes + 1 };
+    const crash = workerCrash(withAll, workerCrashes, { nowNs, healedNs, workersUpNs });
+    if (crash) return { ...crash, workerCrashes: workerCrashes + 1 };
     return { scenario: selectScenario(situation, count), count: count + 1 };
   }
 

@@ -85,15 +85,6 @@ export function failoverScenario(situation: Situation): readonly ScenarioStep[] 
   return stepsOf(LEADER_ISOLATED, situation, random(situation.seed, "failover"));
 }
 
-/** The n-th crash of workers, whose roles take turns. Null if no fault can crash them. */
-export function workerScenario(situation: Situation, n: number): readonly ScenarioStep[] | null {
-  const { faults, seed, workerRoles = [] } = situation;
-  const role = workerRoles[n % workerRoles.length] ?? "";
-  const stream = random(seed, "workers", n);
-  const crash = stream.shuffle(faults).find((it) => it.isCrash && it.targets.includes(role));
-  return crash ? [stepOf(crash, [role], { lasts: [100, 600] }, situation, stream)] : null;
-}
-
 function mustBeGentle(situation: Situation): boolean {
   const isSlow = (situation.rejoinMs ?? 0) > 0;
   return unseenOf(situation).length > 0 && (isSlow || spareMs(situation, []) < 0);
@@ -215,7 +206,7 @@ function stepsOf(
 
 type Times = Pick<StepTemplate, "lasts" | "outlastsFirst"> & { readonly after?: Span };
 
-function stepOf(
+export function stepOf(
   fault: Fault<string>,
   targets: readonly string[],
   { after = [0, 0], lasts, outlastsFirst }: Times,

@@ -18,12 +18,25 @@ test("a server's first scenario isolates only the leader, until a failover", asy
   expect(second.fromNs).toBeGreaterThan(first.toNs);
 });
 
-test("workers are crashed only after they have run for a while", async () => {
+test("workers are crashed only after a time without faults, and the other faults still fit", async () => {
   const roles = { api: ["n1"], worker: ["n2"], broker: ["n3"] };
   const setup = { roles, more: { workerRoles: ["worker"] } };
   const { history } = await runFaults(new FakeCluster(3), "partition,kill,pause", setup);
-  const kills = faultWindows(history).filter(({ fault }) => fault === "kill");
-  const first = kills.find(({ nodes }) => nodes.includes("n2"));
-  expect(first.target).toBe("worker");
-  expect(first.fromNs).toBeGreaterThan(4e9);
+  const windows = faultWindows(history);
+  expect(windows[0]).toMatchObject({ fault: "kill", target: "worker" });
+  for (const [at, { fault, fromNs, target }] of windows.entries())
+    if (fault === "kill" && target === "worker")
+      expect(fromNs - (windows[at - 1]?.toNs ?? 0)).toBeGreaterThan(3.9e9);
+  expect(new Set(windows.map(({ fault }) => fault)).size).toBe(3);
+});
+
+test("no fault waits for a failover of a role with one node", async () => {
+  const cluster = new FakeCluster(3);
+  cluster.elect("n3", 1);
+  const { history, messages } = await runFaults(cluster, "pause:target=leader", {
+    roles: { api: ["n1", "n2"], broker: ["n3"] },
+    failover: { extendsRun: true, timeoutMs: 30_000 },
+  });
+  expect(faultWindows(history).length).toBeGreaterThan(1);
+  expect(messages).toEqual([]);
 });
