@@ -11,6 +11,8 @@ test.each([
   [0, { isIdle: false }, true],
   [9, { isIdle: true }, true],
   [9, { isIdle: false }, false],
+  [9, { acknowledged: 0 }, true],
+  [9, { acknowledged: 1 }, false],
   [9, undefined, false],
 ])("an UNKNOWN run with %i successes and the details %o is idle: %s", (ok, details, expected) => {
   const checkers = { ...HEALTHY, log: { valid: "unknown", details } };

@@ -52,8 +52,8 @@ export const runSummarySchema = z
 export type RunSummary = z.infer<typeof runSummarySchema>;
 
 /**
- * Whether a run is UNKNOWN because no operation succeeded, or none that its checker needs (`details.isIdle`), with no
- * sign of a defect in the system or the harness.
+ * Whether a run is UNKNOWN because no operation succeeded, or none that its checker needs (`details.isIdle`, or no
+ * `details.acknowledged` write), with no sign of a defect in the system or the harness.
  */
 export function isIdle({ checkers, ops, problems, valid }: VerdictDocument): boolean {
   const isHealthy = ["availability", "exceptions", "nodes"].every(
@@ -61,7 +61,8 @@ export function isIdle({ checkers, ops, problems, valid }: VerdictDocument): boo
   );
   const undecided = Object.values(checkers).filter((result) => result.valid === "unknown");
   const hasNothingToCheck =
-    undecided.length > 0 && undecided.every(({ details }) => details?.isIdle === true);
+    undecided.length > 0 &&
+    undecided.every(({ details }) => details?.isIdle === true || details?.acknowledged === 0);
   const isEmpty = ops.total.ok === 0 || hasNothingToCheck;
   return valid === "unknown" && isEmpty && problems.length === 0 && isHealthy;
 }

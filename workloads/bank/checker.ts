@@ -101,7 +101,8 @@ export function bankChecker(
       }
       const untestedReasons = banks.map((bank) => whyUntested(bank, rules));
       if (untestedReasons.includes(null)) return { valid: true, ...rest };
-      return { valid: "unknown", reason: untestedReasons[0] ?? NO_READ, ...rest };
+      const details = { ...rest.details, ...(rest.details.transfers === 0 && { isIdle: true }) };
+      return { valid: "unknown", reason: untestedReasons[0] ?? NO_READ, ...rest, details };
     },
   };
 }

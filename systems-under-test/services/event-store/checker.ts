@@ -76,7 +76,12 @@ export function replayChecker(claimed: readonly string[]): Checker {
           ? "No event was appended, so nothing was tested."
           : unchecked.length > 0 &&
             `Some views were stale, and this checker cannot decide ${unchecked.join(" or ")}.`;
-      if (result.valid === true && reason) return { valid: "unknown", reason, details };
+      if (result.valid === true && reason)
+        return {
+          valid: "unknown",
+          reason,
+          details: { ...details, isIdle: audit.log.length === 0 },
+        };
       const lag = `${details.staleViews} of ${details.views} views were stale, by up to ${maxEventsBehind} ${maxEventsBehind === 1 ? "event" : "events"}`;
       return { ...result, details, measurements: [{ name: "projection lag", text: lag }] };
     },

@@ -53,7 +53,11 @@ export const sagaChecker: Checker = {
       Object.values(audit.orders).filter((it) => it === status).length;
     const details = { completed: countOf("completed"), canceled: countOf("canceled") };
     if (result.valid === true && details.completed === 0)
-      return { valid: "unknown", reason: "No order completed, so little was tested.", details };
+      return {
+        valid: "unknown",
+        reason: "No order completed, so little was tested.",
+        details: { ...details, isIdle: true },
+      };
     const counts = `${details.completed} completed, ${details.canceled} canceled`;
     return { ...result, details, measurements: [{ name: "orders", text: counts }] };
   },
