@@ -118,3 +118,10 @@ test("compiles a file again after it was edited", async () => {
   utimesSync(join(folder, "other.mjs"), 1, 1);
   expect((await runInFolder(folder, { files })).lines).toEqual(["after"]);
 });
+
+test("the output that is quoted after an exit has no colors", async () => {
+  const { incidents } = await runPrograms(
+    String.raw`console.log("\x1b[31mfatal\x1b[39m"); setTimeout(() => process.exit(1), 100);`,
+  );
+  expect(incidents).toEqual([expect.stringMatching(/Its last output:\n {2}fatal$/)]);
+});

@@ -1,4 +1,5 @@
 import { posix } from "node:path";
+import { stripVTControlCharacters } from "node:util";
 import type { ProcessState } from "../../cluster/cluster.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
@@ -115,7 +116,10 @@ export class ServiceNode {
 
   /** The end of the output of the latest incarnation. */
   lastOutput(): string {
-    const lines = this.#output.trimEnd().split("\n").slice(-KEPT_OUTPUT_LINES);
+    const lines = stripVTControlCharacters(this.#output)
+      .trimEnd()
+      .split("\n")
+      .slice(-KEPT_OUTPUT_LINES);
     const refused = [...this.#refusals.values()].map(
       ({ error }) => `\n${error.message}. ${error.hint}`,
     );
