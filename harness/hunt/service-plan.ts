@@ -21,12 +21,8 @@ const BURST_SIZES = [1, 1, 1, 2, 4, 9] as const;
 /** Races between file operations need calls that take as long as the gaps between requests. */
 const DISK_LATENCIES_MS = [0, 0, 5, 20, 50] as const;
 const RECOVERY_MS = 1_000;
-/** Most bugs need a combination of settings rather than many requests, so all other seeds are small. */
-const LARGE_EVERY = 8;
-/** The requests of a small run while it has faults, and its requests per second after that. */
-const SMALL_RUN = { operations: 50, recoveryRate: 20 } as const;
-/** Fractions of the usual time with faults. Runs that keep all of it can outlast a timeout of a second or two. */
-const SMALL_RUN_TIMES = [1 / 4, 1 / 3, 1] as const;
+/** Requests after the last heal only need to show that each node serves again. */
+const RECOVERY_RATE = 20;
 const LAGGING_EVERY = 8;
 /** Time for six elections, and enough clients that some still write while others wait for a paused node. */
 const LAGGING_RUN = { scenes: true, timeLimitMs: 8_000, rate: 40, concurrency: 9, readers: false };
@@ -49,7 +45,7 @@ const OUTAGE_FAULTS = [
 const OUTAGES_MS = [20, 120, 600, 1_800, 7_200, 21_600].map((seconds) => 1_000 * seconds);
 /** An outage ends early if the programs are busy. 10,000 events take about a second of CPU time. */
 const OUTAGE_EVENTS = [3_000, 3_000, 10_000, 30_000] as const;
-const OUTAGE_RATES = [20, 20, 20, 50] as const;
+const OUTAGE_RATES = [20, 50] as const;
 /** The fault starts within a fifth of this. */
 const OUTAGE_INTERVAL_MS = 3_000;
 
@@ -72,9 +68,10 @@ export function servicePlan(
   const stream = random(seed, "service");
   const recoveryMs = RECOVERY_MS + (system.failoverMs ?? 0) + (system.rejoinMs ?? 0);
   const timeLimitMs = plan.timeLimitMs + recoveryMs;
+  const affordable = Math.max(RATES[0], Math.round((1_000 * MAX_OPERATIONS) / timeLimitMs));
   const usual: Plan = {
     ...plan,
-    rate: affordable(stream.pick(RATES), MAX_OPERATIONS, timeLimitMs),
+    rate: Math.min(stream.pick(RATES), affordable),
     concurrency: Math.max(stream.pick(CLIENTS), traitsOf(system).clientNodes(nodes).length),
     keyCount: stream.pick(KEY_COUNTS),
     burstSize: random(seed, "bursts").pick(BURST_SIZES),
@@ -99,42 +96,19 @@ export function servicePlan(
   const isOutage = seed % OUTAGE_EVERY === OUTAGE_EVERY - 1;
   return (
     (isLagging ? withLaggingRestart(usual, base, system) : null) ??
-    (isOutage ? withLongOutage(usual, base, system) : null) ??
-    (seed % LARGE_EVERY === 0 || hasTimedFaults(base) ? usual : smaller(usual))
+    (isOutage ? withLongOutage(usual, base, system) : null) ?? {
+      ...usual,
+      recoveryRate: RECOVERY_RATE,
+    }
   );
-}
-
-/** Has fewer requests and faults, but as much time to recover. */
-function smaller(plan: Plan): Plan {
-  const { recoveryMs, seed } = plan;
-  const stream = random(seed, "small");
-  const usualMs = plan.timeLimitMs - recoveryMs;
-  // A system that declares how long a failover takes needs the time for one.
-  const leastMs = Math.min(usualMs, 2 * (recoveryMs - RECOVERY_MS));
-  const faultsMs = Math.max(leastMs, Math.round(usualMs * stream.pick(SMALL_RUN_TIMES)));
-  return {
-    ...plan,
-    rate: affordable(stream.pick(RATES), SMALL_RUN.operations, faultsMs),
-    recoveryRate: SMALL_RUN.recoveryRate,
-    nemesisIntervalMs: Math.min(plan.nemesisIntervalMs, Math.round(faultsMs / 3)),
-    timeLimitMs: faultsMs + recoveryMs,
-  };
-}
-
-function affordable(rate: number, operations: number, timeMs: number): number {
-  return Math.min(rate, Math.max(RATES[0], Math.round((1_000 * operations) / timeMs)));
-}
-
-function hasTimedFaults({ aimedFaults = [] }: Plan): boolean {
-  return aimedFaults.some((aim) => aim.durationMs ?? aim.after);
 }
 
 /** Replaces the faults of a plan with one that outlasts timeouts, retries and leases. Null if the hunt allows none. */
 function withLongOutage(plan: Plan, base: Plan, system: System): Plan | null {
   const { toleratedOutageMs = Number.POSITIVE_INFINITY } = system;
   const faults = OUTAGE_FAULTS.filter((fault) => base.faults.includes(fault));
-  if (hasTimedFaults(base) || faults.length === 0 || toleratedOutageMs <= LONG_OUTAGE_MS)
-    return null;
+  const isTimed = base.aimedFaults?.some((aim) => aim.durationMs ?? aim.after);
+  if (isTimed || faults.length === 0 || toleratedOutageMs <= LONG_OUTAGE_MS) return null;
   const stream = random(plan.seed, "outage");
   const fault = stream.pick(faults);
   const longestMs = stream.pick(OUTAGES_MS);
