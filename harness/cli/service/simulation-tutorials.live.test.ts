@@ -19,7 +19,17 @@ test("an Express service that acknowledges before it syncs", { timeout: TIMEOUT_
   )[0];
   for (const shown of ["POST /events/*", ">201<", "recovered 0 guests"])
     expect(diagram).toContain(shown);
+
+  const saved = await guests.faultline("replay", found.shrunk.folder, "--save-test", "a.test.ts");
+  expect(saved.exitCode, saved.all).toBe(1);
+  guests.edit("guests.mjs", "const record =", "await log.stat(); const record =");
+  const failing = await guests.vitest();
+  expect(failing.exitCode, failing.all).toBe(1);
+  expect(failing.all).toMatch(/saved schedule,? fails[\s\S]*lost-write/);
+
   await guests.expectFixed();
+  const passing = await guests.vitest();
+  expect(passing.exitCode, passing.all).toBe(0);
 });
 
 test("a quorum read without a write-back", { timeout: TIMEOUT_MS }, async () => {

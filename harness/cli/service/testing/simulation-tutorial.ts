@@ -25,7 +25,7 @@ export function useProject(): void {
   beforeAll(async () => {
     project = realpathSync(mkdtempSync(join(tmpdir(), "faultline-simulate-")));
     await installPacked(project);
-    for (const name of ["express", "pg"]) addPackage(name);
+    for (const name of ["express", "pg", "vitest"]) addPackage(name);
   }, TIMEOUT_MS);
   afterAll(() => rm(project, { recursive: true }), TIMEOUT_MS);
 }
@@ -49,22 +49,27 @@ export function tutorial(page: string, system: string, adapt = (content: string)
     for (const [, name = "", content = ""] of files)
       writeFileSync(join(cwd, name), adapt(edit(content)));
   };
-  const faultline = (...args: string[]) =>
-    execa(join(project, "node_modules/.bin/faultline"), args, {
+  const run = (program: string, ...args: string[]) =>
+    execa(join(project, "node_modules", program), args, {
       cwd,
       reject: false,
       stdin: "ignore",
       all: true,
     });
+  const faultline = (...args: string[]) => run(".bin/faultline", ...args);
   const hunt = async (exitCode: number, args: readonly string[]) => {
     const result = await faultline(...args, "--json", "--jobs", "1");
     expect(result.exitCode, result.all).toBe(exitCode);
     return JSON.parse(result.stdout);
   };
+  const read = (...path: string[]) => readFileSync(join(cwd, ...path), "utf8");
   write((content) => content);
   return {
     faultline,
-    read: (...path: string[]) => readFileSync(join(cwd, ...path), "utf8"),
+    vitest: () => run("vitest/vitest.mjs", "run", "--root", cwd),
+    read,
+    edit: (file: string, from: string, to: string) =>
+      writeFileSync(join(cwd, file), read(file).replace(from, to)),
     // A number of seeds, unlike the default time limit, gives the same result on a busy machine.
     find: async (...flags: string[]) =>
       (await hunt(1, [...buggy, "--seeds", "100", ...flags])).finds[0],
