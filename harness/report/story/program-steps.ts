@@ -92,7 +92,8 @@ function outcomeText(
   if (readAtUs === undefined) return " (never arrives)";
   const delayUs = readAtUs - atUs;
   const late = delayUs > SLOW_US ? ` (arrives after ${durationText(delayUs * NS_PER_US)})` : "";
-  const isUnanswered = requested.includes(" /") && index.endUs - readAtUs > SLOW_US;
+  const expectsResponse = requested.includes(" /") || index.answeredTypes.has(requested);
+  const isUnanswered = expectsResponse && index.endUs - readAtUs > SLOW_US;
   if (response === undefined) return isUnanswered ? `${late} (no response)` : late;
   const { detail, type } = response;
   // PostgreSQL repeats the statement's keyword, and counts the rows.

@@ -131,6 +131,40 @@ test("only a sync that the end of the process interrupted is said to never finis
   ]);
 });
 
+test("a statement that a fault of the database interrupted is told, and marked", () => {
+  const lines = [...operation(0, "submit", 1), ...fault("reset", "db1"), ...operation(0, "read")];
+  const insert = (atUs, detail) => ({
+    kind: "sent",
+    lane: "worker1",
+    to: "db1",
+    type: "INSERT",
+    detail,
+    stack: [0],
+    atUs,
+  });
+  const events = [
+    insert(190_000, "INTO charges [a]"),
+    { kind: "received", lane: "db1", sent: 0, atUs: 191_000 },
+    insert(350_000, "INTO receipts [b]"),
+    { kind: "received", lane: "db1", sent: 2, atUs: 351_000 },
+    {
+      kind: "sent",
+      lane: "db1",
+      to: "worker1",
+      type: "OK",
+      detail: "",
+      answers: [2],
+      atUs: 352_000,
+    },
+    { kind: "received", lane: "worker1", sent: 4, atUs: 353_000 },
+  ].map((event, id) => ({ ...event, id }));
+  const frames = [{ file: "worker.ts", line: 1, isInPackage: false, code: [], firstLine: 1 }];
+  const data = failed(lines, { message: "Twice", ops: [0, 1, 4, 5] }, { events, frames });
+  expect(told(data).filter((it) => it.includes("INSERT"))).toEqual([
+    "#0 0.190 s worker1 INSERT INTO charges [a] (no response) worker.ts:1",
+  ]);
+});
+
 test("a run without a violation has no story", () => {
   expect(storyOf(runData(new History([]), {}), 13)).toBeNull();
 });

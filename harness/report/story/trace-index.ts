@@ -15,6 +15,8 @@ export class TraceIndex {
   readonly readAtUs = new Map<number, number>();
   /** The nodes to which each node sends anything but responses. */
   readonly receivers = new Map<string, Set<string>>();
+  /** The types of the requests that got a response at least once. */
+  readonly answeredTypes = new Set<string>();
   readonly endUs: number;
   readonly #frames: readonly Frame[];
   readonly #sitesByFrame = new Map<number, Set<string>>();
@@ -36,6 +38,8 @@ export class TraceIndex {
       for (const frame of event.stack ?? [])
         this.#sitesByFrame.set(frame, (this.#sitesByFrame.get(frame) ?? new Set()).add(site));
     }
+    for (const event of trace.events)
+      if (event.kind === "sent" && this.responses.has(event.id)) this.answeredTypes.add(event.type);
   }
 
   /** The event at the start of the chain of requests that led to `event`. That is `event` itself for background work. */
