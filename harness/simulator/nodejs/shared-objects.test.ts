@@ -53,6 +53,28 @@ test.each([
   ]).toEqual([false, false, false]);
 });
 
+test("a program has the stack settings of Node.js, whatever a compiler or a test runner has set", async () => {
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  const ofHost = { prepareStackTrace: () => "changed", stackTraceLimit: 50 };
+  Object.assign(Error, ofHost);
+  try {
+    const { lines } = await runPrograms({
+      files: {
+        "main.cjs": `
+          console.log(Error.stackTraceLimit, new Error("own").stack.split("\\n")[0]);
+          Error.stackTraceLimit = 3;
+          setTimeout(() => console.log(Error.stackTraceLimit), 100);
+          setInterval(() => {}, 1e4);`,
+      },
+      drive: (_, wait) => wait(1_000),
+    });
+    expect(lines).toEqual(["10 Error: own", "3"]);
+    expect([Error.prepareStackTrace, Error.stackTraceLimit]).toEqual(Object.values(ofHost));
+  } finally {
+    Object.assign(Error, { prepareStackTrace, stackTraceLimit });
+  }
+});
+
 test("a change that a process makes after many events ends with it", async () => {
   const { lines } = await runPrograms({
     files: {

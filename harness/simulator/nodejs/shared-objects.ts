@@ -26,6 +26,9 @@ interface Baseline {
  * processes could have made, which they then all keep, it follows every event.
  */
 const COMPARED_EVENTS = 16;
+/** The defaults of Node.js. */
+const STACK_TRACE_LIMIT = 10;
+const NODE_STACK_FORMAT = "ErrorPrepareStackTrace";
 
 const realGlobal = globalThis;
 const { defineProperty, deleteProperty, getOwnPropertyDescriptor, getPrototypeOf, ownKeys } =
@@ -93,12 +96,25 @@ export class Changes {
       compare();
       if (baselines.size === 0) watchLanguage();
     }
+    this.#resetStackSettings();
     process.changes = this;
     process.onExit(() => {
       this.#isCompared = true;
       if (applied !== this && suspects.has(this)) unchanged(compare);
     });
     this.apply();
+  }
+
+  /**
+   * Test runners change these settings, and so does Babel when a configuration file is not in its cache. A program
+   * that prints or sends a stack would then not repeat.
+   */
+  #resetStackSettings(): void {
+    const reset = (key: string, value: unknown): void =>
+      this.record(Error, key, { ...getOwnPropertyDescriptor(Error, key), value });
+    const format = Error.prepareStackTrace?.name;
+    if (Error.stackTraceLimit !== STACK_TRACE_LIMIT) reset("stackTraceLimit", STACK_TRACE_LIMIT);
+    if (format !== undefined && format !== NODE_STACK_FORMAT) reset("prepareStackTrace", undefined);
   }
 
   apply(): void {
