@@ -21,6 +21,7 @@ import type { WorkerPool } from "./worker-pool.ts";
 
 /** The most kinds of UNKNOWN that are saved. */
 const MAX_EXAMPLES = 10;
+const STACK_OVERFLOW = "Maximum call stack size exceeded";
 
 export interface HuntOutcome extends HuntFindings {
   readonly isInterrupted: boolean;
@@ -100,7 +101,7 @@ export async function searchSeeds(
 
 /** Reruns a violation in this process with full tracing, saves it, and shrinks it. */
 export const saveAndShrink: SaveViolation = async (
-  { plan, run: { hash } },
+  { group, plan, run: { hash } },
   { isFollowUp, run: { out }, shrink, subject },
   workers,
   { interrupt, onShrinking: onProgress, printStatus },
@@ -112,7 +113,9 @@ export const saveAndShrink: SaveViolation = async (
     throw new HarnessError(
       `Seed ${plan.seed} is not deterministic: its hash was ${hash} in the first run and ${run.hash} in the second`,
       {
-        hint: "Use faultline run --on sim --check-determinism to find the first event that differs.",
+        hint: group.includes(STACK_OVERFLOW)
+          ? `The depth at which a stack overflows depends on what V8 has optimized, so this crash may not repeat. Look for a deep recursion near that line, or go on with --known-failure "${STACK_OVERFLOW}".`
+          : "Use faultline run --on sim --check-determinism to find the first event that differs.",
       },
     );
   }
