@@ -34,7 +34,8 @@ describe.each(STACKS)("$title", ({ name, needs, seeds = 10 }) => {
 
   test(`has no violation in ${seeds} seeds`, { timeout: 1_800_000 }, async () => {
     expect(await faultline(`hunt ${name} --seed 1 --seeds ${seeds} --run-time 3`)).toMatchObject({
-      valid: true,
+      violations: 0,
+      unknown: 0,
       seeds,
     });
   });
