@@ -1,4 +1,4 @@
-import { mkdtempSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { execa } from "execa";
@@ -226,6 +226,9 @@ describe("an existing StatefulSet, with only the shipped Role", LONG, () => {
     expect(await heal("--json")).toMatchObject({ pods: [], spared: ["kv-0", "kv-1"] });
     expect(await heal("--json --all")).toMatchObject({ pods: ["kv-0", "kv-1"], problems: [] });
     await expect.poll(isConnected).toBe("true");
+    // The run first waits to see whether the pod is being deleted.
+    const history = () => readFileSync(path.join(cwd, "results/latest/history.jsonl"), "utf8");
+    await expect.poll(() => history().includes("lost its agent")).toBe(true);
     run.kill("SIGINT");
     expect((await run).stderr).toContain("lost its agent");
   });
