@@ -69,3 +69,35 @@ test("without named operations, a frugal search removes as much as a full one", 
   const { faults, operations } = await shrink(PLAN, LOST, losing(false), budget);
   expect(frugal).toMatchObject({ faults, operations });
 });
+
+test("a frugal search gives a short run more packet loss, if a race needs luck", async () => {
+  const reads = Array.from({ length: 40 }, (_, at) => ({ ...add(at), f: "read" }));
+  const planWith = (lossPpm) => ({ ...PLAN, lossPpm, schedule: { operations: reads, faults: [] } });
+  /** Fails in the original run, or with high loss if the named read has both of its neighbors. */
+  const racing = async ({ lossPpm, schedule: { operations } }) => {
+    const at = operations.findIndex(({ atMs }) => atMs === 10 * LOST_VALUE);
+    const hasNeighbors = [-10, 0, 10].every((ms) =>
+      operations.some(({ atMs }) => atMs === 10 * LOST_VALUE + ms),
+    );
+    const lines = operations.flatMap(({ atMs, f, value }) => [
+      { type: "invoke", time: atMs * NS_PER_MS, process: 0, f, value },
+      { type: "ok", time: (atMs + 10) * NS_PER_MS, process: 0, f, value },
+    ]);
+    const isFailing = operations.length === reads.length || (hasNeighbors && lossPpm > 100_000);
+    return {
+      history: new History(lines.map((line, index) => ({ ...line, index }))),
+      verdict: { checkers: { set: { findings: [{ ops: [2 * at + 1] }] } } },
+      fingerprint: isFailing ? LOST : null,
+      eventCount: 1,
+      hash: "",
+    };
+  };
+  const frugal = { ...budget, isFrugal: true };
+  const needsLoss = async (plan) => ({
+    ...(await racing(plan)),
+    ...(plan.lossPpm === 0 && { fingerprint: null }),
+  });
+  expect((await shrink(planWith(10_000), LOST, needsLoss, frugal)).operations).toBe(3);
+  // A network without loss gets none.
+  expect((await shrink(planWith(0), LOST, racing, frugal)).plan.lossPpm).toBe(0);
+});

@@ -1,4 +1,5 @@
 /** Passes that guess the end result of another pass, which would need many runs to get there. */
+import { isDeepStrictEqual } from "node:util";
 import type { ScheduledFault, ScheduledOperation } from "../../core/faults/schedule.ts";
 import { mapTimes } from "../outages.ts";
 import { tryEach } from "./contents.ts";
@@ -16,6 +17,9 @@ const MANY_NAMED = 3;
 const TICK_MS = 0.001;
 /** Operations that start this shortly before a fault or the violation are the most likely to be involved. */
 const NEAR_MS = 100;
+/** The numbers of operations that {@link keepNeighbors} tries. */
+const NEIGHBORHOODS = [5, 10, 20];
+const HIGH_LOSS_PPM = 150_000;
 
 /**
  * Runs only the operations that the finding names, first without faults, and then with one crash right after one of
@@ -74,6 +78,31 @@ export async function keepNear(search: Search): Promise<void> {
     withLast(search, ({ atMs }) => times.some((ms) => ms - NEAR_MS <= atMs && atMs <= ms)),
   ];
   await tryEach(search, lists, (operations) => ({ operations }));
+}
+
+/**
+ * Keeps only the few operations that start closest to the named ones, on the same keys. A race needs such neighbors and
+ * lucky timing, and many tries of a short run cost less than a few of a long one. A short run has few packets, so the
+ * network's delay and loss become more severe, if it has any.
+ */
+export async function keepNeighbors(search: Search): Promise<void> {
+  const { plan, result, schedule } = search;
+  const named = namedOperations(search);
+  const distanceOf = ({ atMs }: ScheduledOperation): number =>
+    Math.min(...named.map((it) => Math.abs(it.atMs - atMs)));
+  const nearest = schedule.operations
+    .filter(({ atMs }) => atMs <= (result.violatedAtMs ?? 0))
+    .filter(({ key }) => named.some((it) => isDeepStrictEqual(it.key, key)))
+    .sort((a, b) => distanceOf(a) - distanceOf(b));
+  const sizes = NEIGHBORHOODS.filter((size) => 2 * size <= schedule.operations.length);
+  const lossPpm = plan.lossPpm > 0 ? Math.max(plan.lossPpm, HIGH_LOSS_PPM) : 0;
+  const latency =
+    plan.latency.meanMs > 0 ? { ...plan.latency, kind: "exponential" as const } : plan.latency;
+  const changes = sizes.map((size) => {
+    const operations = schedule.operations.filter((it) => nearest.slice(0, size).includes(it));
+    return { latency, lossPpm, schedule: { ...schedule, operations } };
+  });
+  if (named.length > 0) await search.tryFirst(changes);
 }
 
 /** Removes the other operations before the named ones, because a large candidate without a named one hardly ever fails. */

@@ -6,6 +6,7 @@ import {
   dropUnnamedFirst,
   guessSmallest,
   keepNear,
+  keepNeighbors,
   quietAll,
   roundAll,
 } from "./guesses.ts";
@@ -91,6 +92,7 @@ const FRUGAL_STAGES: readonly Stage[] = [
     isOnce: true,
     until: TINY,
   },
+  { passes: [["operations", keepNeighbors]], retries: 15, until: SHORT, isPatient: true },
   { passes: [...FAULT_PASSES, ["operations", dropUnnamedFirst]], retries: 3, until: TINY },
   ...STAGES.map((stage): Stage => ({ ...stage, until: SHORT, isPatient: true })),
   {
