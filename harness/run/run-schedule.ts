@@ -1,17 +1,15 @@
 import { clockSpreadMs } from "../../workloads/waiting.ts";
 import type { WorkloadOptions } from "../../workloads/workload.ts";
-import { wasNotServed } from "../client/outcomes.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { isFaultRecord } from "../core/faults/faults.ts";
 import type { Schedule } from "../core/faults/schedule.ts";
 import type { LogFeed } from "../core/history/log-lines.ts";
 import { NS_PER_MS, type TimeNs } from "../core/ids.ts";
-import type { Overload } from "../core/plans/overload.ts";
-import { burstSizeOf, type Plan } from "../core/plans/plan.ts";
+import type { Plan } from "../core/plans/plan.ts";
 import { deriveSeed } from "../core/random.ts";
 import type { Clock } from "../core/time/clock.ts";
 import type { Generator } from "../generator/generator.ts";
-import { clients, mapAfter, restAfter, type Spell, sleep, stagger } from "../generator/index.ts";
+import { mapAfter, type Spell } from "../generator/index.ts";
 import {
   type Administered,
   createNemeses,
@@ -25,21 +23,13 @@ import { aimsOf, type Case } from "./case.ts";
 import type { ClusterSetup } from "./drivers/driver.ts";
 import { traitsOf } from "./drivers/node-traits.ts";
 import { normalizePlan } from "./normalize-schedule.ts";
+import { atRate } from "./request-rate.ts";
 import { FINAL_TIMEOUT_MS } from "./runner/run-end.ts";
 import type { RunOptions } from "./runner/run-options.ts";
 import { shapeOf } from "./scenario-shape.ts";
 import { scheduledOperations } from "./scheduled-operations.ts";
 import { votersOf } from "./voters.ts";
 import { wantsAllNodes } from "./wants-all-nodes.ts";
-
-/**
- * How long a client backs off after a rejected request. A node that is down or knows no leader rejects an immediate
- * retry too: without backoff, three quarters of a hunt's operations were rejections.
- */
-const BACKOFF_MS = 100;
-
-/** How much closer together operations are inside a burst. Their gaps still vary, so that they overlap in many ways. */
-const BURST_SPEED = 64;
 
 /** A system that does not serve every operation type by this long after the time limit did not recover. */
 const RECOVERY_WAIT_MS = 15_000;
@@ -285,28 +275,6 @@ function administeredBy({ plan, system }: Case, clock: Clock): Administered | un
     clock,
     membersAtStart: administration.membersAtStart(nodes, settings),
   };
-}
-
-function speedWith({ durationMs, factor, windowMs }: Overload): (timeMs: number) => number {
-  return (timeMs) => (windowMs <= timeMs && timeMs < windowMs + durationMs ? factor : 1);
-}
-
-/** The pause after a burst makes up for the short gaps inside it. */
-function speedInBursts(size: number): (timeMs: number, count: number) => number {
-  const afterBurst = 1 / (size - (size - 1) / BURST_SPEED);
-  return (_, count) => ((count + 1) % size === 0 ? afterBurst : BURST_SPEED);
-}
-
-function atRate(plan: Plan, generator: Generator): Generator {
-  if (plan.rate === 0) return clients(sleep(plan.timeLimitMs));
-  const { overload, rate, recoveryMs, recoveryRate = rate, timeLimitMs } = plan;
-  const usual = overload ? speedWith(overload) : speedInBursts(burstSizeOf(plan));
-  const speedAt = (timeMs: number, count: number): number =>
-    recoveryRate < rate && timeMs >= timeLimitMs - recoveryMs
-      ? recoveryRate / rate
-      : usual(timeMs, count);
-  const staggered = stagger(deriveSeed(plan.seed, "rate"), 1_000 / plan.rate, generator, speedAt);
-  return restAfter(wasNotServed, BACKOFF_MS, staggered);
 }
 
 /** The operations of `g`, which is first polled at a time of the run and sees no earlier event. */
