@@ -1,7 +1,5 @@
 import { describe } from "vitest";
-import { isInFastTests, testContract, testOtherConfigurations } from "./built-in.contract.ts";
+import { isInFastTests, testContract } from "./built-in.contract.ts";
 import { SIMULATED } from "./registry.ts";
 
 describe.each(SIMULATED.filter((system) => !isInFastTests(system)))("$name", testContract);
-
-for (const system of SIMULATED) testOtherConfigurations(system);

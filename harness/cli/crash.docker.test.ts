@@ -66,7 +66,10 @@ const CASES = [
   },
 ];
 
-const kills = Array.from({ length: Math.ceil(0.3 * CRASHES) }, (_, seed) => seed);
+const kills = Array.from(
+  { length: Math.max(CASES.length, Math.round(0.3 * CRASHES)) },
+  (_, seed) => seed,
+);
 test.each(kills.map((seed) => ({ seed, course: CASES[seed % CASES.length] })))(
   `kill -9 of the controller leaves no Docker resources after ${REAPED_MS / 1_000} s: $course.name ($seed)`,
   async ({ course, seed }) => {

@@ -10,7 +10,11 @@ import { RUN_DEFAULTS } from "../run/plan/run-defaults.ts";
 import { builtInPlan, simulateBuiltIn } from "../run/testing/built-in.ts";
 import { parseRunFlags } from "./run-flags.ts";
 
-const TESTED = WORKLOADS.filter((workload) => systemFor(workload.name) !== undefined);
+/** One workload for each kind of report. `npm run test:nightly` opens a report of every workload. */
+const SAMPLE = ["register", "list-append", "bank", "set", "queue", "lock"];
+const TESTED = WORKLOADS.filter(({ name }) =>
+  process.env.FAULTLINE_NIGHTLY ? systemFor(name) !== undefined : SAMPLE.includes(name),
+);
 /** Only these are audited with axe: it is slow, and the other pages use the same components. */
 const AUDITED = ["register", "bank"];
 /** Workloads whose reports chart an observed quantity against its expected value or range. */

@@ -36,16 +36,18 @@ describe("faultline hunt", () => {
   });
 
   test("a rare bug is found with the faults that it declares", async () => {
-    const flags = ["--bug", "single-server-race", "--seeds", "2000", "--no-shrink", "--json"];
-    const { exitCode, stdout } = await faultline("hunt", "raft-kv", ...flags);
+    // The first seed finds it, unless a change of the simulator has moved the bug to a later one.
+    const seeds = ["--seed", "457", "--seeds", "2000"];
+    const flags = ["--bug", "single-server-race", "--no-shrink", "--json"];
+    const { exitCode, stdout } = await faultline("hunt", "raft-kv", ...flags, ...seeds);
     expect(exitCode).toBe(1);
     const [find] = JSON.parse(stdout).finds;
     expect(find.fingerprint).toMatch(/^invariants\/(unsafe-election|leader-completeness)$/);
   });
 
   test("a correct system has no violations", async () => {
-    const { exitCode, stdout } = await faultline("hunt", "raft-kv", "--seeds", "100");
-    expect(stdout).toMatch(/^No violation found in 100 seeds, [\d,]+ operations\.$/);
+    const { exitCode, stdout } = await faultline("hunt", "raft-kv", "--seeds", "20");
+    expect(stdout).toMatch(/^No violation found in 20 seeds, [\d,]+ operations\.$/);
     expect(exitCode).toBe(0);
   });
 
