@@ -60,6 +60,8 @@ export default defineConfig(async () => {
       testTimeout: 300_000,
       hookTimeout: 300_000,
       maxConcurrency: 2,
+      // For a slow test in a file whose other tests CI runs.
+      tags: [{ name: "nightly", skip: missing.has("nightly") }],
       sequence: { sequencer: LongestFirst },
       expect: { poll: { timeout: 60_000 } },
       reporters: [

@@ -2,4 +2,10 @@ import { describe } from "vitest";
 import { isInFastTests, testContract } from "./built-in.contract.ts";
 import { SIMULATED } from "./registry.ts";
 
-describe.each(SIMULATED.filter((system) => !isInFastTests(system)))("$name", testContract);
+/** Its bugs show only in long runs of several Node.js services. */
+const SLOW = "service-chain";
+
+for (const system of SIMULATED.filter((it) => !isInFastTests(it)))
+  describe(system.name, { tags: system.name === SLOW ? ["nightly"] : [] }, () =>
+    testContract(system),
+  );

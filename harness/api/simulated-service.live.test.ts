@@ -110,13 +110,9 @@ test("a hunt of such values finds a bug with an aimed fault, shrinks it and repl
   });
 });
 
-test("the command line finds a read that skips its write-back, and another process replays it", async ({
-  skip,
-}) => {
-  skip(
-    !process.env.FAULTLINE_NIGHTLY,
-    "run `npm run test:nightly`; CI hunts the tutorial's register",
-  );
+test("the command line finds a read that skips its write-back, and another process replays it", {
+  tags: ["nightly"],
+}, async () => {
   const config = fileURLToPath(
     new URL("../simulator/nodejs/fixtures/register/faultline.config.ts", import.meta.url),
   );

@@ -32,7 +32,7 @@ const MAY_LACK_CONDA = process.env.GITHUB_ACTIONS === undefined;
  */
 export const TEST_KINDS: Readonly<Record<string, TestKind>> = {
   live: { needs: "real processes running in real time", programs: {} },
-  seeds: { needs: "time for many simulated runs", programs: {} },
+  seeds: { needs: "time for many simulated runs or random cases", programs: {} },
   docker: {
     needs: "a Docker daemon",
     programs: { dockerd: "docker.io", iptables: "iptables", mmdebstrap: "mmdebstrap" },

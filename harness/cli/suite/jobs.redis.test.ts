@@ -94,7 +94,9 @@ describe("jobs through Redis", () => {
     expect(marked(mark)).toEqual([]);
   });
 
-  test("jobs are queued again if Redis restarts empty during a suite run", async () => {
+  test("jobs are queued again if Redis restarts empty during a suite run", {
+    tags: ["nightly"],
+  }, async () => {
     const worker = faultline("work", "--out", "results/again");
     await printsLine(worker, "waiting for jobs");
     const run = faultline(
@@ -117,7 +119,9 @@ describe("jobs through Redis", () => {
     expect(JSON.parse(stdout).counts).toMatchObject({ passed: 6, notRun: 0 });
   });
 
-  test("a hunt finds the same run through workers as alone, although one worker is killed", async () => {
+  test("a hunt finds the same run through workers as alone, although one worker is killed", {
+    tags: ["nightly"],
+  }, async () => {
     const hunt = (...more: readonly string[]) => {
       const flags = ["--bug", "stale-read", "--no-shrink", "--json"];
       const args = [MAIN, "hunt", "raft-kv", "--seeds", "100", "-j", "1", ...flags, ...more];

@@ -8,15 +8,20 @@ import { packageRoot } from "../../../harness/node/compiled-entry.ts";
 const out = mkdtempSync(join(tmpdir(), "faultline-isolation-"));
 afterAll(() => rmSync(out, { recursive: true }));
 
+/** The cases that follow from the others, because each level is stronger than the one before. */
+const IMPLIED = [
+  ["lost-update", "serializable", true],
+  ["write-skew", "read-committed", false],
+];
+
 // On real processes, an anomaly is likely but not certain, so only the nightly tests look for one there.
 describe.each(process.env.SYSTEM_SEEDS ? ["sim", "local"] : ["sim"])("on %s", (on) => {
   test.each([
     ["lost-update", "read-committed", false],
     ["lost-update", "repeatable-read", true],
-    ["lost-update", "serializable", true],
-    ["write-skew", "read-committed", false],
     ["write-skew", "repeatable-read", false],
     ["write-skew", "serializable", true],
+    ...(process.env.FAULTLINE_NIGHTLY ? IMPLIED : []),
   ])(
     "%s under %s is serializable: %s",
     { timeout: 120_000 },
