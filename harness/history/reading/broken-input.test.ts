@@ -69,5 +69,5 @@ test.each(Object.entries(SAMPLES))(
   },
 );
 
-/** Errors must name a line, unless they concern the whole file. */
-const NAMES_A_PLACE = /^some\.file(?::[1-9]\d*: |: no operations found$)/;
+/** Errors must name a line, or the index in an array on one line, unless they concern the whole file. */
+const NAMES_A_PLACE = /^some\.file(?::[1-9]\d*: | array index \d+: |: no operations found$)/;
