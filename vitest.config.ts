@@ -51,11 +51,12 @@ export default defineConfig(async () => {
         new URL("tools/testing/source-hooks.mjs", import.meta.url).href,
       ],
       server: {
-        deps: { inline: [/own-temporary-folder/], external: [/(?<!\.test|\.contract)\.tsx?$/] },
+        deps: { inline: [/own-temporary-folder|pinned-seed/], external: [/(?<!\.test|\.contract)\.tsx?$/] },
       },
       // Extra CA certificates slow down every process start, and only npm needs them.
       env: { ...WITHOUT_CERTIFICATES, CERTIFICATES_FOR_NPM: process.env.NODE_EXTRA_CA_CERTS ?? "" },
       globalSetup: "./tools/testing/own-temporary-folder.ts",
+      setupFiles: "./tools/testing/pinned-seed.ts",
       // Tests wait for events, however busy the machine is. These timeouts only stop a test that hangs.
       testTimeout: 300_000,
       hookTimeout: 300_000,
