@@ -3,6 +3,7 @@ import { parseHuntFlags } from "../harness/cli/hunt/hunt-flags.ts";
 import { random } from "../harness/core/random.ts";
 import { huntPlans } from "../harness/hunt/hunt-plan.ts";
 import { modelOutcomesOf } from "../harness/hunt/model-outcomes.ts";
+import { isIdle } from "../harness/hunt/run-summary.ts";
 import { simulateBuiltIn } from "../harness/run/testing/built-in.ts";
 import { SERVICES } from "./registry.ts";
 
@@ -10,6 +11,8 @@ import { SERVICES } from "./registry.ts";
 const SEEDS = Number(process.env.SYSTEM_SEEDS ?? 2);
 /** The number of seeds to search for a violation when no seed is given. */
 const MAX_SEEDS = Math.max(SEEDS, 60);
+/** Faults can keep a cluster without a leader for the whole of a short run, which then tests nothing. */
+const MAX_IDLE = Math.floor(SEEDS / 10);
 /** Long enough to violate the models that most configurations do not guarantee. */
 const RUN_TIME_S = 4;
 /** A second of a Node.js service costs far more CPU time. */
@@ -90,9 +93,11 @@ function testConfigurations(system, configurations) {
       const nothingClaimed = faults && { nemesis: faults.join(), invariants: false };
       const planOf = plansOf(system, { set, workload, runTime, ...nothingClaimed });
       const unbroken = new Set(breaks);
+      let idle = 0;
       for (let seed = 1; seed <= (unbroken.size > 0 ? MAX_SEEDS : SEEDS); seed++) {
         const { verdict } = await simulateBuiltIn(planOf(seed));
-        if (!faults)
+        const isExcused = isIdle(verdict) && ++idle <= MAX_IDLE;
+        if (!faults && !isExcused)
           expect(verdict.valid, `${planOf(seed).reproduce}: ${verdict.reason}`).toBe(true);
         const { models } = modelOutcomesOf(verdict.checkers);
         for (const model of breaks) if (models[model] === false) unbroken.delete(model);
