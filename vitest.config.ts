@@ -51,7 +51,10 @@ export default defineConfig(async () => {
         new URL("tools/testing/source-hooks.mjs", import.meta.url).href,
       ],
       server: {
-        deps: { inline: [/own-temporary-folder|pinned-seed/], external: [/(?<!\.test|\.contract)\.tsx?$/] },
+        deps: {
+          inline: [/own-temporary-folder|pinned-seed/],
+          external: [/(?<!\.test|\.contract)\.tsx?$/],
+        },
       },
       // Extra CA certificates slow down every process start, and only npm needs them.
       env: { ...WITHOUT_CERTIFICATES, CERTIFICATES_FOR_NPM: process.env.NODE_EXTRA_CA_CERTS ?? "" },
