@@ -28,26 +28,30 @@ function searched(
   return search(generic ? bare : model, operations, timeline, timeline.byCall, limits);
 }
 
+function expectAgreesWithBruteForce(unique, options) {
+  const seen = { ok: 0, illegal: 0, unknown: 0 };
+  fc.assert(
+    fc.property(registerHistories({ unique, maxLength: 7 }), (operations) => {
+      const { result, order } = searched(operations, options);
+      seen[result]++;
+      expect(result).toBe(isLinearizable(model, operations) ? "ok" : "illegal");
+      if (result !== "ok") return;
+      const inOrder = [...order].map((member) => operations[member] as RegisterOperation);
+      expect(whyNotLinearization(model, operations, inOrder)).toBe(null);
+    }),
+    { numRuns },
+  );
+  // Both results must occur often enough to be tested.
+  expect(Math.min(seen.ok, seen.illegal)).toBeGreaterThan(numRuns / 20);
+}
+
 describe("search", () => {
   it.each([
     { unique: true, generic: false },
     { unique: false, generic: false },
     { unique: false, generic: true },
   ])("agrees with brute force: %o", ({ unique, generic }) => {
-    const seen = { ok: 0, illegal: 0, unknown: 0 };
-    fc.assert(
-      fc.property(registerHistories({ unique, maxLength: 7 }), (operations) => {
-        const { result, order } = searched(operations, { generic });
-        seen[result]++;
-        expect(result).toBe(isLinearizable(model, operations) ? "ok" : "illegal");
-        if (result !== "ok") return;
-        const inOrder = [...order].map((member) => operations[member] as RegisterOperation);
-        expect(whyNotLinearization(model, operations, inOrder)).toBe(null);
-      }),
-      { numRuns },
-    );
-    // Both results must occur often enough to be tested.
-    expect(Math.min(seen.ok, seen.illegal)).toBeGreaterThan(numRuns / 20);
+    expectAgreesWithBruteForce(unique, { generic });
   });
 
   it.each([
@@ -55,20 +59,8 @@ describe("search", () => {
     { unique: false, firstWidth: 1_000 },
     { unique: false, firstWidth: 1 },
   ])("window set agrees with brute force: %o", ({ unique, firstWidth }) => {
-    const seen = { ok: 0, illegal: 0, unknown: 0 };
     const limits = { ...unlimited, headStart: Number.NEGATIVE_INFINITY, firstWidth };
-    fc.assert(
-      fc.property(registerHistories({ unique, maxLength: 7 }), (operations) => {
-        const { result, order } = searched(operations, { limits });
-        seen[result]++;
-        expect(result).toBe(isLinearizable(model, operations) ? "ok" : "illegal");
-        if (result !== "ok") return;
-        const inOrder = [...order].map((member) => operations[member] as RegisterOperation);
-        expect(whyNotLinearization(model, operations, inOrder)).toBe(null);
-      }),
-      { numRuns },
-    );
-    expect(Math.min(seen.ok, seen.illegal)).toBeGreaterThan(numRuns / 20);
+    expectAgreesWithBruteForce(unique, { limits });
   });
 
   it.each([1, 3, 1_000])("window set agrees with depth-first search: width %i", (firstWidth) => {
