@@ -1,32 +1,8 @@
-import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
-import { fileURLToPath } from "node:url";
-import { execa } from "execa";
-import { afterAll, expect, test } from "vitest";
-import { compiledEntry } from "../node/compiled-entry.ts";
+import { expect, test } from "vitest";
+import { unpack } from "./fixtures/releases/unpack.ts";
 import { startServer } from "./serve/server.ts";
-
-const RELEASES = fileURLToPath(new URL("fixtures/releases/", import.meta.url));
-const MAIN = compiledEntry("harness/cli/main.js");
-const top = realpathSync(mkdtempSync(join(tmpdir(), "faultline-old-")));
-afterAll(() => rmSync(top, { recursive: true }));
-
-/** Unpacks a release into a new folder. Each test needs its own copy, because `check` rewrites the verdict. */
-function unpack(release) {
-  const cwd = join(mkdtempSync(join(top, "copy-")), release);
-  mkdirSync(cwd);
-  for (const archive of readdirSync(RELEASES).filter((name) => name.startsWith(release)))
-    execFileSync("tar", ["-xzf", join(RELEASES, archive), "-C", cwd]);
-  const faultline = (...args) => execa(process.execPath, [MAIN, ...args], { cwd, reject: false });
-  const json = async (...args) => {
-    const { exitCode, stderr, stdout } = await faultline(...args, "--json");
-    expect(stdout, stderr).not.toBe("");
-    return { ...JSON.parse(stdout), exitCode };
-  };
-  return { cwd, faultline, json };
-}
 
 /** The newest run in a results folder. Not every archive has a `latest` link. */
 function newestRun(results) {
@@ -43,6 +19,10 @@ const RUNS = [
   ["2d5d99e", "etcd-run", true],
   ["2d5d99e", "postgresql-run", false],
   ["2d5d99e", "shrunk-hunt", false],
+  ["216e046", "saga-run", true],
+  ["d6c5ec4", "commit-run", true],
+  ["d6c5ec4", "raft-hunt", false],
+  ["d6c5ec4", "shop-hunt", false],
 ];
 
 test.each(RUNS)("%s %s can be indexed, served and checked", async (release, name, valid) => {
@@ -70,6 +50,7 @@ test.each(RUNS)("%s %s can be indexed, served and checked", async (release, name
 test.each([
   ["v0.1.0", "valid-local", "failing-sim"],
   ["2d5d99e", "etcd-run", "postgresql-run"],
+  ["d6c5ec4", "commit-run", "shop-hunt"],
 ])("%s: diff compares %s with %s", async (release, ...names) => {
   const { cwd, json } = unpack(release);
   const { differences } = await json("diff", ...names.map((name) => newestRun(join(cwd, name))));
@@ -88,8 +69,13 @@ test("v0.1.0: replay says whether it reproduced the run", async () => {
   expect(stdout).toContain(`${replayed.hash}, ${isSame ? "" : "NOT "}the same as recorded`);
 });
 
-test("2d5d99e: replay reproduces the violation of a shrunk run", async () => {
-  const replay = await unpack("2d5d99e").json("replay", "shrunk-hunt/latest");
+test.each([
+  ["2d5d99e", "shrunk-hunt"],
+  ["216e046", "raft-hunt"],
+  ["216e046", "service-hunt"],
+  ["d6c5ec4", "raft-hunt"],
+])("%s: replay reproduces the violation of %s", async (release, name) => {
+  const replay = await unpack(release).json("replay", `${name}/latest`);
   expect(replay).toMatchObject({ exitCode: 1, sameFingerprint: true });
 });
 
