@@ -2,12 +2,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import type { Session } from "../harness/client/client.ts";
 import type { Cluster, Grudge, Verification } from "../harness/cluster/cluster.ts";
-import { connectDaemon, type Daemon } from "../harness/cluster/docker/daemon.ts";
-import { createDockerCluster } from "../harness/cluster/docker/docker-cluster.ts";
-import { ensureImages } from "../harness/cluster/docker/images/images.ts";
 import { createRealClock } from "../harness/core/time/real-clock.ts";
 import { sleep } from "../harness/core/time/waiting.ts";
 import { median } from "../harness/core/values/statistics.ts";
+import { connectDaemon, type Daemon } from "../harness/drivers/docker/daemon.ts";
+import { createDockerCluster } from "../harness/drivers/docker/docker-cluster.ts";
+import { ensureImages } from "../harness/drivers/docker/images/images.ts";
 
 /**
  * Measures a five-node raft-kv cluster in containers: the time from startup to the first client operation, the time to

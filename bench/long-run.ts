@@ -9,11 +9,11 @@ import type { Session } from "../harness/client/client.ts";
 import { random } from "../harness/core/random.ts";
 import type { Clock } from "../harness/core/time/clock.ts";
 import type { Json } from "../harness/core/values/json.ts";
+import type { Driver } from "../harness/drivers/driver.ts";
+import { openSimDriver } from "../harness/drivers/sim-driver.ts";
 import { runCase } from "../harness/hunt/run-case.ts";
 import type { Body } from "../harness/node/message.ts";
 import { caseOf } from "../harness/run/case.ts";
-import type { Driver } from "../harness/run/drivers/driver.ts";
-import { openSimDriver } from "../harness/run/drivers/sim.ts";
 import { planOf } from "../harness/run/plan/plan.ts";
 import { type Usage, usageOf } from "./support/usage.ts";
 

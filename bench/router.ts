@@ -2,11 +2,11 @@ import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import path from "node:path";
-import { createLocalCluster } from "../harness/cluster/local/local-cluster.ts";
-import { MessageRecorder } from "../harness/cluster/local/message-recorder.ts";
 import { noteOp } from "../harness/core/history/notes.ts";
 import { createRealClock } from "../harness/core/time/real-clock.ts";
 import { sleep } from "../harness/core/time/waiting.ts";
+import { createLocalCluster } from "../harness/drivers/local/local-cluster.ts";
+import { MessageRecorder } from "../harness/drivers/local/message-recorder.ts";
 import { compiledEntry } from "../harness/node/compiled-entry.ts";
 
 /**

@@ -1,9 +1,9 @@
 import { CallTimeout, NodeUnreachable, type Session } from "../harness/client/client.ts";
 import { PERFECT_LINKS } from "../harness/cluster/cluster.ts";
-import { createSimCluster } from "../harness/cluster/sim/sim-cluster.ts";
 import { drawBelow } from "../harness/core/random.ts";
 import { sleep } from "../harness/core/time/waiting.ts";
 import type { Body } from "../harness/node/message.ts";
+import { createSimCluster } from "../harness/simulator/cluster/sim-cluster.ts";
 import { guardRealWorld } from "../harness/simulator/engine/real-world.ts";
 import { runInVirtualTime } from "../harness/simulator/engine/virtual-time.ts";
 import { World } from "../harness/simulator/engine/world.ts";

@@ -1,13 +1,13 @@
 import { composeCheckers, overall } from "../harness/checkers/compose.ts";
 import { stats } from "../harness/checkers/health/stats.ts";
 import { PERFECT_LINKS } from "../harness/cluster/cluster.ts";
-import { createSimCluster } from "../harness/cluster/sim/sim-cluster.ts";
 import type { History } from "../harness/core/history/history.ts";
 import { deriveSeed, type Seed } from "../harness/core/random.ts";
 import type { Validity } from "../harness/core/verdicts/verdict.ts";
 import { stagger } from "../harness/generator/index.ts";
 import { createNemeses } from "../harness/nemesis/packages.ts";
 import { runPlan } from "../harness/run/runner/run.ts";
+import { createSimCluster } from "../harness/simulator/cluster/sim-cluster.ts";
 import { guardRealWorld } from "../harness/simulator/engine/real-world.ts";
 import { runInVirtualTime } from "../harness/simulator/engine/virtual-time.ts";
 import { eventLabel, World } from "../harness/simulator/engine/world.ts";

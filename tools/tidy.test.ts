@@ -15,18 +15,18 @@ const BANNED = [
     pattern: /\bDate\.now\b|\bperformance\.now\b|\bset(?:Timeout|Interval|Immediate)\b/,
     instead: "the Clock of core/time/clock.ts",
     allowed:
-      /^harness\/(cli|api|setup|suite|hunt|run|cluster|simulator|node|history|porcupine-ts|report\/(?:html|app))\/|^harness\/core\/time\/real-clock\.ts$|^systems-under-test\/services\/|^bench\//,
+      /^harness\/(cli|api|setup|suite|hunt|run|cluster|drivers|checkers\/file|simulator|node|history|porcupine-ts|report\/(?:html|app))\/|^harness\/core\/time\/real-clock\.ts$|^systems-under-test\/services\/|^bench\//,
   },
   {
     pattern: /\blocaleCompare\b|\btoLocaleString\b|\bIntl\./,
-    instead: "compareTexts of core/values/text-order.ts, and text/numbers.ts of the report",
-    allowed: /^harness\/(?:report\/|simulator\/nodejs\/clocks\.ts$)|^bench\//,
+    instead: "compareTexts of core/values/text-order.ts, and core/text/numbers.ts",
+    allowed: /^harness\/(?:report\/|core\/text\/|simulator\/nodejs\/clocks\.ts$)|^bench\//,
   },
   {
     pattern: /\bprocess\.std(?:out|err)\.write\(|\bconsole\./,
     instead: "print and printStatus of cli/output.ts",
     allowed:
-      /^harness\/(?:cli\/output\.ts|api\/run\.ts|run\/drivers\/server-node\.ts|cluster\/common\/requests\/|node\/|porcupine-ts\/)|-main\.ts$|^bench\//,
+      /^harness\/(?:cli\/output\.ts|api\/run\.ts|drivers\/local\/server\/server-node\.ts|drivers\/common\/requests\/|node\/|porcupine-ts\/)|-main\.ts$|^bench\//,
   },
   {
     pattern: /\.\.\.\{/,

@@ -3,13 +3,13 @@ import {
   type OldWorkloadOptions,
   withCurrentNames,
 } from "../harness/api/compat/old-names.ts";
-import type { Checker } from "../harness/checkers/checker.ts";
 import { type Exchange, homeClient } from "../harness/client/exchange.ts";
 import { UsageError } from "../harness/core/errors.ts";
 import type { Invocation } from "../harness/core/history/op.ts";
 import { type Random, random, type Seed } from "../harness/core/random.ts";
 import { meant, unknownName } from "../harness/core/unknown-name.ts";
 import type { Json } from "../harness/core/values/json.ts";
+import type { Checker } from "../harness/core/verdicts/checker.ts";
 import type { Generator, OpTemplate } from "../harness/generator/generator.ts";
 import {
   clients,

@@ -1,8 +1,8 @@
-import type { Checker } from "../harness/checkers/checker.ts";
 import { defineChecker, type Violation } from "../harness/checkers/define-checker.ts";
 import type { History, Operation } from "../harness/core/history/history.ts";
 import type { Completion } from "../harness/core/history/op.ts";
 import type { Json } from "../harness/core/values/json.ts";
+import type { Checker } from "../harness/core/verdicts/checker.ts";
 import { withoutValues } from "../harness/core/verdicts/failure-groups.ts";
 import { type Duration, millisecondsOf, poll } from "./waiting.ts";
 import type { RunningTest } from "./workload.ts";

@@ -1,5 +1,4 @@
 import type { OldWorkloadMembers } from "../harness/api/compat/old-names.ts";
-import type { Checker } from "../harness/checkers/checker.ts";
 import type { Client, Session } from "../harness/client/client.ts";
 import type { History } from "../harness/core/history/history.ts";
 import type { MockRequest } from "../harness/core/history/mock-calls.ts";
@@ -8,6 +7,7 @@ import type { Plan, TransactionShape } from "../harness/core/plans/plan.ts";
 import type { TopologyName } from "../harness/core/plans/topology.ts";
 import type { Seed } from "../harness/core/random.ts";
 import type { Clock } from "../harness/core/time/clock.ts";
+import type { Checker } from "../harness/core/verdicts/checker.ts";
 import type { ClaimedModel } from "../harness/core/verdicts/consistency.ts";
 import type { Generator, OpTemplate } from "../harness/generator/generator.ts";
 import type { Body } from "../harness/node/message.ts";

@@ -1,6 +1,7 @@
 import { realpathSync } from "node:fs";
 import { SYSTEMS } from "../../systems-under-test/registry.ts";
 import type { Workload } from "../../workloads/workload.ts";
+import { type CheckSettings, timeoutMsOf } from "../checkers/file/check-options.ts";
 import { UsageError } from "../core/errors.ts";
 import { readHistory } from "../history/reading/read-history.ts";
 import { afterControlRun } from "../hunt/control-run.ts";
@@ -8,7 +9,6 @@ import { plantedBugDetection } from "../hunt/detection/planted-bugs.ts";
 import { simulate } from "../hunt/simulate.ts";
 import type { RunData } from "../report/run-data.ts";
 import { caseOf, recordedCase, recordedSystem } from "../run/case.ts";
-import { type CheckSettings, timeoutMsOf } from "../run/check/check-options.ts";
 import { finish } from "../run/finish.ts";
 import { openRunFolder, type RunFolder, readPlan } from "../run/folder/run-folder.ts";
 import { updatedReproduceCommand } from "../run/plan/updated-command.ts";

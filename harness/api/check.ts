@@ -1,12 +1,12 @@
 import { SYSTEMS } from "../../systems-under-test/registry.ts";
 import type { Workload } from "../../workloads/workload.ts";
+import { checkHistory, historyFileAt } from "../checkers/file/check-history.ts";
+import { type CheckSettings, selectsCheckers } from "../checkers/file/check-options.ts";
+import { type Chosen, chosenText } from "../checkers/file/choose-checker.ts";
 import { UsageError } from "../core/errors.ts";
 import { skippedItemText } from "../core/history/skipped.ts";
 import { MOST } from "../core/plans/limits.ts";
 import type { CheckerResult, Validity } from "../core/verdicts/verdict.ts";
-import { checkHistory, historyFileAt } from "../run/check/check-history.ts";
-import { type CheckSettings, selectsCheckers } from "../run/check/check-options.ts";
-import { type Chosen, chosenText } from "../run/check/choose-checker.ts";
 import { isRunFolder } from "../run/folder/run-folder.ts";
 import type { System } from "../system/system.ts";
 import { checkRun } from "./check-run.ts";

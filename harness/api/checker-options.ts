@@ -1,6 +1,6 @@
 import { defineWorkload } from "../../workloads/define-workload.ts";
 import type { Workload } from "../../workloads/workload.ts";
-import type { Checker } from "../checkers/checker.ts";
+import { choiceOf, modelNamed, unusedOptions } from "../checkers/file/given-options.ts";
 import { type AnyModel, completeModel } from "../checkers/linearizability/custom-model.ts";
 import { linearizable } from "../checkers/linearizability/linearizable.ts";
 import type { LinearizableModelName } from "../checkers/linearizability/models.ts";
@@ -8,7 +8,7 @@ import { CHECKERS } from "../checkers/registry.ts";
 import { UsageError } from "../core/errors.ts";
 import { findNamed } from "../core/find-named.ts";
 import type { Json } from "../core/values/json.ts";
-import { choiceOf, modelNamed, unusedOptions } from "../run/check/given-options.ts";
+import type { Checker } from "../core/verdicts/checker.ts";
 
 /** How a recorded history is checked. */
 export interface CheckerOptions {

@@ -15,7 +15,6 @@ export {
 } from "../../workloads/reservations/reservations.ts";
 export { type TasksOptions, tasks } from "../../workloads/tasks/tasks.ts";
 export type { Workload } from "../../workloads/workload.ts";
-export type { Checker } from "../checkers/checker.ts";
 export {
   type CheckerOfViolations,
   defineChecker,
@@ -39,6 +38,7 @@ export {
 export type { History, Operation } from "../core/history/history.ts";
 export type { MockRequest } from "../core/history/mock-calls.ts";
 export type { Json } from "../core/values/json.ts";
+export type { Checker } from "../core/verdicts/checker.ts";
 export type { Measurement } from "../core/verdicts/verdict.ts";
 export { type Config, defineConfig } from "../system/config.ts";
 export { type MockServiceOptions, mockService } from "../system/mock-role.ts";

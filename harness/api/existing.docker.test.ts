@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { execa } from "execa";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { dockerForTests } from "../cluster/docker/testing/docker-for-tests.ts";
+import { dockerForTests } from "../drivers/docker/testing/docker-for-tests.ts";
 import { packageRoot } from "../node/compiled-entry.ts";
 import { defineSystem } from "./define-system.ts";
 import { files, install, vitest } from "./testing/page.ts";

@@ -1,5 +1,6 @@
 import { relative } from "node:path";
 import { type CheckOptions, checkHistory, type RecordedHistory } from "porcupine-ts";
+import { modelNamed } from "../checkers/file/given-options.ts";
 import { type AnyModel, completeModel } from "../checkers/linearizability/custom-model.ts";
 import { checkLinearizable } from "../checkers/linearizability/linearizable.ts";
 import type { LinearizableModelName } from "../checkers/linearizability/models.ts";
@@ -8,7 +9,6 @@ import type { History } from "../core/history/history.ts";
 import { CHECKER_MEMORY_MB } from "../core/plans/limits.ts";
 import type { Json } from "../core/values/json.ts";
 import { shellWord } from "../options/command-line.ts";
-import { modelNamed } from "../run/check/given-options.ts";
 import { type RunResult, testCommand } from "./run-result.ts";
 
 /** The context that vitest and Jest pass to a matcher. */

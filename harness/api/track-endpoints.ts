@@ -1,7 +1,7 @@
 import type { ServerEndpoint } from "../cluster/server/server.ts";
 import { trackingEndpoints } from "../cluster/server/tracked-endpoints.ts";
 import { HarnessError, UsageError } from "../core/errors.ts";
-import { traitsOf } from "../run/drivers/node-traits.ts";
+import { traitsOf } from "../system/node-traits.ts";
 import type { System } from "../system/system.ts";
 
 /** Wraps the system's readiness probe to record the endpoint of each node. */

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { requireHeap } from "../core/heap.ts";
 import { History } from "../core/history/history.ts";
+import type { Checker } from "../core/verdicts/checker.ts";
 import type { CheckerResult } from "../core/verdicts/verdict.ts";
-import type { Checker } from "./checker.ts";
 import { composeCheckers, overall } from "./compose.ts";
 import { BUDGET } from "./testing/histories.ts";
 

@@ -1,9 +1,9 @@
 import { assert } from "../core/assert.ts";
 import { messageOf } from "../core/errors.ts";
 import type { History } from "../core/history/history.ts";
+import type { CheckBudget, Checker } from "../core/verdicts/checker.ts";
 import { withLines } from "../core/verdicts/render.ts";
 import { type CheckerResult, type Validity, worst } from "../core/verdicts/verdict.ts";
-import type { CheckBudget, Checker } from "./checker.ts";
 import { explained } from "./explained.ts";
 import { checkWithinLimits } from "./limits.ts";
 

@@ -1,8 +1,8 @@
 import type { History, Operation } from "../core/history/history.ts";
+import type { Anomalies, Checker } from "../core/verdicts/checker.ts";
 import { type DraftFinding, renderFinding } from "../core/verdicts/render.ts";
 import type { Text } from "../core/verdicts/text.ts";
 import type { Measurement } from "../core/verdicts/verdict.ts";
-import type { Anomalies, Checker } from "./checker.ts";
 import { verdictOn } from "./findings.ts";
 import { whyNothingIsProven } from "./nothing-succeeded.ts";
 

@@ -1,5 +1,5 @@
+import type { Anomalies, Checker } from "../core/verdicts/checker.ts";
 import type { CheckerResult } from "../core/verdicts/verdict.ts";
-import type { Anomalies, Checker } from "./checker.ts";
 
 /** Adds the meaning of its anomaly to each finding of a result. */
 export function explained({ anomalies = {} }: Checker, result: CheckerResult): CheckerResult {

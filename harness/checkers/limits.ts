@@ -3,8 +3,8 @@ import { HeapShortage } from "../core/heap.ts";
 import type { History } from "../core/history/history.ts";
 import { NS_PER_MS } from "../core/ids.ts";
 import { createRealClock } from "../core/time/real-clock.ts";
+import type { CheckBudget, Checker } from "../core/verdicts/checker.ts";
 import type { CheckerResult } from "../core/verdicts/verdict.ts";
-import type { CheckBudget, Checker } from "./checker.ts";
 
 /** A checker that watches the time itself gets this long after its timeout to report what it knows. */
 const GRACE_MS = 500;

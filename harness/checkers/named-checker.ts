@@ -1,6 +1,6 @@
 import type { Json } from "../core/values/json.ts";
+import type { Checker } from "../core/verdicts/checker.ts";
 import type { ConsistencyModel, TransactionModel } from "../core/verdicts/consistency.ts";
-import type { Checker } from "./checker.ts";
 import type { LinearizableModelName } from "./linearizability/models.ts";
 import type { RegisterAssumptions } from "./transactions/versions/register-order.ts";
 

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { connectDaemon } from "../cluster/docker/daemon.ts";
+import { connectDaemon } from "../drivers/docker/daemon.ts";
 import { crash, expectNothingLost, hasOkOperation, REAPED_MS } from "./testing/crash.ts";
 import { waitUntil } from "./testing/wait-until.ts";
 

@@ -1,5 +1,5 @@
 import { HarnessError, messageOf } from "../core/errors.ts";
-import { harmless, withoutCommands } from "../report/text/visible.ts";
+import { harmless, withoutCommands } from "../core/text/visible.ts";
 
 /** Prints a command's result on stdout. Control characters, which may come from nodes, are neutralized. */
 export function print(text: string): void {

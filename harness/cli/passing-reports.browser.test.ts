@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { BUILT_IN } from "../../systems-under-test/registry.ts";
 import { WORKLOADS } from "../../workloads/registry.ts";
-import { SIM_CAPABILITIES } from "../cluster/sim/sim-node-faults.ts";
 import { renderHtmlReport } from "../report/html-report.tsx";
 import type { RunData } from "../report/run-data.ts";
 import { seriousIssues } from "../report/testing/accessibility.ts";
 import { PageOpener, whyNoBrowser } from "../report/testing/browser.ts";
 import { RUN_DEFAULTS } from "../run/plan/run-defaults.ts";
 import { builtInPlan, simulateBuiltIn } from "../run/testing/built-in.ts";
+import { SIM_CAPABILITIES } from "../simulator/cluster/sim-node-faults.ts";
 import { parseRunFlags } from "./run-flags.ts";
 
 /** One workload for each kind of report. `npm run test:nightly` opens a report of every workload. */

@@ -1,12 +1,12 @@
 import { displayFaultName } from "../api/compat/old-names.ts";
 import type { History } from "../core/history/history.ts";
 import type { Plan } from "../core/plans/plan.ts";
+import { countOf } from "../core/text/numbers.ts";
 import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
+import type { Driver } from "../drivers/driver.ts";
 import { runCase } from "../hunt/run-case.ts";
 import { listedFaultText } from "../nemesis/aim/fault-list.ts";
-import { countOf } from "../report/text/numbers.ts";
 import type { Case } from "../run/case.ts";
-import type { Driver } from "../run/drivers/driver.ts";
 import type { RunFlags } from "../run/plan/run-request.ts";
 import { type ExitCode, exitCodeOf, worstExitCode } from "./exit-code.ts";
 import { listenForInterrupts } from "./interrupts.ts";

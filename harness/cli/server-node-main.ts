@@ -1,7 +1,7 @@
 import { type Definition, InProcessDefinition } from "../cluster/server/definition.ts";
-import { RemoteDefinition } from "../cluster/server/definition-socket.ts";
-import { SERVER_VARIABLE, serverNodeSpecSchema } from "../cluster/server/server-node-spec.ts";
-import { wrapServerNode } from "../run/drivers/server-node.ts";
+import { RemoteDefinition } from "../drivers/local/server/definition-socket.ts";
+import { wrapServerNode } from "../drivers/local/server/server-node.ts";
+import { SERVER_VARIABLE, serverNodeSpecSchema } from "../drivers/local/server/server-node-spec.ts";
 
 // The process that the local driver starts for each node of a third-party server.
 const spec = serverNodeSpecSchema.parse(JSON.parse(process.env[SERVER_VARIABLE] ?? "null"));

@@ -2,11 +2,11 @@ import { HarnessError, UsageError } from "../core/errors.ts";
 import type { History } from "../core/history/history.ts";
 import type { Op } from "../core/history/op.ts";
 import type { Plan } from "../core/plans/plan.ts";
-import { countOf, countText, momentText } from "../report/text/numbers.ts";
-import { traitsOf } from "../run/drivers/node-traits.ts";
-import type { SimSetupOptions } from "../run/drivers/sim.ts";
+import { countOf, countText, momentText } from "../core/text/numbers.ts";
+import type { SimSetupOptions } from "../drivers/sim-driver.ts";
 import { type EventLabel, eventLabel, type World } from "../simulator/engine/world.ts";
 import type { SimObserver } from "../simulator/programs/observer.ts";
+import { traitsOf } from "../system/node-traits.ts";
 import type { Subject } from "./subject.ts";
 
 /** Simulates a plan with an observer attached. */

@@ -1,7 +1,7 @@
 import type { Plan } from "../core/plans/plan.ts";
 import type { VARIED } from "../options/run-options.ts";
-import { traitsOf } from "../run/drivers/node-traits.ts";
 import { concurrencyOf } from "../run/plan/plan.ts";
+import { traitsOf } from "../system/node-traits.ts";
 import type { HuntFlags } from "./hunt-request.ts";
 
 /** The field of a plan that each option decides. One option of transactions fixes their whole shape. */

@@ -1,11 +1,11 @@
 import { NS_PER_MS } from "../core/ids.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { Seed } from "../core/random.ts";
+import { asJson } from "../core/text/as-json.ts";
+import { countOf, countText, durationText } from "../core/text/numbers.ts";
 import { spanText } from "../core/time/span-text.ts";
 import { isListedAs } from "../core/verdicts/failure-groups.ts";
 import { storyDocument, storyLines } from "../report/story/story-lines.ts";
-import { asJson } from "../report/text/as-json.ts";
-import { countOf, countText, durationText } from "../report/text/numbers.ts";
 import { unmetGoals } from "../simulator/engine/sometimes.ts";
 import { isBuiltIn } from "../system/registry.ts";
 import type { Find, HuntResult } from "./hunt.ts";

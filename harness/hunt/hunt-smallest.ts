@@ -1,5 +1,5 @@
 import type { FaultName } from "../core/faults/faults.ts";
-import { traitsOf } from "../run/drivers/node-traits.ts";
+import { traitsOf } from "../system/node-traits.ts";
 import type { SavedViolation } from "./hunt-report.ts";
 import type { HuntFlags } from "./hunt-request.ts";
 import type { HuntOutcome } from "./search-seeds.ts";

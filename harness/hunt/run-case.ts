@@ -1,8 +1,8 @@
 import { UsageError } from "../core/errors.ts";
+import type { Driver } from "../drivers/driver.ts";
+import { openDriver } from "../drivers/drivers.ts";
 import type { RunData } from "../report/run-data.ts";
 import type { Case } from "../run/case.ts";
-import type { Driver } from "../run/drivers/driver.ts";
-import { openDriver } from "../run/drivers/open-driver.ts";
 import { execute } from "../run/execute.ts";
 import { finish } from "../run/finish.ts";
 import { createRunFolder, type RunFolder } from "../run/folder/run-folder.ts";

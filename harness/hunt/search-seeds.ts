@@ -1,8 +1,8 @@
 import { HarnessError } from "../core/errors.ts";
+import { assertWritable } from "../core/files/files.ts";
 import { createRealClock } from "../core/time/real-clock.ts";
-import { assertWritable } from "../history/files.ts";
-import { traitsOf } from "../run/drivers/node-traits.ts";
-import { keepPatches } from "../run/drivers/sim.ts";
+import { keepPatches } from "../drivers/sim-driver.ts";
+import { traitsOf } from "../system/node-traits.ts";
 import { type Find, type HuntResult, hunt } from "./hunt.ts";
 import { huntPlans } from "./hunt-plan.ts";
 import {

@@ -1,6 +1,6 @@
 import { FaultlineError, messageOf } from "../core/errors.ts";
 import type { Plan } from "../core/plans/plan.ts";
-import { traitsOf } from "../run/drivers/node-traits.ts";
+import { traitsOf } from "../system/node-traits.ts";
 import { modelOutcomesOf } from "./model-outcomes.ts";
 import { isIdle, lostRun, type RunSummary } from "./run-summary.ts";
 import { type SimulatedRun, simulate } from "./simulate.ts";

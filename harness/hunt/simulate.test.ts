@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
 import { parseRunFlags } from "../cli/run-flags.ts";
 import { wasNotServed } from "../client/outcomes.ts";
-import { SIM_CAPABILITIES } from "../cluster/sim/sim-node-faults.ts";
 import { harnessNotes } from "../core/history/notes.ts";
 import { NS_PER_MS } from "../core/ids.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import { RUN_DEFAULTS } from "../run/plan/run-defaults.ts";
 import { builtInPlan, simulateBuiltIn } from "../run/testing/built-in.ts";
+import { SIM_CAPABILITIES } from "../simulator/cluster/sim-node-faults.ts";
 import type { SimObserver } from "../simulator/programs/observer.ts";
 
 /** Three seconds of raft-kv, followed by a liveness check of a majority. */

@@ -1,6 +1,6 @@
 import { execa } from "execa";
 import { expect, test } from "vitest";
-import { processExists, waitUntil } from "../cluster/common/process-state.ts";
+import { processExists, waitUntil } from "../drivers/common/process-state.ts";
 import { compiledEntry } from "./compiled-entry.ts";
 
 test("a process with a blocked event loop exits when its parent is killed", async () => {

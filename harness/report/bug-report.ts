@@ -1,10 +1,10 @@
 import { faultWindows } from "../core/faults/faults.ts";
+import { countOf } from "../core/text/numbers.ts";
+import { oneLine } from "../core/text/visible.ts";
 import { commandsOf, shellQuoted } from "./facts/commands.ts";
 import { renderGithubSummary } from "./github-summary.ts";
 import type { RunData } from "./run-data.ts";
 import { code } from "./text/markdown.ts";
-import { countOf } from "./text/numbers.ts";
-import { oneLine } from "./text/visible.ts";
 
 const MAX_FAULTS = 30;
 const COMMAND_CHARS = 2_000;

@@ -1,5 +1,6 @@
 import { displayFaultName } from "../api/compat/old-names.ts";
 import { positionText } from "../core/history/op.ts";
+import { countOf, shareText } from "../core/text/numbers.ts";
 import { anomalyLabelOf, anomalyLabelText, transactionAnomalyIn } from "./facts/anomaly-label.ts";
 import { indeterminateCount, okShareText } from "./facts/availability-stats.ts";
 import { commandsOf } from "./facts/commands.ts";
@@ -9,7 +10,6 @@ import { type ReportFinding, reportFindingsOf } from "./facts/report-findings.ts
 import { skippedOperationTexts } from "./facts/skipped-operations.ts";
 import type { RunData } from "./run-data.ts";
 import { code } from "./text/markdown.ts";
-import { countOf, shareText } from "./text/numbers.ts";
 import { callText, resultText, whereText } from "./text/operations.ts";
 
 const MAX_OBJECTIONS = 3;

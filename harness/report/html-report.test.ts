@@ -1,13 +1,13 @@
 import { createHash } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { History } from "../core/history/history.ts";
+import { showHidden } from "../core/text/visible.ts";
 import { renderHtmlReport } from "./html-report.tsx";
 import type { RunData } from "./run-data.ts";
 import { bigRun, failingRun, interruptedRun, passingRun, unknownRun } from "./testing/fixtures.ts";
 import { HOSTILE_TEXTS, hostileRun } from "./testing/hostile.ts";
 import { assertNested, tagsOf, withoutScripts } from "./testing/markup.ts";
 import { runData } from "./testing/run-fixture.ts";
-import { showHidden } from "./text/visible.ts";
 
 const VOIDS = ["meta"];
 const KNOWN_ATTRIBUTES =

@@ -2,6 +2,7 @@ import { renderToString } from "preact-render-to-string";
 import { faultBands } from "../core/faults/fault-bands.ts";
 import { type FaultWindow, faultWindows } from "../core/faults/faults.ts";
 import { overloadIn } from "../core/history/notes.ts";
+import { oneLine, showHidden } from "../core/text/visible.ts";
 import { CausesSection } from "./causal/causes-section.tsx";
 import { MessagesSection } from "./causal/messages-section.tsx";
 import { faultExposures } from "./facts/exposure.ts";
@@ -24,7 +25,6 @@ import { pageBlocks } from "./page/page-blocks.ts";
 import type { RunData } from "./run-data.ts";
 import { storyOf } from "./story/story.ts";
 import { STORY_ROWS, StorySection } from "./story/story-section.tsx";
-import { oneLine, showHidden } from "./text/visible.ts";
 
 /**
  * Renders report.html, a self-contained file. The verdict, counterexample and commands work without JavaScript. Output

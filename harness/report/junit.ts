@@ -1,5 +1,6 @@
 import { assertNever } from "../core/assert.ts";
 import { lineOf } from "../core/history/op.ts";
+import { clip } from "../core/text/visible.ts";
 import type { CheckerResult } from "../core/verdicts/verdict.ts";
 import {
   type AnomalyLabel,
@@ -12,7 +13,6 @@ import { type ReportFinding, reportFindingsOf } from "./facts/report-findings.ts
 import { skippedOperationTexts } from "./facts/skipped-operations.ts";
 import type { RunData } from "./run-data.ts";
 import { nameText } from "./text/operations.ts";
-import { clip } from "./text/visible.ts";
 import { type Attributes, element, escapedXml } from "./text/xml.ts";
 
 const TEXT_CHARS = 20_000;

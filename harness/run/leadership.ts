@@ -1,7 +1,7 @@
 import type { Leadership } from "../checkers/health/missing-failover.ts";
+import { traitsOf } from "../system/node-traits.ts";
 import { isBuiltIn } from "../system/registry.ts";
 import type { Case } from "./case.ts";
-import { traitsOf } from "./drivers/node-traits.ts";
 
 /** Two nodes of one role among several are usually stateless copies, such as web servers. */
 const MIN_ELECTING_ROLE = 3;

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { defineSystem } from "../api/define-system.ts";
 import { redis } from "../api/servers.ts";
-import { SERVICE_CAPABILITIES } from "../cluster/sim/service-faults.ts";
 import { History } from "../core/history/history.ts";
+import { SERVICE_CAPABILITIES } from "../simulator/cluster/service-faults.ts";
 import { leadershipOf } from "./leadership.ts";
 import { notTestedIn } from "./not-tested.ts";
 import { ALL_CAPABILITIES, planOf } from "./plan/plan.ts";

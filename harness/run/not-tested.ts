@@ -11,7 +11,7 @@ import type { Plan } from "../core/plans/plan.ts";
 import { plural } from "../core/values/plural.ts";
 import type { NotTested } from "../core/verdicts/not-tested.ts";
 import type { CheckerResult } from "../core/verdicts/verdict.ts";
-import { engineLimits } from "./drivers/sim-engines.ts";
+import { engineLimits } from "../simulator/engines.ts";
 
 /** Everything that a run did not exercise: what its checkers noticed, and then what its plan left out. */
 export function notTestedIn(

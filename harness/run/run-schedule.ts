@@ -8,6 +8,7 @@ import { NS_PER_MS, type TimeNs } from "../core/ids.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import { deriveSeed } from "../core/random.ts";
 import type { Clock } from "../core/time/clock.ts";
+import type { ClusterSetup } from "../drivers/driver.ts";
 import type { Generator } from "../generator/generator.ts";
 import { mapAfter, type Spell } from "../generator/index.ts";
 import {
@@ -19,9 +20,8 @@ import {
 import { Failovers } from "../nemesis/scheduler/failovers.ts";
 import { RejoinGate } from "../nemesis/scheduler/rejoin.ts";
 import { Triggers } from "../nemesis/triggers/triggers.ts";
+import { traitsOf } from "../system/node-traits.ts";
 import { aimsOf, type Case } from "./case.ts";
-import type { ClusterSetup } from "./drivers/driver.ts";
-import { traitsOf } from "./drivers/node-traits.ts";
 import { normalizePlan } from "./normalize-schedule.ts";
 import { atRate } from "./request-rate.ts";
 import { FINAL_TIMEOUT_MS } from "./runner/run-end.ts";

@@ -1,8 +1,8 @@
 import type { Plan } from "../core/plans/plan.ts";
 import type { ScenarioOptions } from "../nemesis/policies/scenarios/scenarios.ts";
+import { traitsOf } from "../system/node-traits.ts";
 import type { System } from "../system/system.ts";
 import type { Case } from "./case.ts";
-import { traitsOf } from "./drivers/node-traits.ts";
 
 type Shape = Pick<
   ScenarioOptions,

@@ -1,5 +1,5 @@
+import { traitsOf } from "../system/node-traits.ts";
 import type { Case } from "./case.ts";
-import { traitsOf } from "./drivers/node-traits.ts";
 
 /**
  * Whether operation `f` may need every node, so that any fault can block it. The data placement of a third-party system

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { writeWhole } from "../history/files.ts";
+import { writeWhole } from "../core/files/files.ts";
 import { renderRunsPage } from "../report/runs/runs-page.tsx";
 import { listRunsAt } from "../run/folder/list-runs.ts";
 import type { Quarantine } from "../system/config.ts";

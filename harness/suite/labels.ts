@@ -1,6 +1,6 @@
+import { countOf, countText } from "../core/text/numbers.ts";
 import { plural } from "../core/values/plural.ts";
 import { plainNameOf } from "../core/verdicts/anomaly-names.ts";
-import { countOf, countText } from "../report/text/numbers.ts";
 import type { SuiteRunResult, TaskResult } from "./evaluate-suite-run.ts";
 import type { TrackRecord } from "./track-record.ts";
 

@@ -1,6 +1,6 @@
+import { oneLine } from "../core/text/visible.ts";
 import { plural } from "../core/values/plural.ts";
 import { code } from "../report/text/markdown.ts";
-import { oneLine } from "../report/text/visible.ts";
 import type { SuiteRunResult, TaskResult } from "./evaluate-suite-run.ts";
 import { gridOf } from "./grid.ts";
 import {

@@ -1,4 +1,4 @@
-import { oneLine, showHidden } from "../report/text/visible.ts";
+import { oneLine, showHidden } from "../core/text/visible.ts";
 import type { SuiteRunResult } from "./evaluate-suite-run.ts";
 import { type Grid, gridOf } from "./grid.ts";
 import { anomalyText, countsText, hitText, verdictText } from "./labels.ts";

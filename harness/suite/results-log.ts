@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { storedRunNameField, withRunName, withStoredKeys } from "../api/compat/old-suite-keys.ts";
-import { appendLine, type LineFormat, parseLines, readLines } from "../history/json-lines.ts";
+import { appendLine, type LineFormat, parseLines, readLines } from "../core/files/json-lines.ts";
 import { jobResultSchema, OUTCOMES, REASONS_TO_RUN } from "./job-result.ts";
 
 const resultLineSchema = z

@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { realpathSync } from "node:fs";
 import { join, relative } from "node:path";
-import { makeFolder } from "../history/files.ts";
+import { makeFolder } from "../core/files/files.ts";
 import { compiledEntry } from "../node/compiled-entry.ts";
 import type { JobAttempt, JobRunner } from "./job-result.ts";
 import { type JobExit, resultOf } from "./result-of.ts";

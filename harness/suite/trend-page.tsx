@@ -1,6 +1,6 @@
 import { renderToString } from "preact-render-to-string";
+import { showHidden } from "../core/text/visible.ts";
 import { htmlDocument } from "../report/html/document.ts";
-import { showHidden } from "../report/text/visible.ts";
 import type { SuiteRunResult } from "./evaluate-suite-run.ts";
 import { verdictText } from "./labels.ts";
 import { EffortSection } from "./page/effort-section.tsx";

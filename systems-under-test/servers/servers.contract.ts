@@ -2,9 +2,9 @@ import { mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { configurationsOn } from "../../harness/drivers/server-version.ts";
 import { modelOutcomesOf } from "../../harness/hunt/model-outcomes.ts";
-import { traitsOf } from "../../harness/run/drivers/node-traits.ts";
-import { configurationsOn } from "../../harness/run/drivers/server-version.ts";
+import { traitsOf } from "../../harness/system/node-traits.ts";
 import { SYSTEMS } from "../registry.ts";
 import { anomaliesIn, argumentsOf, runServerConfiguration } from "./testing/run-configuration.ts";
 

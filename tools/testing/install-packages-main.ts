@@ -1,5 +1,5 @@
-import { installKubernetes } from "../../harness/cluster/kubernetes/testing/programs.ts";
-import { installPackages } from "../../harness/cluster/local/install-packages.ts";
+import { installKubernetes } from "../../harness/drivers/kubernetes/testing/programs.ts";
+import { installPackages } from "../../harness/drivers/local/install-packages.ts";
 import { missingPackages } from "./test-kinds.ts";
 
 /** Installs the programs that tests need and this machine lacks. */

@@ -1,14 +1,14 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { connectDaemon } from "../../harness/cluster/docker/daemon.ts";
-import { localBase } from "../../harness/cluster/docker/images/base-image.ts";
+import { isProgramHere } from "../../harness/cluster/server/program-in-path.ts";
+import { condaFolderOf } from "../../harness/cluster/server/versions.ts";
+import { messageOf } from "../../harness/core/errors.ts";
+import { connectDaemon } from "../../harness/drivers/docker/daemon.ts";
+import { localBase } from "../../harness/drivers/docker/images/base-image.ts";
 import {
   CLUSTER_PROGRAMS,
   whyNoKubernetes,
-} from "../../harness/cluster/kubernetes/testing/programs.ts";
-import { isProgramHere } from "../../harness/cluster/local/program-in-path.ts";
-import { condaFolderOf } from "../../harness/cluster/server/versions.ts";
-import { messageOf } from "../../harness/core/errors.ts";
+} from "../../harness/drivers/kubernetes/testing/programs.ts";
 import { whyNoDisks } from "../../harness/history/testing/small-disk.ts";
 
 /** A prerequisite of some tests, beyond Node.js and the npm packages. */

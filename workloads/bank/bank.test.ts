@@ -1,4 +1,6 @@
 import { expect, test } from "vitest";
+import { bankChecker } from "../../harness/checkers/bank/checker.ts";
+import { openingOf } from "../../harness/checkers/bank/totals.ts";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import type { Session } from "../../harness/client/client.ts";
 import { History } from "../../harness/core/history/history.ts";
@@ -9,9 +11,7 @@ import { LEVEL_NAMES } from "../../systems-under-test/transactions/reference-sto
 import { randomRun } from "../../systems-under-test/transactions/reference-store/testing/random-run.ts";
 import { levelsWith } from "../transactions/testing/at-levels.ts";
 import { bank, bankOp } from "./bank.ts";
-import { bankChecker } from "./checker.ts";
 import { openBankClient } from "./client.ts";
-import { openingOf } from "./totals.ts";
 
 type Line = readonly [process: number, type: OpType, f: string, value: Json];
 

@@ -1,3 +1,4 @@
+import { bankChecker } from "../../harness/checkers/bank/checker.ts";
 import { random, type Seed } from "../../harness/core/random.ts";
 import type { OpTemplate } from "../../harness/generator/index.ts";
 import {
@@ -9,7 +10,6 @@ import {
   untilOk,
 } from "../../harness/generator/index.ts";
 import type { Workload } from "../workload.ts";
-import { bankChecker } from "./checker.ts";
 import { openBankClient } from "./client.ts";
 
 /** As in Jepsen's `bank`. */

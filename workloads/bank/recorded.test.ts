@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
+import { BANK } from "../../harness/checkers/bank/checker.ts";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import { ednHistory, ednOp } from "../../harness/checkers/testing/recorded.ts";
-import { BANK } from "./checker.ts";
 
 const read = (result, more = "") => ednOp(1, "read", "nil", { result, more });
 const transfer = (type = "ok", more = "") =>

@@ -1,12 +1,15 @@
 import { z } from "zod";
+import {
+  offsetSchema as offset,
+  transactionSchema,
+} from "../../harness/checkers/consumer-group/operations.ts";
+import { anyValue } from "../../harness/checkers/parse-value.ts";
 import type { Client } from "../../harness/client/client.ts";
 import type { LeaderSeekerOptions } from "../../harness/client/leader-seeker.ts";
 import { UsageError } from "../../harness/core/errors.ts";
 import type { Completion, Invocation } from "../../harness/core/history/op.ts";
 import type { Json } from "../../harness/core/values/json.ts";
-import { anyValue } from "../parse-value.ts";
 import { type Answer, Routes } from "../routes.ts";
-import { offsetSchema as offset, transactionSchema } from "./operations.ts";
 
 /** The timeouts of the first attempt to send a message and of its retries, as fractions of the call timeout. */
 const FIRST_TIMEOUT = 1 / 4;

@@ -1,3 +1,4 @@
+import { groupChecker } from "../../harness/checkers/consumer-group/checker.ts";
 import { random } from "../../harness/core/random.ts";
 import {
   clients,
@@ -11,7 +12,6 @@ import {
 } from "../../harness/generator/index.ts";
 import { settled } from "../final-reads/settled-reads.ts";
 import type { Workload, WorkloadOptions } from "../workload.ts";
-import { groupChecker } from "./checker.ts";
 import { openGroupClient } from "./client.ts";
 
 /** The first clients form the group. With more members than partitions, most would be idle. */

@@ -1,10 +1,10 @@
-import type { Checker } from "../../harness/checkers/checker.ts";
+import { mustConverge } from "../../harness/checkers/must-converge.ts";
 import { assertNever } from "../../harness/core/assert.ts";
+import type { Checker } from "../../harness/core/verdicts/checker.ts";
 import type { ConsistencyModel } from "../../harness/core/verdicts/consistency.ts";
 import type { DraftFinding } from "../../harness/core/verdicts/render.ts";
 import { renderFinding } from "../../harness/core/verdicts/render.ts";
 import { finalStateOf, NOTHING_READ } from "../final-reads/final-state.ts";
-import { mustConverge } from "../final-reads/must-converge.ts";
 import { checkCrdtCounter } from "./counters.ts";
 import { type KeyHistory, keyHistories } from "./key-history.ts";
 import { checkCrdtRegister } from "./registers.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
+import { echoChecker } from "../../harness/checkers/echo.ts";
 import { CallTimeout, type Session } from "../../harness/client/client.ts";
 import { History } from "../../harness/core/history/history.ts";
 import type { Body } from "../../harness/node/message.ts";
-import { echoChecker } from "./checker.ts";
 import { echo } from "./echo.ts";
 
 const OPTIONS = {

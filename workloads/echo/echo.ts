@@ -1,5 +1,5 @@
+import { echoChecker } from "../../harness/checkers/echo.ts";
 import { defineWorkload } from "../define-workload.ts";
-import { echoChecker } from "./checker.ts";
 
 export const echo = defineWorkload({
   name: "echo",

@@ -1,10 +1,10 @@
 import { z } from "zod";
+import { anyValue } from "../../harness/checkers/parse-value.ts";
 import type { Client } from "../../harness/client/client.ts";
 import type { LeaderSeekerOptions } from "../../harness/client/leader-seeker.ts";
 import { UsageError } from "../../harness/core/errors.ts";
 import type { Completion, Invocation } from "../../harness/core/history/op.ts";
 import type { Json, JsonObject } from "../../harness/core/values/json.ts";
-import { anyValue } from "../parse-value.ts";
 import { Routes } from "../routes.ts";
 
 const receiveOk = z.object({

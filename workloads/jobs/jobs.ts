@@ -1,3 +1,4 @@
+import { jobsChecker } from "../../harness/checkers/jobs/checker.ts";
 import { random } from "../../harness/core/random.ts";
 import type { Json } from "../../harness/core/values/json.ts";
 import {
@@ -15,7 +16,6 @@ import {
 } from "../../harness/generator/index.ts";
 import { settled } from "../final-reads/settled-reads.ts";
 import type { Workload, WorkloadOptions } from "../workload.ts";
-import { jobsChecker } from "./checker.ts";
 import { openJobsClient } from "./client.ts";
 
 /** One job in this many fails on every delivery, and so belongs in the dead-letter queue. */

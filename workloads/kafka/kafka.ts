@@ -1,3 +1,5 @@
+import { logChecker } from "../../harness/checkers/kafka/checker.ts";
+import { SETTLE_MS } from "../../harness/checkers/kafka/log-history.ts";
 import { random } from "../../harness/core/random.ts";
 import {
   clients,
@@ -13,9 +15,7 @@ import {
 } from "../../harness/generator/index.ts";
 import { PATIENT_FINAL_MS } from "../final-reads/last-reads.ts";
 import type { Workload, WorkloadOptions } from "../workload.ts";
-import { logChecker } from "./checker.ts";
 import { openLogClient } from "./client.ts";
-import { SETTLE_MS } from "./log-history.ts";
 
 const POLL: OpTemplate = { f: "poll", value: null };
 /** The interval and number of final polls. If they do not return every message, the result is unknown. */

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
+import { leaderChecker } from "../../harness/checkers/leader/checker.ts";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import { History } from "../../harness/core/history/history.ts";
 import { runOnFakeNodes, verdictOn } from "../testing/fake-nodes.ts";
-import { leaderChecker } from "./checker.ts";
 import { leader } from "./leader.ts";
 
 const says = (who, office, term) => ({ type: "leader_ok", leader: who, office, term });

@@ -1,10 +1,10 @@
+import { leaderChecker } from "../../harness/checkers/leader/checker.ts";
+import { responseSchema } from "../../harness/checkers/leader/leaderships.ts";
 import { type ClaimedModel, objectModelsIn } from "../../harness/core/verdicts/consistency.ts";
 import { emit, untilOk } from "../../harness/generator/index.ts";
 import { defineWorkload } from "../define-workload.ts";
 import { settled } from "../final-reads/settled-reads.ts";
 import type { Workload } from "../workload.ts";
-import { leaderChecker } from "./checker.ts";
-import { responseSchema } from "./leaderships.ts";
 
 export const leader: Workload = {
   ...defineWorkload({

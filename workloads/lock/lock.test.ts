@@ -1,12 +1,12 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { lockChecker } from "../../harness/checkers/lock/checker.ts";
+import { holdingsOf } from "../../harness/checkers/lock/holdings.ts";
+import { overlapsIn, tokensGoingBack } from "../../harness/checkers/lock/overlaps.ts";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import { History } from "../../harness/core/history/history.ts";
 import { runOnFakeNodes, verdictOn } from "../testing/fake-nodes.ts";
-import { lockChecker } from "./checker.ts";
-import { holdingsOf } from "./holdings.ts";
 import { lock } from "./lock.ts";
-import { overlapsIn, tokensGoingBack } from "./overlaps.ts";
 
 /** A fake lock service, with an optional bug. */
 function locks(mistake = "none") {

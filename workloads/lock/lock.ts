@@ -1,7 +1,7 @@
+import { lockChecker } from "../../harness/checkers/lock/checker.ts";
 import { objectModelsIn } from "../../harness/core/verdicts/consistency.ts";
 import { clients } from "../../harness/generator/index.ts";
 import type { Workload, WorkloadOptions } from "../workload.ts";
-import { lockChecker } from "./checker.ts";
 import { openLockClient, Resource } from "./client.ts";
 import { sections } from "./sections.ts";
 

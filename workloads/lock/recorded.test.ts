@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
+import { lockChecker } from "../../harness/checkers/lock/checker.ts";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import { ednHistory, ednOp } from "../../harness/checkers/testing/recorded.ts";
-import { lockChecker } from "./checker.ts";
 
 const acquire = (process, result = "nil", type = "ok") =>
   ednOp(process, "acquire", "nil", { result, type });

@@ -1,14 +1,14 @@
-import type { Checker } from "../../harness/checkers/checker.ts";
 import { namedReason, verdictOn } from "../../harness/checkers/findings.ts";
+import { mustConverge } from "../../harness/checkers/must-converge.ts";
 import { type Exchange, homeClient } from "../../harness/client/exchange.ts";
 import type { Invocation } from "../../harness/core/history/op.ts";
 import { random } from "../../harness/core/random.ts";
 import { plural } from "../../harness/core/values/plural.ts";
+import type { Checker } from "../../harness/core/verdicts/checker.ts";
 import { objectModelsIn } from "../../harness/core/verdicts/consistency.ts";
 import { renderFinding } from "../../harness/core/verdicts/render.ts";
 import { clients, emitEach } from "../../harness/generator/index.ts";
 import { finalStateOf } from "../final-reads/final-state.ts";
-import { mustConverge } from "../final-reads/must-converge.ts";
 import { finalRounds } from "../final-reads/rounds.ts";
 import type { Workload } from "../workload.ts";
 

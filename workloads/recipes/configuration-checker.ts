@@ -1,5 +1,4 @@
 import { z } from "zod";
-import type { Checker } from "../../harness/checkers/checker.ts";
 import {
   healedAtNs,
   restOf,
@@ -9,6 +8,7 @@ import { defineChecker, type Violation } from "../../harness/checkers/define-che
 import type { History, Operation } from "../../harness/core/history/history.ts";
 import type { Process } from "../../harness/core/ids.ts";
 import { canonicalJson } from "../../harness/core/values/json.ts";
+import type { Checker } from "../../harness/core/verdicts/checker.ts";
 import { opRef, type Text, text } from "../../harness/core/verdicts/text.ts";
 
 const seenSchema = z.object({ version: z.number(), parts: z.array(z.json()) });

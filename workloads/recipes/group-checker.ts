@@ -1,8 +1,8 @@
-import type { Checker } from "../../harness/checkers/checker.ts";
 import { healedAtNs, SETTLE_MS } from "../../harness/checkers/consistency/convergence/settling.ts";
 import { defineChecker, type Violation } from "../../harness/checkers/define-checker.ts";
 import type { History, Operation } from "../../harness/core/history/history.ts";
 import { NS_PER_MS, type TimeNs } from "../../harness/core/ids.ts";
+import type { Checker } from "../../harness/core/verdicts/checker.ts";
 import { opRef, text } from "../../harness/core/verdicts/text.ts";
 
 /**

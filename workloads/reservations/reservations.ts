@@ -1,9 +1,9 @@
-import type { Checker } from "../../harness/checkers/checker.ts";
 import { defineChecker, type Violation } from "../../harness/checkers/define-checker.ts";
 import { UsageError } from "../../harness/core/errors.ts";
 import { groupBy, type History, type Operation } from "../../harness/core/history/history.ts";
 import { unknownName } from "../../harness/core/unknown-name.ts";
 import { plural } from "../../harness/core/values/plural.ts";
+import type { Checker } from "../../harness/core/verdicts/checker.ts";
 import { opRefs, text } from "../../harness/core/verdicts/text.ts";
 import { clients, emitEach } from "../../harness/generator/index.ts";
 import type { WorkloadCalling } from "../workload.ts";

@@ -1,9 +1,9 @@
-import type { Checker } from "../../harness/checkers/checker.ts";
 import { isolation } from "../../harness/checkers/transactions/levels/isolation.ts";
 import { ISOLATION_MODELS } from "../../harness/checkers/transactions/levels/isolation-level.ts";
 import { modelsImpliedBy } from "../../harness/checkers/transactions/models.ts";
 import { STRONG_MODELS } from "../../harness/checkers/transactions/serial/strong-models.ts";
 import type { JsonObject } from "../../harness/core/values/json.ts";
+import type { Checker } from "../../harness/core/verdicts/checker.ts";
 import type { TransactionModel } from "../../harness/core/verdicts/consistency.ts";
 
 /** Models that every run reports on, whether or not they are claimed. */

@@ -1,8 +1,8 @@
-import type { Checker } from "../../harness/checkers/checker.ts";
 import { namedReason, takeMost, verdictOn } from "../../harness/checkers/findings.ts";
 import type { History } from "../../harness/core/history/history.ts";
 import { NS_PER_MS } from "../../harness/core/ids.ts";
 import { plural } from "../../harness/core/values/plural.ts";
+import type { Checker } from "../../harness/core/verdicts/checker.ts";
 import { renderFinding } from "../../harness/core/verdicts/render.ts";
 import { opRef, text } from "../../harness/core/verdicts/text.ts";
 import type { Finding } from "../../harness/core/verdicts/verdict.ts";

@@ -1,8 +1,8 @@
-import type { Checker } from "../../harness/checkers/checker.ts";
 import { linearizable } from "../../harness/checkers/linearizability/linearizable.ts";
 import { History } from "../../harness/core/history/history.ts";
 import { NEMESIS } from "../../harness/core/ids.ts";
 import { random, type Seed } from "../../harness/core/random.ts";
+import type { Checker } from "../../harness/core/verdicts/checker.ts";
 import {
   clients,
   concat,

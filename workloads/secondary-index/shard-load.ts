@@ -1,9 +1,9 @@
-import type { Checker } from "../../harness/checkers/checker.ts";
 import { beforeFinalReads } from "../../harness/core/history/final-phase.ts";
 import { groupBy } from "../../harness/core/history/history.ts";
 import type { Op } from "../../harness/core/history/op.ts";
 import { NS_PER_MS } from "../../harness/core/ids.ts";
 import { canonicalJson } from "../../harness/core/values/json.ts";
+import type { Checker } from "../../harness/core/verdicts/checker.ts";
 import { SHARD_LOAD_CHECKER, type ShardLoad } from "../../harness/core/verdicts/shard-load.ts";
 import { isFind, rowIn } from "./operations.ts";
 

@@ -1,9 +1,9 @@
-import type { CheckBudget, Checker } from "../../harness/checkers/checker.ts";
+import { mustConverge } from "../../harness/checkers/must-converge.ts";
 import { canonicalJson } from "../../harness/core/values/json.ts";
+import type { CheckBudget, Checker } from "../../harness/core/verdicts/checker.ts";
 import type { ConsistencyModel } from "../../harness/core/verdicts/consistency.ts";
 import { renderFinding } from "../../harness/core/verdicts/render.ts";
 import { finalStateOf, NOTHING_READ } from "../final-reads/final-state.ts";
-import { mustConverge } from "../final-reads/must-converge.ts";
 import { checkSiblingKey } from "./findings.ts";
 import { type SiblingKey, siblingKeys } from "./key-history.ts";
 

@@ -1,9 +1,9 @@
-import type { Checker } from "../../harness/checkers/checker.ts";
 import { verdictOn } from "../../harness/checkers/findings.ts";
 import { faultRecords } from "../../harness/core/faults/faults.ts";
 import type { History, Operation } from "../../harness/core/history/history.ts";
 import { mockCalls } from "../../harness/core/history/mock-calls.ts";
 import type { Op } from "../../harness/core/history/op.ts";
+import type { Checker } from "../../harness/core/verdicts/checker.ts";
 import { type DraftFinding, renderFinding } from "../../harness/core/verdicts/render.ts";
 import { joinText, opRef, opRefs, type Text, text } from "../../harness/core/verdicts/text.ts";
 

@@ -1,13 +1,13 @@
-import type { Checker } from "../../harness/checkers/checker.ts";
 import { namedReason, takeMost, verdictOn } from "../../harness/checkers/findings.ts";
+import { mustConverge } from "../../harness/checkers/must-converge.ts";
 import { type Operation, outcomeOf } from "../../harness/core/history/history.ts";
 import type { Op } from "../../harness/core/history/op.ts";
 import { canonicalJson } from "../../harness/core/values/json.ts";
+import type { Checker } from "../../harness/core/verdicts/checker.ts";
 import type { ConsistencyModel } from "../../harness/core/verdicts/consistency.ts";
 import { type DraftFinding, renderFinding } from "../../harness/core/verdicts/render.ts";
 import { joinText, opRef, type Text, text } from "../../harness/core/verdicts/text.ts";
 import { finalStateOf } from "../final-reads/final-state.ts";
-import { mustConverge } from "../final-reads/must-converge.ts";
 import { type EditValue, textIn } from "./operations.ts";
 import { orderCycle } from "./order.ts";
 

@@ -1,4 +1,3 @@
-import type { Checker } from "../../harness/checkers/checker.ts";
 import type { AnomalyName } from "../../harness/checkers/transactions/anomalies/anomaly.ts";
 import { TRANSACTION_ANOMALIES } from "../../harness/checkers/transactions/anomalies/meanings.ts";
 import {
@@ -8,6 +7,7 @@ import {
   verdictOn,
 } from "../../harness/checkers/transactions/models.ts";
 import { type History, outcomeOf } from "../../harness/core/history/history.ts";
+import type { Checker } from "../../harness/core/verdicts/checker.ts";
 import {
   type ClaimedModel,
   TRANSACTION_MODELS,

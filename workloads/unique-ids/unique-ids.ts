@@ -1,5 +1,5 @@
+import { uniqueIds as checker } from "../../harness/checkers/collections/unique-ids.ts";
 import { defineWorkload } from "../define-workload.ts";
-import { uniqueIds as checker } from "./checker.ts";
 
 export const uniqueIds = defineWorkload({
   name: "unique-ids",

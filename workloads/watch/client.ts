@@ -1,9 +1,9 @@
+import { changesSchema } from "../../harness/checkers/watch/watch-result.ts";
 import type { Client } from "../../harness/client/client.ts";
 import { type Exchange, errorIn, leaderClient } from "../../harness/client/exchange.ts";
 import type { LeaderSeekerOptions } from "../../harness/client/leader-seeker.ts";
 import { UsageError } from "../../harness/core/errors.ts";
 import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
-import { changesSchema } from "./watch-result.ts";
 
 /** The last revision that the client received, by key. */
 type Known = Map<string, number>;

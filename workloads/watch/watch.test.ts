@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { BUDGET } from "../../harness/checkers/testing/histories.ts";
+import { watchChecker } from "../../harness/checkers/watch/checker.ts";
 import { History } from "../../harness/core/history/history.ts";
 import { runOnFakeNodes, verdictOn } from "../testing/fake-nodes.ts";
-import { watchChecker } from "./checker.ts";
 import { watch } from "./watch.ts";
 
 /** Three fake nodes that share a change log, with an optional bug. */

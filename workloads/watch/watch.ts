@@ -1,3 +1,5 @@
+import { watchChecker } from "../../harness/checkers/watch/checker.ts";
+import { watchResultIn } from "../../harness/checkers/watch/watch-result.ts";
 import { random, type Seed } from "../../harness/core/random.ts";
 import { objectModelsIn } from "../../harness/core/verdicts/consistency.ts";
 import {
@@ -10,9 +12,7 @@ import {
 import { settled } from "../final-reads/settled-reads.ts";
 import { untilEmpty } from "../final-reads/until-empty.ts";
 import type { Workload } from "../workload.ts";
-import { watchChecker } from "./checker.ts";
 import { openWatchClient } from "./client.ts";
-import { watchResultIn } from "./watch-result.ts";
 
 export const watch: Workload = {
   name: "watch",

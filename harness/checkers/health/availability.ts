@@ -5,10 +5,10 @@ import { harnessNotes, notedLines } from "../../core/history/notes.ts";
 import { linesByType, operationTypeAt } from "../../core/history/operation-types.ts";
 import { NS_PER_MS, NS_PER_S, type TimeNs } from "../../core/ids.ts";
 import type { JsonObject } from "../../core/values/json.ts";
+import type { Checker } from "../../core/verdicts/checker.ts";
 import { type DraftResult, renderResult } from "../../core/verdicts/render.ts";
 import { opRef, text } from "../../core/verdicts/text.ts";
 import type { CheckerResult } from "../../core/verdicts/verdict.ts";
-import type { Checker } from "../checker.ts";
 import type { NamedChecker } from "../named-checker.ts";
 import {
   downtimesOf,

@@ -3,7 +3,7 @@ import type { History } from "../../core/history/history.ts";
 import { harnessNotes } from "../../core/history/notes.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import { BLOCKING_CHECKER, type BlockedSpan, type Blocking } from "../../core/verdicts/blocking.ts";
-import type { Checker } from "../checker.ts";
+import type { Checker } from "../../core/verdicts/checker.ts";
 
 const MAX_REPORTED = 50;
 

@@ -2,9 +2,9 @@ import type { History } from "../../core/history/history.ts";
 import { errorName } from "../../core/history/op.ts";
 import { canonicalJson, type Json, type JsonObject } from "../../core/values/json.ts";
 import { plural } from "../../core/values/plural.ts";
+import type { Checker } from "../../core/verdicts/checker.ts";
 import { renderText } from "../../core/verdicts/render.ts";
 import { opRef, text } from "../../core/verdicts/text.ts";
-import type { Checker } from "../checker.ts";
 import type { NamedChecker } from "../named-checker.ts";
 
 export const EXCEPTIONS: NamedChecker = {

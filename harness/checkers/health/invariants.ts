@@ -1,5 +1,5 @@
 import { notedLines } from "../../core/history/notes.ts";
-import type { Checker } from "../checker.ts";
+import type { Checker } from "../../core/verdicts/checker.ts";
 
 /**
  * Reports the first invariant violation that was observed in the nodes' internal state during the run.

@@ -3,10 +3,10 @@ import { ADMINISTRATIVE_FAULTS, faultRecords } from "../../core/faults/faults.ts
 import type { History } from "../../core/history/history.ts";
 import { type HarnessNote, harnessNotes, notedLines } from "../../core/history/notes.ts";
 import type { Op } from "../../core/history/op.ts";
+import type { Checker } from "../../core/verdicts/checker.ts";
 import { withoutValues } from "../../core/verdicts/failure-groups.ts";
 import type { NotTested } from "../../core/verdicts/not-tested.ts";
 import type { Finding } from "../../core/verdicts/verdict.ts";
-import type { Checker } from "../checker.ts";
 import { environmentErrorIn } from "./log-signatures.ts";
 
 export interface LogsOptions {

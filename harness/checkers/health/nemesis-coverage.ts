@@ -10,8 +10,8 @@ import {
 } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
 import type { JsonObject } from "../../core/values/json.ts";
+import type { Checker } from "../../core/verdicts/checker.ts";
 import type { FaultCounts } from "../../core/verdicts/verdict-document.ts";
-import type { Checker } from "../checker.ts";
 import { failedInjections, incompleteFaults, unfiredTriggers, whyUntested } from "./fault-gaps.ts";
 import { type Leadership, missingFailover } from "./missing-failover.ts";
 import { type FaultEvent, faultEvents } from "./nemesis-coverage-events.ts";

@@ -1,7 +1,7 @@
 import { type HarnessNote, notedLines } from "../../core/history/notes.ts";
 import type { JsonObject } from "../../core/values/json.ts";
+import type { Checker } from "../../core/verdicts/checker.ts";
 import type { Finding } from "../../core/verdicts/verdict.ts";
-import type { Checker } from "../checker.ts";
 import { crashGroup } from "./crash-group.ts";
 
 export interface NodeIncidentsOptions {

@@ -5,7 +5,7 @@ import type { History } from "../../core/history/history.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { JsonObject } from "../../core/values/json.ts";
 import { nthSmallest } from "../../core/values/statistics.ts";
-import type { Checker } from "../checker.ts";
+import type { Checker } from "../../core/verdicts/checker.ts";
 import { type BlockedLinks, sidesOf } from "./sides.ts";
 
 export interface PartitionSidesOptions {

@@ -1,6 +1,6 @@
 import { beforeFinalReads } from "../../core/history/final-phase.ts";
 import { plural } from "../../core/values/plural.ts";
-import type { Checker } from "../checker.ts";
+import type { Checker } from "../../core/verdicts/checker.ts";
 import { countOutcomes } from "./stats.ts";
 
 /**

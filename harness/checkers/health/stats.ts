@@ -1,6 +1,6 @@
 import type { History } from "../../core/history/history.ts";
+import type { Checker } from "../../core/verdicts/checker.ts";
 import type { OutcomeCounts, VerdictDocument } from "../../core/verdicts/verdict-document.ts";
-import type { Checker } from "../checker.ts";
 import type { NamedChecker } from "../named-checker.ts";
 import { unsupportedKinds } from "./unsupported.ts";
 import { usualError } from "./usual-error.ts";

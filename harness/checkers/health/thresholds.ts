@@ -5,8 +5,8 @@ import type { History, Operation } from "../../core/history/history.ts";
 import { operationTypeAt } from "../../core/history/operation-types.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import type { ThresholdName, Thresholds } from "../../core/plans/thresholds.ts";
+import type { Checker } from "../../core/verdicts/checker.ts";
 import type { Finding } from "../../core/verdicts/verdict.ts";
-import type { Checker } from "../checker.ts";
 import { worstOutage } from "./availability-outage.ts";
 import { recoveries } from "./availability-recovery.ts";
 

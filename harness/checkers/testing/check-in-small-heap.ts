@@ -5,8 +5,8 @@ import { collectGarbage, HeapShortage } from "../../core/heap.ts";
 import type { History } from "../../core/history/history.ts";
 import type { CheckerResult } from "../../core/verdicts/verdict.ts";
 import { readHistory } from "../../history/reading/read-history.ts";
-import type { HistoryOptions } from "../../run/check/check-options.ts";
-import { selectCheckers } from "../../run/check/selected-checkers.ts";
+import type { HistoryOptions } from "../file/check-options.ts";
+import { selectCheckers } from "../file/selected-checkers.ts";
 
 interface Job {
   readonly file: string;

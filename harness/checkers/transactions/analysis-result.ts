@@ -1,8 +1,8 @@
 import type { JsonObject } from "../../core/values/json.ts";
+import type { CheckBudget } from "../../core/verdicts/checker.ts";
 import { TRANSACTION_MODELS, type TransactionModel } from "../../core/verdicts/consistency.ts";
 import { proofDetails } from "../../core/verdicts/transaction-proof.ts";
 import type { CheckerResult } from "../../core/verdicts/verdict.ts";
-import type { CheckBudget } from "../checker.ts";
 import { TIMED_OUT } from "../limits.ts";
 import type { Analysis } from "./analysis.ts";
 import { type AnomalyName, PLAIN_ANOMALIES } from "./anomalies/anomaly.ts";

@@ -1,8 +1,8 @@
 import { History, outcomeOf } from "../../core/history/history.ts";
 import { canonicalJson, type JsonObject } from "../../core/values/json.ts";
+import type { Checker } from "../../core/verdicts/checker.ts";
 import { TRANSACTION_MODELS } from "../../core/verdicts/consistency.ts";
 import { type CheckerResult, type Validity, worst } from "../../core/verdicts/verdict.ts";
-import type { Checker } from "../checker.ts";
 import { checkWithinLimits, Deadline, TIMED_OUT } from "../limits.ts";
 import { verdictOn } from "./models.ts";
 

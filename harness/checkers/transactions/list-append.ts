@@ -1,7 +1,7 @@
+import type { Checker } from "../../core/verdicts/checker.ts";
 import type { TransactionModel } from "../../core/verdicts/consistency.ts";
 import { renderText } from "../../core/verdicts/render.ts";
 import { opRefs, text } from "../../core/verdicts/text.ts";
-import type { Checker } from "../checker.ts";
 import type { NamedChecker } from "../named-checker.ts";
 import { resultOf } from "./analysis-result.ts";
 import { analyzeListAppend } from "./analyze-list-append.ts";

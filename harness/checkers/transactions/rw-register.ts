@@ -1,6 +1,6 @@
 import type { Json } from "../../core/values/json.ts";
+import type { Checker } from "../../core/verdicts/checker.ts";
 import type { TransactionModel } from "../../core/verdicts/consistency.ts";
-import type { Checker } from "../checker.ts";
 import type { NamedChecker } from "../named-checker.ts";
 import { resultOf } from "./analysis-result.ts";
 import { analyzeRegisters, type RegisterAnalysis } from "./analyze-registers.ts";

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import type { HistoryOptions } from "../../checkers/file/check-options.ts";
 import { UsageError } from "../../core/errors.ts";
 import { MOST } from "../../core/plans/limits.ts";
 import type { Json } from "../../core/values/json.ts";
@@ -16,7 +17,6 @@ import {
 } from "../../options/kinds.ts";
 import { inGroup, option, toggle, type ValuesOf } from "../../options/option.ts";
 import { JSON_FLAG } from "../../options/run-options.ts";
-import type { HistoryOptions } from "../../run/check/check-options.ts";
 
 const FORMAT_NAMES: readonly string[] = FORMATS.map(({ name }) => name);
 

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { check as checkInLibrary } from "../../api/check.ts";
+import { surveyFile } from "../../checkers/file/survey-file.ts";
 import { PLAN } from "../../report/testing/run-fixture.ts";
-import { surveyFile } from "../../run/check/survey-file.ts";
 import { checkInProcess } from "./testing/check-in-process.ts";
 
 /** Sequential operations from JSON such as `["write", 1], ["read", null, 1]`: name, argument, result and key. */

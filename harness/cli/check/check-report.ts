@@ -1,12 +1,12 @@
+import { chosenText } from "../../checkers/file/choose-checker.ts";
+import type { HistoryReport } from "../../checkers/file/selected-checkers.ts";
 import { skippedItemText } from "../../core/history/skipped.ts";
+import { asJson } from "../../core/text/as-json.ts";
+import { countOf } from "../../core/text/numbers.ts";
 import { plural } from "../../core/values/plural.ts";
 import { type Ladder, ladderIn } from "../../core/verdicts/ladder.ts";
 import type { CheckerResult, Finding } from "../../core/verdicts/verdict.ts";
-import { asJson } from "../../report/text/as-json.ts";
 import { ladderText, strongestText } from "../../report/text/ladder.ts";
-import { countOf } from "../../report/text/numbers.ts";
-import { chosenText } from "../../run/check/choose-checker.ts";
-import type { HistoryReport } from "../../run/check/selected-checkers.ts";
 import type { Claims } from "../../run/claims.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { print, printStatus } from "../output.ts";

@@ -1,6 +1,6 @@
+import { asJson } from "../../core/text/as-json.ts";
 import { plural } from "../../core/values/plural.ts";
 import { flagsOf } from "../../options/parse-options.ts";
-import { asJson } from "../../report/text/as-json.ts";
 import { BISECT_FLAGS } from "../../suite/bisect/bisect-flags.ts";
 import { type Bisected, bisectJob } from "../../suite/bisect/bisect-run.ts";
 import type { Command } from "../command.ts";

@@ -1,12 +1,12 @@
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { findNamed } from "../../core/find-named.ts";
+import { asJson } from "../../core/text/as-json.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import { openRuns } from "../../hunt/run-case.ts";
 import { text } from "../../options/kinds.ts";
 import { inGroup, option, toggle } from "../../options/option.ts";
 import { flagsOf } from "../../options/parse-options.ts";
 import { JSON_FLAG, LOGS, RUN_FLAGS } from "../../options/run-options.ts";
-import { asJson } from "../../report/text/as-json.ts";
 import { firstSeed } from "../../run/plan/plan.ts";
 import { RUN_DEFAULTS } from "../../run/plan/run-defaults.ts";
 import type { RunFlags } from "../../run/plan/run-request.ts";

@@ -1,8 +1,8 @@
+import { checkHistory, checkInput, historyFileAt } from "../../checkers/file/check-history.ts";
+import { selectsCheckers } from "../../checkers/file/check-options.ts";
 import { skippedItemText } from "../../core/history/skipped.ts";
+import { asJson } from "../../core/text/as-json.ts";
 import { flagsOf } from "../../options/parse-options.ts";
-import { asJson } from "../../report/text/as-json.ts";
-import { checkHistory, checkInput, historyFileAt } from "../../run/check/check-history.ts";
-import { selectsCheckers } from "../../run/check/check-options.ts";
 import { isRunFolder } from "../../run/folder/run-folder.ts";
 import { CHECK_FLAGS, type CheckFlags, optionsIn } from "../check/check-flags.ts";
 import { printReport } from "../check/check-report.ts";

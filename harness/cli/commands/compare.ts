@@ -1,6 +1,7 @@
 import { BUILT_IN, CATALOGUE } from "../../../systems-under-test/registry.ts";
 import { UsageError } from "../../core/errors.ts";
 import { findNamed } from "../../core/find-named.ts";
+import { asJson } from "../../core/text/as-json.ts";
 import {
   type Candidate,
   candidatesOf,
@@ -12,7 +13,6 @@ import { integer } from "../../options/kinds.ts";
 import { option } from "../../options/option.ts";
 import { flagsOf } from "../../options/parse-options.ts";
 import { JSON_FLAG } from "../../options/run-options.ts";
-import { asJson } from "../../report/text/as-json.ts";
 import type { Command } from "../command.ts";
 import { declareFlags } from "../flags.ts";
 import { print, printStatus } from "../output.ts";

@@ -1,6 +1,6 @@
+import { asJson } from "../../core/text/as-json.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import type { Json } from "../../core/values/json.ts";
-import { asJson } from "../../report/text/as-json.ts";
-import { oneLine } from "../../report/text/visible.ts";
 import type { Command } from "../command.ts";
 import { type Difference, diffRuns } from "../diff/diff-runs.ts";
 import { print } from "../output.ts";

@@ -1,5 +1,5 @@
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
-import { asJson } from "../../report/text/as-json.ts";
+import { asJson } from "../../core/text/as-json.ts";
 import { examine } from "../../setup/doctor/examine.ts";
 import { asText } from "../../setup/doctor/finding.ts";
 import type { Command } from "../command.ts";

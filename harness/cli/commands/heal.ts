@@ -1,11 +1,11 @@
-import { connectDaemon } from "../../cluster/docker/daemon.ts";
-import { removeImages } from "../../cluster/docker/images/images.ts";
-import { type HealReport, healDaemon } from "../../cluster/docker/sweep.ts";
-import { healNamespaces, healPods } from "../../cluster/kubernetes/heal.ts";
-import { connectKubectl } from "../../cluster/kubernetes/kubectl.ts";
 import { UsageError } from "../../core/errors.ts";
+import { asJson } from "../../core/text/as-json.ts";
 import { plural } from "../../core/values/plural.ts";
-import { asJson } from "../../report/text/as-json.ts";
+import { connectDaemon } from "../../drivers/docker/daemon.ts";
+import { removeImages } from "../../drivers/docker/images/images.ts";
+import { type HealReport, healDaemon } from "../../drivers/docker/sweep.ts";
+import { healNamespaces, healPods } from "../../drivers/kubernetes/heal.ts";
+import { connectKubectl } from "../../drivers/kubernetes/kubectl.ts";
 import type { Command } from "../command.ts";
 import { print } from "../output.ts";
 

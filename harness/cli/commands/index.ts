@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { writeWhole } from "../../history/files.ts";
+import { writeWhole } from "../../core/files/files.ts";
+import { asJson } from "../../core/text/as-json.ts";
+import { countOf } from "../../core/text/numbers.ts";
 import { renderRunsPage } from "../../report/runs/runs-page.tsx";
-import { asJson } from "../../report/text/as-json.ts";
-import { countOf } from "../../report/text/numbers.ts";
 import { listRuns } from "../../run/folder/list-runs.ts";
 import type { Command } from "../command.ts";
 import { print, printStatus } from "../output.ts";

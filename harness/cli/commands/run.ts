@@ -1,11 +1,11 @@
 import type { Argv } from "yargs";
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { asJson } from "../../core/text/as-json.ts";
+import type { Driver } from "../../drivers/driver.ts";
+import type { KubernetesDriver } from "../../drivers/kubernetes/kubernetes-driver.ts";
 import { openRuns } from "../../hunt/run-case.ts";
 import { RUN_FLAGS } from "../../options/run-options.ts";
-import { asJson } from "../../report/text/as-json.ts";
-import type { Driver } from "../../run/drivers/driver.ts";
-import type { KubernetesDriver } from "../../run/drivers/kubernetes.ts";
 import { firstSeed } from "../../run/plan/plan.ts";
 import type { RunFlags } from "../../run/plan/run-request.ts";
 import { findSystem } from "../../system/find-system.ts";

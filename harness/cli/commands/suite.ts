@@ -1,6 +1,6 @@
 import type { CommandModule } from "yargs";
+import { asJson } from "../../core/text/as-json.ts";
 import { flagsOf } from "../../options/parse-options.ts";
-import { asJson } from "../../report/text/as-json.ts";
 import type { Command } from "../command.ts";
 import { exitNow } from "../early-exit.ts";
 import { declareFlags } from "../flags.ts";

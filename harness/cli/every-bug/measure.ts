@@ -1,14 +1,14 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
+import { asJson } from "../../core/text/as-json.ts";
 import { plural } from "../../core/values/plural.ts";
+import type { Driver } from "../../drivers/driver.ts";
 import { untilQuiet } from "../../hunt/detection/quiet-machine.ts";
 import { ratesOf } from "../../hunt/detection/rates.ts";
 import { detectionTable } from "../../hunt/detection/table.ts";
 import { type TrialTask, trialQueue } from "../../hunt/detection/trial-queue.ts";
 import { appendTrial, readTrials, type Trial, trialsFileIn } from "../../hunt/detection/trials.ts";
 import { packageVersion } from "../../node/compiled-entry.ts";
-import { asJson } from "../../report/text/as-json.ts";
-import type { Driver } from "../../run/drivers/driver.ts";
 import type { RunFlags } from "../../run/plan/run-request.ts";
 import type { System } from "../../system/system.ts";
 import type { ExitCode } from "../exit-code.ts";

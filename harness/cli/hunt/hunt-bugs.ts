@@ -1,7 +1,7 @@
+import { asJson } from "../../core/text/as-json.ts";
 import { plural } from "../../core/values/plural.ts";
 import type { HuntResult } from "../../hunt/hunt.ts";
 import type { SavedViolation } from "../../hunt/hunt-report.ts";
-import { asJson } from "../../report/text/as-json.ts";
 
 /** The result of one hunt. */
 interface Outcome {

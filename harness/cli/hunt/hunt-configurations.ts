@@ -1,5 +1,6 @@
 import { weakerThan } from "../../checkers/consistency/ladder/lattice.ts";
 import { modelsImpliedBy } from "../../checkers/transactions/models.ts";
+import { asJson } from "../../core/text/as-json.ts";
 import { plural } from "../../core/values/plural.ts";
 import {
   type ClaimedModel,
@@ -9,7 +10,6 @@ import {
 import type { Validity } from "../../core/verdicts/verdict.ts";
 import type { Find } from "../../hunt/hunt.ts";
 import type { ModelCount, Tally } from "../../hunt/tally.ts";
-import { asJson } from "../../report/text/as-json.ts";
 import type { Configuration } from "../../system/system.ts";
 
 /** The results of many seeds of one configuration. */

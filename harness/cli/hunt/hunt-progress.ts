@@ -1,9 +1,9 @@
 import { NS_PER_S } from "../../core/ids.ts";
+import { countOf, countText } from "../../core/text/numbers.ts";
+import { harmless } from "../../core/text/visible.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import type { ShrinkProgress } from "../../hunt/shrink/shrink.ts";
 import type { Tally } from "../../hunt/tally.ts";
-import { countOf, countText } from "../../report/text/numbers.ts";
-import { harmless } from "../../report/text/visible.ts";
 
 const TICK_MS = 1_000;
 /** In a log, each pause between two lines is three times as long as the last, so that progress does not bury the result. */

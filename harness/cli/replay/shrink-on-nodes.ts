@@ -3,6 +3,9 @@ import { UsageError } from "../../core/errors.ts";
 import { type FaultWindow, faultWindows } from "../../core/faults/faults.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { asJson } from "../../core/text/as-json.ts";
+import { countOf } from "../../core/text/numbers.ts";
+import type { Driver } from "../../drivers/driver.ts";
 import {
   faultsIn,
   longestHealMs,
@@ -18,9 +21,6 @@ import type { Subject } from "../../hunt/subject.ts";
 import type { RunData } from "../../report/run-data.ts";
 import { storyOf } from "../../report/story/story.ts";
 import { storyLines } from "../../report/story/story-lines.ts";
-import { asJson } from "../../report/text/as-json.ts";
-import { countOf } from "../../report/text/numbers.ts";
-import type { Driver } from "../../run/drivers/driver.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { listenForInterrupts } from "../interrupts.ts";
 import { print, printStatus } from "../output.ts";

@@ -2,10 +2,10 @@ import { existsSync } from "node:fs";
 import { relative } from "node:path";
 import { History } from "../../core/history/history.ts";
 import { harnessNotes } from "../../core/history/notes.ts";
+import { momentText } from "../../core/text/numbers.ts";
 import { readHistoryFile } from "../../history/history-file.ts";
 import { renderHtmlReport } from "../../report/html-report.tsx";
 import type { UncheckedState } from "../../report/run-data.ts";
-import { momentText } from "../../report/text/numbers.ts";
 import { uncheckedVerdict } from "../../run/analyze.ts";
 import { listRunsAt } from "../../run/folder/list-runs.ts";
 import {

@@ -1,5 +1,5 @@
 import { afterAll, test } from "vitest";
-import { dockerForTests } from "../../cluster/docker/testing/docker-for-tests.ts";
+import { dockerForTests } from "../../drivers/docker/testing/docker-for-tests.ts";
 import { expectDurable, files } from "./testing/durable-service.ts";
 import { ownProject, withServiceImage } from "./testing/own-project.ts";
 

@@ -1,5 +1,5 @@
 import { test } from "vitest";
-import { dockerForTests } from "../../cluster/docker/testing/docker-for-tests.ts";
+import { dockerForTests } from "../../drivers/docker/testing/docker-for-tests.ts";
 import { withServiceImage } from "./testing/own-project.ts";
 import {
   expectStaleRead,

@@ -1,7 +1,7 @@
 import { cpSync, existsSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { UsageError } from "../../core/errors.ts";
-import { makeFolder } from "../../history/files.ts";
+import { makeFolder } from "../../core/files/files.ts";
 import { concludeSuite } from "../../suite/conclude-suite.ts";
 import { appendToResultsLog, readResultsLog } from "../../suite/results-log.ts";
 import { SuiteFolder } from "../../suite/suite-folder.ts";

@@ -1,11 +1,11 @@
 import { existsSync, statSync } from "node:fs";
 import { withStoredKeys } from "../../api/compat/old-suite-keys.ts";
 import { assertNever } from "../../core/assert.ts";
+import { appendTo } from "../../core/files/files.ts";
+import { asJson } from "../../core/text/as-json.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { plural } from "../../core/values/plural.ts";
-import { appendTo } from "../../history/files.ts";
-import { asJson } from "../../report/text/as-json.ts";
-import { prepareDaemon } from "../../run/drivers/docker.ts";
+import { prepareDaemon } from "../../drivers/docker/docker-driver.ts";
 import { concludeSuite } from "../../suite/conclude-suite.ts";
 import type { SuiteRunResult } from "../../suite/evaluate-suite-run.ts";
 import type { JobRunner } from "../../suite/job-result.ts";

@@ -1,4 +1,4 @@
-import { isProgramHere } from "../local/program-in-path.ts";
+import { isProgramHere } from "./program-in-path.ts";
 import { addressOf, type Role } from "./server.ts";
 
 /** Returns the server's program if it is missing. Null if it is installed, or the server lists no packages. */

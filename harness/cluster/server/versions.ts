@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { UsageError } from "../../core/errors.ts";
-import { isProgramHere } from "../local/program-in-path.ts";
+import { isProgramHere } from "./program-in-path.ts";
 import { settingsOf } from "./roles.ts";
 import type { Role, ServerNode } from "./server.ts";
 

@@ -1,16 +1,16 @@
 import { register } from "../../../workloads/register/register.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import type { Session } from "../../client/client.ts";
-import { SIM_CAPABILITIES } from "../../cluster/sim/sim-node-faults.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import type { Seed } from "../../core/random.ts";
 import type { Json } from "../../core/values/json.ts";
+import { setUpSim } from "../../drivers/sim-driver.ts";
 import { caseOf } from "../../run/case.ts";
-import { setUpSim } from "../../run/drivers/sim.ts";
 import { runOnCluster } from "../../run/execute.ts";
 import { planOf } from "../../run/plan/plan.ts";
 import { runFlagsOf } from "../../run/plan/run-request.ts";
+import { SIM_CAPABILITIES } from "../../simulator/cluster/sim-node-faults.ts";
 import type { BuiltIn, Settings } from "../../system/system.ts";
 import {
   CALL_TIMEOUT_MS,

@@ -3,8 +3,8 @@ import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { twoPhaseCommit } from "../../../systems-under-test/transactions/two-phase-commit/system.ts";
 import { parseMeasureFlags } from "../../cli/every-bug/measure-flags.ts";
 import { parseRunFlags } from "../../cli/run-flags.ts";
-import { SIM_CAPABILITIES } from "../../cluster/sim/sim-node-faults.ts";
 import { RUN_DEFAULTS } from "../../run/plan/run-defaults.ts";
+import { SIM_CAPABILITIES } from "../../simulator/cluster/sim-node-faults.ts";
 import { builtInOrGiven } from "../../system/find-system.ts";
 import { trialQueue } from "./trial-queue.ts";
 

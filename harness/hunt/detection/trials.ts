@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { z } from "zod";
 import { FAULT_NAMES } from "../../core/faults/faults.ts";
+import { appendLine, type LineFormat, readLines } from "../../core/files/json-lines.ts";
 import type { Plan } from "../../core/plans/plan.ts";
-import { appendLine, type LineFormat, readLines } from "../../history/json-lines.ts";
 
 /** `found` means that clients saw a violation. `missed` means that the run was valid. */
 const OUTCOMES = ["found", "missed", "unknown"] as const;

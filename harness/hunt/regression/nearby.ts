@@ -1,7 +1,7 @@
 import type { Schedule, ScheduledFault } from "../../core/faults/schedule.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { random } from "../../core/random.ts";
-import { traitsOf } from "../../run/drivers/node-traits.ts";
+import { traitsOf } from "../../system/node-traits.ts";
 import { mapTimes } from "../outages.ts";
 import { otherNoise } from "../shrink/search.ts";
 import { simulate } from "../simulate.ts";

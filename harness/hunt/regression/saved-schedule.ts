@@ -3,8 +3,8 @@ import type { ScheduledFault, ScheduledOperation } from "../../core/faults/sched
 import { planSchema } from "../../core/plans/plan.ts";
 import { groupName, isListedAs } from "../../core/verdicts/failure-groups.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
+import { simCapabilities } from "../../drivers/sim-driver.ts";
 import type { Given } from "../../options/parse-options.ts";
-import { simCapabilities } from "../../run/drivers/sim.ts";
 import { normalizePlan } from "../../run/normalize-schedule.ts";
 import { planOf } from "../../run/plan/plan.ts";
 import { runFlagsOf } from "../../run/plan/run-request.ts";

@@ -1,6 +1,6 @@
 import type { Capabilities } from "../../cluster/cluster.ts";
 import type { Plan } from "../../core/plans/plan.ts";
-import { plannedEngines } from "../../run/drivers/sim-engines.ts";
+import { plannedEngines } from "../../simulator/engines.ts";
 import type { System } from "../../system/system.ts";
 import type { Recording } from "./recording.ts";
 import { scheduleOf } from "./schedule-of.ts";

@@ -1,8 +1,8 @@
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { lineOf } from "../../core/history/op.ts";
+import { durationText } from "../../core/text/numbers.ts";
 import { partitionPoint } from "../../core/values/binary-search.ts";
 import { OUTCOME_NAMES } from "../page/operation-table.ts";
-import { durationText } from "../text/numbers.ts";
 import { select } from "./actions.ts";
 import { matches } from "./search.ts";
 import { type Store, useViewState } from "./store.ts";

@@ -1,6 +1,6 @@
 import type { Ref } from "preact";
 import { useMemo } from "preact/hooks";
-import { countOf, countText, durationText } from "../text/numbers.ts";
+import { countOf, countText, durationText } from "../../core/text/numbers.ts";
 import { nextFault, pan, showAll, showFinding, stepMatch, zoom } from "./actions.ts";
 import { matches } from "./search.ts";
 import { type Store, useViewState } from "./store.ts";

@@ -1,6 +1,6 @@
 import type { Trace, TraceEvent } from "../../core/history/trace.ts";
-import { countOf } from "../text/numbers.ts";
-import { oneLine } from "../text/visible.ts";
+import { countOf } from "../../core/text/numbers.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import { type CausalFrame, causalFrame } from "./causal-frame.ts";
 import { ClientLane } from "./client-lane.tsx";
 import { eventsById, eventText, exactSeconds } from "./event-text.ts";

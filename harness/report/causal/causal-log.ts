@@ -1,5 +1,5 @@
 import type { Trace, TraceEvent } from "../../core/history/trace.ts";
-import { oneLine } from "../text/visible.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import { EVENT_KEYWORDS, eventsById, eventText, exactSeconds } from "./event-text.ts";
 import { type LaneState, stateAfter, UNKNOWN_STATE } from "./lane-states.ts";
 

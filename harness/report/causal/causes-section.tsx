@@ -1,7 +1,7 @@
 import type { Trace } from "../../core/history/trace.ts";
+import { countOf } from "../../core/text/numbers.ts";
 import { Notes, Section } from "../html/parts.tsx";
 import type { RunData } from "../run-data.ts";
-import { countOf } from "../text/numbers.ts";
 import { CausalDrawing } from "./causal-drawing.tsx";
 import { renderCausalLog } from "./causal-log.ts";
 import { causalSlice } from "./causal-slice.ts";

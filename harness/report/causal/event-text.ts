@@ -1,7 +1,7 @@
 import { assertNever } from "../../core/assert.ts";
 import type { Trace, TraceEvent } from "../../core/history/trace.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import { callText, resultText } from "../text/operations.ts";
-import { oneLine } from "../text/visible.ts";
 
 const NAME_CHARS = 40;
 const DETAIL_CHARS = 200;

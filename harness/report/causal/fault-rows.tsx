@@ -1,6 +1,6 @@
 import type { Trace, TraceEvent } from "../../core/history/trace.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import { fitting } from "../html/svg/time-frame.tsx";
-import { oneLine } from "../text/visible.ts";
 import type { CausalFrame } from "./causal-frame.ts";
 
 type Fault = Extract<TraceEvent, { kind: "fault" }>;

@@ -1,4 +1,4 @@
-import { oneLine } from "../text/visible.ts";
+import { oneLine } from "../../core/text/visible.ts";
 
 const MAX_NAMES = 40;
 

@@ -1,5 +1,5 @@
+import { oneLine } from "../../core/text/visible.ts";
 import { plainNameOf } from "../../core/verdicts/anomaly-names.ts";
-import { oneLine } from "../text/visible.ts";
 import type { ReportFinding } from "./report-findings.ts";
 
 /** An anomaly's common name, formal name and definition. */

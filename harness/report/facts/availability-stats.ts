@@ -1,8 +1,8 @@
 import { z } from "zod";
+import { shareText } from "../../core/text/numbers.ts";
 import type { Json } from "../../core/values/json.ts";
 import type { OutcomeCounts, VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import { figureText } from "../text/labels.ts";
-import { shareText } from "../text/numbers.ts";
 
 /** The availability statistics that summaries show, in display order. */
 const HEADLINE_FIGURES = ["longestOutageMs", "recoveryMedianMs", "recoveryMaxMs"];

@@ -1,5 +1,5 @@
+import { oneLine } from "../../core/text/visible.ts";
 import type { RunData } from "../run-data.ts";
-import { oneLine } from "../text/visible.ts";
 
 /** Far beyond what a shell is given in practice. */
 const COMMAND_CHARS = 8_000;

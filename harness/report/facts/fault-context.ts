@@ -3,9 +3,9 @@ import type { FaultWindow } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
 import { positionText } from "../../core/history/op.ts";
 import type { TimeNs } from "../../core/ids.ts";
+import { durationText, momentText } from "../../core/text/numbers.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import type { Blame } from "../../core/verdicts/verdict.ts";
-import { durationText, momentText } from "../text/numbers.ts";
-import { oneLine } from "../text/visible.ts";
 
 const MAX_BLAMED = 3;
 

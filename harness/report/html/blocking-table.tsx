@@ -1,8 +1,8 @@
 import { NS_PER_MS } from "../../core/ids.ts";
+import { durationText, momentText } from "../../core/text/numbers.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import type { Blocking } from "../../core/verdicts/blocking.ts";
 import { blockingText, waitText } from "../text/blocking.ts";
-import { durationText, momentText } from "../text/numbers.ts";
-import { oneLine } from "../text/visible.ts";
 import { Notes } from "./parts.tsx";
 import { NumberCell, Table } from "./table.tsx";
 

@@ -1,11 +1,11 @@
 import { partitionSidesIn } from "../../core/faults/partition-sides.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import { blockingIn } from "../../core/verdicts/blocking.ts";
 import { LADDER_CHECKER, type Ladder, ladderIn } from "../../core/verdicts/ladder.ts";
 import { SHARD_LOAD_CHECKER, shardLoadIn } from "../../core/verdicts/shard-load.ts";
 import type { CheckerResult } from "../../core/verdicts/verdict.ts";
 import { ladderOfRun } from "../facts/run-ladder.ts";
 import type { RunData } from "../run-data.ts";
-import { oneLine } from "../text/visible.ts";
 import { BlockingTable } from "./blocking-table.tsx";
 import { Figures } from "./figures.tsx";
 import { LadderTable } from "./ladder-table.tsx";

@@ -1,9 +1,9 @@
 import type { FaultWindow } from "../../core/faults/faults.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
+import { countOf } from "../../core/text/numbers.ts";
 import type { Placement } from "../../core/verdicts/verdict.ts";
 import { letterOf } from "../text/letters.ts";
-import { countOf } from "../text/numbers.ts";
 import { callText, resultText, whereText } from "../text/operations.ts";
 import { PlacementDrawing } from "./placement-drawing.tsx";
 import { OperationBar } from "./svg/operation-bar.tsx";

@@ -1,14 +1,14 @@
 import type { FaultWindow } from "../../core/faults/faults.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { lineOf } from "../../core/history/op.ts";
+import { countOf, durationText, momentText } from "../../core/text/numbers.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import { plainText } from "../../core/verdicts/render.ts";
 import { anomalyLabelOf } from "../facts/anomaly-label.ts";
 import type { ReportFinding } from "../facts/report-findings.ts";
 import { lettered } from "../text/lettered.ts";
 import { letterOf } from "../text/letters.ts";
-import { countOf, durationText, momentText } from "../text/numbers.ts";
 import { callText, nameText, nodeOf, resultText } from "../text/operations.ts";
-import { oneLine } from "../text/visible.ts";
 import { CounterexampleDrawing } from "./counterexample-drawing.tsx";
 import { CycleDrawing } from "./cycle-drawing.tsx";
 import { LongText, Notes, Section } from "./parts.tsx";

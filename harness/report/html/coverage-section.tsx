@@ -1,3 +1,5 @@
+import { countText, shareText } from "../../core/text/numbers.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import {
   availabilityByType,
   availabilityFigures,
@@ -8,8 +10,6 @@ import {
 import type { FaultExposure } from "../facts/exposure.ts";
 import type { RunData } from "../run-data.ts";
 import { capitalized, figureText, labelText } from "../text/labels.ts";
-import { countText, shareText } from "../text/numbers.ts";
-import { oneLine } from "../text/visible.ts";
 import { CoverageTable, FaultTable } from "./fault-tables.tsx";
 import { Section, Tiles } from "./parts.tsx";
 import { PlantedBugs } from "./planted-bugs.tsx";

@@ -1,4 +1,5 @@
 import type { Operation } from "../../core/history/history.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import type {
   ProofEdge,
   ProofNode,
@@ -7,7 +8,6 @@ import type {
 import { letterOf } from "../text/letters.ts";
 import { microOperationsIn, microText } from "../text/micro-operations.ts";
 import { nameText, valueText } from "../text/operations.ts";
-import { oneLine } from "../text/visible.ts";
 import { type Box, boundaryPoint, ringOf, withRows } from "./cycle-ring.ts";
 
 const CHAR_WIDTH = 6.9;

@@ -1,8 +1,8 @@
+import { countOf, momentText } from "../../core/text/numbers.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import { type FaultLogEntry, faultLog } from "../facts/fault-log.ts";
 import type { RunData } from "../run-data.ts";
-import { countOf, momentText } from "../text/numbers.ts";
 import { indentedJson } from "../text/operations.ts";
-import { oneLine } from "../text/visible.ts";
 import { Notes, Section } from "./parts.tsx";
 import { NumberCell, Table } from "./table.tsx";
 

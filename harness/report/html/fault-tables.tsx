@@ -1,9 +1,9 @@
+import { countText, durationText } from "../../core/text/numbers.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import type { FaultCounts } from "../../core/verdicts/verdict-document.ts";
 import type { FaultExposure } from "../facts/exposure.ts";
 import type { RunData } from "../run-data.ts";
 import { capitalized } from "../text/labels.ts";
-import { countText, durationText } from "../text/numbers.ts";
-import { oneLine } from "../text/visible.ts";
 import { NumberCell, Table } from "./table.tsx";
 
 const COUNTS = ["planned", "installed", "verified", "healed", "skipped", "failed"] as const;

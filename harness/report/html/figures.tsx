@@ -1,7 +1,7 @@
+import { oneLine } from "../../core/text/visible.ts";
 import type { Json, JsonObject } from "../../core/values/json.ts";
 import { figureText, labelText } from "../text/labels.ts";
 import { indentedJson, valueText } from "../text/operations.ts";
-import { oneLine } from "../text/visible.ts";
 
 const JSON_CHARS = 2_000;
 const MAX_ENTRIES = 40;

@@ -1,5 +1,7 @@
 import { displayFaultName } from "../../api/compat/old-names.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
+import { durationText } from "../../core/text/numbers.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import { transactionAnomalyIn } from "../facts/anomaly-label.ts";
 import { beyondClaimText } from "../facts/beyond-claim.ts";
 import { commandsOf } from "../facts/commands.ts";
@@ -10,8 +12,6 @@ import type { ReportFinding } from "../facts/report-findings.ts";
 import { skippedOperationTexts } from "../facts/skipped-operations.ts";
 import { violatedGuarantee } from "../facts/violated-guarantee.ts";
 import type { RunData } from "../run-data.ts";
-import { durationText } from "../text/numbers.ts";
-import { oneLine } from "../text/visible.ts";
 import { Command, Headline, LongText, ValidityBadge } from "./parts.tsx";
 
 /** The reason can be shortened because the counterexample section has the full explanation. */

@@ -1,7 +1,7 @@
+import { countOf } from "../../core/text/numbers.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import type { RunData } from "../run-data.ts";
 import { figureText, labelText } from "../text/labels.ts";
-import { countOf } from "../text/numbers.ts";
-import { oneLine } from "../text/visible.ts";
 import { Notes, Section } from "./parts.tsx";
 import { Table } from "./table.tsx";
 

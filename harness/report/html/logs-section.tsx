@@ -1,7 +1,7 @@
+import { countOf } from "../../core/text/numbers.ts";
+import { oneLine, plainLines } from "../../core/text/visible.ts";
 import { nodeGroups } from "../facts/node-groups.ts";
 import type { NodeLog, RunData } from "../run-data.ts";
-import { countOf } from "../text/numbers.ts";
-import { oneLine, plainLines } from "../text/visible.ts";
 import { Notes, Section } from "./parts.tsx";
 
 const MAX_LINES = 200;

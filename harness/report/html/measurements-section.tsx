@@ -1,6 +1,6 @@
+import { oneLine } from "../../core/text/visible.ts";
 import type { Measurement } from "../../core/verdicts/verdict.ts";
 import type { RunData } from "../run-data.ts";
-import { oneLine } from "../text/visible.ts";
 import { Section } from "./parts.tsx";
 import { Table } from "./table.tsx";
 

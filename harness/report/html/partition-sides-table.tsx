@@ -1,9 +1,9 @@
 import type { PartitionSides } from "../../core/faults/partition-sides.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
+import { countOf, countText, momentText, shareText } from "../../core/text/numbers.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import type { Ladder } from "../../core/verdicts/ladder.ts";
-import { countOf, countText, momentText, shareText } from "../text/numbers.ts";
 import { partitionSidesText, unpartitionedLatencyText } from "../text/partition-sides.ts";
-import { oneLine } from "../text/visible.ts";
 import { Notes } from "./parts.tsx";
 import { NumberCell, Table } from "./table.tsx";
 

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from "preact";
+import { clip, oneLine, plainLines, splitPreview } from "../../core/text/visible.ts";
 import type { Validity } from "../../core/verdicts/verdict.ts";
 import { headlineOf } from "../facts/headline.ts";
-import { clip, oneLine, plainLines, splitPreview } from "../text/visible.ts";
 
 interface SectionProps {
   /** The section's link target. */

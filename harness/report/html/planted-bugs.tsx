@@ -1,8 +1,8 @@
 import { NS_PER_MS } from "../../core/ids.ts";
+import { countOf, durationText, shareText } from "../../core/text/numbers.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import { triedBugs } from "../facts/tried-bugs.ts";
 import type { RunData } from "../run-data.ts";
-import { countOf, durationText, shareText } from "../text/numbers.ts";
-import { oneLine } from "../text/visible.ts";
 import { NumberCell, Table } from "./table.tsx";
 
 /** Measured detection rates of planted bugs, which indicate how much a valid verdict means. */

@@ -1,7 +1,7 @@
 import { NS_PER_MS } from "../../core/ids.ts";
+import { countText, momentText } from "../../core/text/numbers.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import type { ShardLoad } from "../../core/verdicts/shard-load.ts";
-import { countText, momentText } from "../text/numbers.ts";
-import { oneLine } from "../text/visible.ts";
 import { Notes } from "./parts.tsx";
 import { NumberCell, Table } from "./table.tsx";
 

@@ -1,7 +1,7 @@
+import { oneLine } from "../../core/text/visible.ts";
 import { shellQuoted } from "../facts/commands.ts";
 import { nodeGroups } from "../facts/node-groups.ts";
 import type { RunData, SystemFacts } from "../run-data.ts";
-import { oneLine } from "../text/visible.ts";
 import { Section } from "./parts.tsx";
 import { Table } from "./table.tsx";
 

@@ -1,7 +1,7 @@
 import { faultRecords } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import type { Json } from "../../core/values/json.ts";
-import { oneLine } from "../text/visible.ts";
 import { microseconds } from "./encode-table.ts";
 import type { ClockReading } from "./page-facts.ts";
 

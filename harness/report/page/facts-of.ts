@@ -1,9 +1,9 @@
 import type { FaultWindow } from "../../core/faults/faults.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import { nodeGroups } from "../facts/node-groups.ts";
 import type { ReportFinding } from "../facts/report-findings.ts";
 import type { RunData } from "../run-data.ts";
-import { oneLine } from "../text/visible.ts";
 import { boundsChartOf } from "./bounds-chart.ts";
 import { clockReadings } from "./clock-readings.ts";
 import { microseconds } from "./encode-table.ts";

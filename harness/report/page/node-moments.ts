@@ -2,8 +2,8 @@ import { type FaultWindow, faultWindows } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
 import { notedLines } from "../../core/history/notes.ts";
 import type { Trace } from "../../core/history/trace.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import { type LaneState, stateAfter, UNKNOWN_STATE } from "../causal/lane-states.ts";
-import { oneLine } from "../text/visible.ts";
 import { microseconds } from "./encode-table.ts";
 import type { NodeMoment } from "./page-facts.ts";
 

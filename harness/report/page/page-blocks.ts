@@ -1,8 +1,8 @@
 import type { FaultWindow } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
+import { countOf, countText } from "../../core/text/numbers.ts";
 import type { ReportFinding } from "../facts/report-findings.ts";
 import type { RunData } from "../run-data.ts";
-import { countOf, countText } from "../text/numbers.ts";
 import { dataBlock } from "./data-block.ts";
 import { encodeTable, type RowRange } from "./encode-table.ts";
 import { pageFacts } from "./facts-of.ts";

@@ -1,10 +1,10 @@
 import { renderToString } from "preact-render-to-string";
+import { countOf, countText, shareText } from "../../core/text/numbers.ts";
+import { oneLine, showHidden } from "../../core/text/visible.ts";
 import type { RunEntry } from "../../core/verdicts/run-entry.ts";
 import { htmlDocument, type PageOptions } from "../html/document.ts";
 import { NumberCell, Table } from "../html/table.tsx";
 import { dataBlock } from "../page/data-block.ts";
-import { countOf, countText, shareText } from "../text/numbers.ts";
-import { oneLine, showHidden } from "../text/visible.ts";
 import { OUTCOME_SIGNS, outcomeOfRun } from "./run-outcome.ts";
 
 /** Maximum number of rows in the static table that is shown without JavaScript. */

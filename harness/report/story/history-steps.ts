@@ -4,9 +4,9 @@ import { finalPhaseIndex } from "../../core/history/final-phase.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { harnessNote } from "../../core/history/notes.ts";
 import type { Op } from "../../core/history/op.ts";
+import { durationText } from "../../core/text/numbers.ts";
 import type { ReportFinding } from "../facts/report-findings.ts";
 import type { RunData } from "../run-data.ts";
-import { durationText } from "../text/numbers.ts";
 import { callText, nodeOf, resultText } from "../text/operations.ts";
 import { NO_CODE, type Step, WEIGHTS } from "./step.ts";
 

@@ -1,5 +1,5 @@
 import type { Crash, MessageSent, Trace, TraceEvent } from "../../core/history/trace.ts";
-import { countOf, durationText } from "../text/numbers.ts";
+import { countOf, durationText } from "../../core/text/numbers.ts";
 import { NO_CODE, type Remark, type Step, WEIGHTS } from "./step.ts";
 import { siteOf, type TraceIndex } from "./trace-index.ts";
 

@@ -1,4 +1,4 @@
-import { oneLine } from "../text/visible.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import { framesText, type Remark, shortFramesText } from "./step.ts";
 import type { Story } from "./story.ts";
 

@@ -1,7 +1,7 @@
 import type { Frame } from "../../core/history/trace.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import { Notes, Section } from "../html/parts.tsx";
 import type { RunData } from "../run-data.ts";
-import { oneLine } from "../text/visible.ts";
 import { framesText, type Remark, type Step } from "./step.ts";
 import type { Story } from "./story.ts";
 import { secondsText } from "./story-lines.ts";

@@ -1,6 +1,6 @@
 import type { Trace, TraceEvent } from "../../core/history/trace.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import { eventText, exactSeconds } from "../causal/event-text.ts";
-import { oneLine } from "../text/visible.ts";
 import { localText, messageText } from "./program-steps.ts";
 import { framesText } from "./step.ts";
 import { TraceIndex } from "./trace-index.ts";

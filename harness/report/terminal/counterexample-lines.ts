@@ -1,8 +1,8 @@
 import { positionText } from "../../core/history/op.ts";
+import { countOf, momentText } from "../../core/text/numbers.ts";
 import type { TransactionProof } from "../../core/verdicts/transaction-proof.ts";
 import type { ReportFinding } from "../facts/report-findings.ts";
 import type { RunData } from "../run-data.ts";
-import { countOf, momentText } from "../text/numbers.ts";
 import { callText, resultText, whereText } from "../text/operations.ts";
 import type { Line } from "../text/terminal-line.ts";
 

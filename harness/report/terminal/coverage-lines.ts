@@ -1,5 +1,7 @@
 import { displayFaultName } from "../../api/compat/old-names.ts";
 import { faultWindows } from "../../core/faults/faults.ts";
+import { countOf, countText, shareText } from "../../core/text/numbers.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import { BLOCKING_CHECKER, blockingIn } from "../../core/verdicts/blocking.ts";
 import {
   availabilityByType,
@@ -14,9 +16,7 @@ import { triedBugs } from "../facts/tried-bugs.ts";
 import type { RunData } from "../run-data.ts";
 import { blockingText } from "../text/blocking.ts";
 import { figureText, labelText } from "../text/labels.ts";
-import { countOf, countText, shareText } from "../text/numbers.ts";
 import type { Line } from "../text/terminal-line.ts";
-import { oneLine } from "../text/visible.ts";
 
 const MAX_FAULTS = 4;
 

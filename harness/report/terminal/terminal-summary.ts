@@ -1,9 +1,9 @@
+import { countText } from "../../core/text/numbers.ts";
 import { commandsOf } from "../facts/commands.ts";
 import { type ReportFinding, reportFindingsOf } from "../facts/report-findings.ts";
 import type { RunData } from "../run-data.ts";
 import { storyOf } from "../story/story.ts";
 import { storyLines } from "../story/story-lines.ts";
-import { countText } from "../text/numbers.ts";
 import { type Line, type LineOptions, renderLines } from "../text/terminal-line.ts";
 import { counterexampleLines } from "./counterexample-lines.ts";
 import { effortLines } from "./coverage-lines.ts";

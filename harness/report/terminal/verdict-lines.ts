@@ -1,4 +1,5 @@
 import { NS_PER_MS } from "../../core/ids.ts";
+import { durationText } from "../../core/text/numbers.ts";
 import { anomalyLabelText, transactionAnomalyIn } from "../facts/anomaly-label.ts";
 import { beyondClaimText } from "../facts/beyond-claim.ts";
 import { headlineOf, nonValidResults, type Tone } from "../facts/headline.ts";
@@ -6,7 +7,6 @@ import { briefNotTestedTexts } from "../facts/not-tested.ts";
 import type { ReportFinding } from "../facts/report-findings.ts";
 import { skippedOperationTexts } from "../facts/skipped-operations.ts";
 import type { RunData } from "../run-data.ts";
-import { durationText } from "../text/numbers.ts";
 import type { Line, Style } from "../text/terminal-line.ts";
 
 const MAX_OBJECTIONS = 2;

@@ -1,7 +1,7 @@
 import { NS_PER_MS } from "../../core/ids.ts";
+import { countOf, durationText } from "../../core/text/numbers.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import type { Blocking } from "../../core/verdicts/blocking.ts";
-import { countOf, durationText } from "./numbers.ts";
-import { oneLine } from "./visible.ts";
 
 const MAX_KEYS = 8;
 

@@ -1,8 +1,8 @@
 import { NS_PER_MS } from "../../core/ids.ts";
+import { countText, durationText, shareText } from "../../core/text/numbers.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import type { Json } from "../../core/values/json.ts";
-import { countText, durationText, shareText } from "./numbers.ts";
 import { nameText } from "./operations.ts";
-import { oneLine } from "./visible.ts";
 
 /** Unit suffixes of names (`longestOutageMs`), with their size in nanoseconds. */
 const NS_PER_UNIT = new Map([

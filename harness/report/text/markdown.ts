@@ -1,4 +1,4 @@
-import { oneLine } from "./visible.ts";
+import { oneLine } from "../../core/text/visible.ts";
 
 const TEXT_CHARS = 300;
 

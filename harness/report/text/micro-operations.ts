@@ -1,5 +1,5 @@
+import { oneLine, showHidden } from "../../core/text/visible.ts";
 import type { Json } from "../../core/values/json.ts";
-import { oneLine, showHidden } from "./visible.ts";
 
 /** One step of a transaction: `["r", key, value]`, `["w", key, value]` or `["append", key, value]`. */
 export type MicroOperation = readonly [f: Json, key: Json, value: Json];

@@ -1,8 +1,8 @@
 import { type Operation, outcomeOf } from "../../core/history/history.ts";
 import type { Op } from "../../core/history/op.ts";
+import { clip, oneLine, showHidden } from "../../core/text/visible.ts";
 import { isJsonArray, type Json, jsonEqual } from "../../core/values/json.ts";
 import { type MicroOperation, microOperationsIn, microText } from "./micro-operations.ts";
-import { clip, oneLine, showHidden } from "./visible.ts";
 
 const VALUE_CHARS = 120;
 

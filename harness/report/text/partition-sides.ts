@@ -1,9 +1,9 @@
 import { assertNever } from "../../core/assert.ts";
 import type { PartitionSides } from "../../core/faults/partition-sides.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
+import { countText, durationText, shareText } from "../../core/text/numbers.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import type { Ladder } from "../../core/verdicts/ladder.ts";
-import { countText, durationText, shareText } from "./numbers.ts";
-import { oneLine } from "./visible.ts";
 
 /** Describes minority and majority availability, the resulting CAP class, and any claimed models. */
 export function partitionSidesText(sides: PartitionSides, ladder: Ladder | null): string {

@@ -1,5 +1,5 @@
 import { styleText } from "node:util";
-import { oneLine } from "./visible.ts";
+import { oneLine } from "../../core/text/visible.ts";
 
 export type Style = Parameters<typeof styleText>[0];
 

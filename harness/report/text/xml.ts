@@ -1,4 +1,4 @@
-import { clip, showHidden } from "./visible.ts";
+import { clip, showHidden } from "../../core/text/visible.ts";
 
 const ATTRIBUTE_CHARS = 1_000;
 

@@ -1,6 +1,6 @@
 import { test } from "vitest";
 import { raftKv } from "../../../systems-under-test/consensus/raft-kv/system.ts";
-import { openLocalDriver } from "../drivers/local.ts";
+import { openLocalDriver } from "../../drivers/local/local-driver.ts";
 import { expectAdminOperations } from "../testing/admin-operations.ts";
 
 test("on child processes, the membership changes and is restored", async () => {

@@ -1,7 +1,7 @@
 import { test } from "vitest";
 import { raftKv } from "../../../systems-under-test/consensus/raft-kv/system.ts";
 import { quorumKv } from "../../../systems-under-test/replication/quorum-kv/system.ts";
-import { openDockerDriver } from "../drivers/docker.ts";
+import { openDockerDriver } from "../../drivers/docker/docker-driver.ts";
 import { expectAdminOperations } from "../testing/admin-operations.ts";
 
 test.each([

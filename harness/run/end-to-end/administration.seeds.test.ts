@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { parseHuntFlags } from "../../cli/hunt/hunt-flags.ts";
 import { parseRunFlags } from "../../cli/run-flags.ts";
-import { SIM_CAPABILITIES } from "../../cluster/sim/sim-node-faults.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { Schedule } from "../../core/faults/schedule.ts";
 import { huntPlans } from "../../hunt/hunt-plan.ts";
 import { scheduleOf } from "../../hunt/replay/schedule-of.ts";
+import { SIM_CAPABILITIES } from "../../simulator/cluster/sim-node-faults.ts";
 import { RUN_DEFAULTS } from "../plan/run-defaults.ts";
 import { ADMIN_FAULTS, outcomesOf } from "../testing/admin-operations.ts";
 import { builtInPlan, simulateBuiltIn } from "../testing/built-in.ts";

@@ -1,7 +1,7 @@
 import { test } from "vitest";
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
+import { openSimDriver } from "../../drivers/sim-driver.ts";
 import { builtInOrGiven } from "../../system/find-system.ts";
-import { openSimDriver } from "../drivers/sim.ts";
 import { expectBlockingReported } from "../testing/blocked-bank.ts";
 
 test("on sim, transfers stay atomic when coordinators are killed, and blocking is reported", async () => {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { parseRunFlags } from "../../cli/run-flags.ts";
 import { capabilitiesOf } from "../../cluster/fault-table.ts";
-import { PROGRAM_FAULTS } from "../../cluster/local/local-faults.ts";
+import { PROGRAM_FAULTS } from "../../drivers/local/local-faults.ts";
 import { RUN_DEFAULTS } from "../plan/run-defaults.ts";
 import { builtInPlan, simulateBuiltIn } from "../testing/built-in.ts";
 

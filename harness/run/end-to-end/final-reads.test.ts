@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { parseRunFlags } from "../../cli/run-flags.ts";
-import { SIM_CAPABILITIES } from "../../cluster/sim/sim-node-faults.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
+import { SIM_CAPABILITIES } from "../../simulator/cluster/sim-node-faults.ts";
 import { RUN_DEFAULTS } from "../plan/run-defaults.ts";
 import { builtInPlan, simulateBuiltIn } from "../testing/built-in.ts";
 

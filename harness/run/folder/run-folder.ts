@@ -14,8 +14,8 @@ import {
 import { dirname, join, relative, resolve } from "node:path";
 import { COMMAND_FILE } from "../../cluster/server/command-file.ts";
 import { HarnessError, messageOf } from "../../core/errors.ts";
+import { makeFolder, writeWhole } from "../../core/files/files.ts";
 import type { Plan } from "../../core/plans/plan.ts";
-import { makeFolder, writeWhole } from "../../history/files.ts";
 import { readPlanFile } from "./plan-file.ts";
 
 export type RunFile =

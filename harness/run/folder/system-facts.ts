@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { z } from "zod";
 import { readNodeCommand } from "../../cluster/server/command-file.ts";
-import { makeFolder, writeWhole } from "../../history/files.ts";
+import { makeFolder, writeWhole } from "../../core/files/files.ts";
 import type { SystemFacts } from "../../report/run-data.ts";
 import { REDACTED } from "../bundle/secrets.ts";
 import type { Case } from "../case.ts";

@@ -5,9 +5,9 @@ import { logFilesOf } from "../../cluster/server/definition.ts";
 import { roleOf } from "../../cluster/server/roles.ts";
 import { type LogFeed, type LogListener, noteLine } from "../../core/history/log-lines.ts";
 import type { NodeId } from "../../core/ids.ts";
+import type { ClusterSetup } from "../../drivers/driver.ts";
+import { traitsOf } from "../../system/node-traits.ts";
 import type { Case } from "../case.ts";
-import type { ClusterSetup } from "../drivers/driver.ts";
-import { traitsOf } from "../drivers/node-traits.ts";
 import type { RunFolder } from "../folder/run-folder.ts";
 import { FollowedFile } from "./follow-files.ts";
 

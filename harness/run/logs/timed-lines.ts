@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { z } from "zod";
+import { writeWhole } from "../../core/files/files.ts";
 import { type LogFeed, templateOf } from "../../core/history/log-lines.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
-import { writeWhole } from "../../history/files.ts";
 import type { TimedLogLine } from "../../report/run-data.ts";
 import type { RunFolder } from "../folder/run-folder.ts";
 

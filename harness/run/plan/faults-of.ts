@@ -14,9 +14,9 @@ import { isAimed, parseFaultList, storedFaultList } from "../../nemesis/aim/faul
 import { FAULTS, hasTrait } from "../../nemesis/faults/registry.ts";
 import { DEFAULT_FAULTS, parseFaults, withAdministration } from "../../nemesis/packages.ts";
 import { whyNotAdministrable } from "../../nemesis/parse-faults.ts";
+import { traitsOf } from "../../system/node-traits.ts";
 import { isBuiltIn } from "../../system/registry.ts";
 import type { System } from "../../system/system.ts";
-import { traitsOf } from "../drivers/node-traits.ts";
 import type { RunFlags } from "./run-request.ts";
 
 /**

@@ -1,15 +1,15 @@
-import { countPods } from "../../cluster/kubernetes/workloads/find-pods.ts";
 import { nodesByRole, settingsOf } from "../../cluster/server/roles.ts";
 import type { ExistingServer, Role, Server } from "../../cluster/server/server.ts";
-import { SERVICE_NAMES } from "../../cluster/services/service.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { MOST } from "../../core/plans/limits.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { plural } from "../../core/values/plural.ts";
+import { countPods } from "../../drivers/kubernetes/workloads/find-pods.ts";
+import { SERVICE_NAMES } from "../../drivers/services/service.ts";
+import { hasEngines } from "../../simulator/engines.ts";
+import { traitsOf } from "../../system/node-traits.ts";
 import type { System } from "../../system/system.ts";
-import { traitsOf } from "../drivers/node-traits.ts";
-import { hasEngines } from "../drivers/sim-engines.ts";
 import type { RunFlags } from "./run-request.ts";
 
 const NODE_COUNT = 5;

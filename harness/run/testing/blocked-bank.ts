@@ -1,11 +1,11 @@
 import { expect } from "vitest";
 import { parseRunFlags } from "../../cli/run-flags.ts";
 import { BLOCKING_CHECKER, blockingIn } from "../../core/verdicts/blocking.ts";
+import type { Driver } from "../../drivers/driver.ts";
 import { renderHtmlReport } from "../../report/html-report.tsx";
 import type { RunData } from "../../report/run-data.ts";
 import { renderTerminalSummary } from "../../report/terminal/terminal-summary.ts";
 import { analyze } from "../analyze.ts";
-import type { Driver } from "../drivers/driver.ts";
 import { RUN_DEFAULTS } from "../plan/run-defaults.ts";
 import { builtInCase, builtInPlan } from "./built-in.ts";
 import { runForHistory } from "./run-for-history.ts";

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { HarnessError } from "../../core/errors.ts";
 import { isMissingPackage, versionProblem } from "../../core/optional-packages.ts";
-import { traitsOf } from "../../run/drivers/node-traits.ts";
+import { traitsOf } from "../../system/node-traits.ts";
 import type { System } from "../../system/system.ts";
 import type { Finding } from "./finding.ts";
 

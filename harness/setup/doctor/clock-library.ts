@@ -1,4 +1,4 @@
-import { isProgramHere } from "../../cluster/local/program-in-path.ts";
+import { isProgramHere } from "../../cluster/server/program-in-path.ts";
 import { whyNoLockstep } from "../../simulator/servers/lockstep/native-libraries.ts";
 import { SERVER_ENGINES } from "../../simulator/servers/registry.ts";
 import type { System } from "../../system/system.ts";

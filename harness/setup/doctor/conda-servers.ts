@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
-import { isProgramHere } from "../../cluster/local/program-in-path.ts";
+import { isProgramHere } from "../../cluster/server/program-in-path.ts";
 import { condaFolderOf } from "../../cluster/server/versions.ts";
 import { HarnessError } from "../../core/errors.ts";
-import { traitsOf } from "../../run/drivers/node-traits.ts";
+import { traitsOf } from "../../system/node-traits.ts";
 import type { System } from "../../system/system.ts";
 import type { Finding } from "./finding.ts";
 

@@ -1,9 +1,9 @@
-import { probeDocker } from "../../cluster/docker/capabilities.ts";
-import { connectDaemon, type Daemon } from "../../cluster/docker/daemon.ts";
-import { DOCKER_FAULTS } from "../../cluster/docker/docker-faults.ts";
-import { findImages } from "../../cluster/docker/images/images.ts";
 import { capabilitiesOf } from "../../cluster/fault-table.ts";
 import { FaultlineError, messageOf } from "../../core/errors.ts";
+import { probeDocker } from "../../drivers/docker/capabilities.ts";
+import { connectDaemon, type Daemon } from "../../drivers/docker/daemon.ts";
+import { DOCKER_FAULTS } from "../../drivers/docker/docker-faults.ts";
+import { findImages } from "../../drivers/docker/images/images.ts";
 import { faultsOn } from "./faults.ts";
 import type { Finding } from "./finding.ts";
 

@@ -1,11 +1,11 @@
-import { connectDaemon } from "../../cluster/docker/daemon.ts";
-import { repairImages } from "../../cluster/docker/images/repair-images.ts";
-import { ensureServerImage } from "../../cluster/docker/images/server-image.ts";
-import { installPackages } from "../../cluster/local/install-packages.ts";
-import { missingNetworkPackages } from "../../cluster/local/probe-networks.ts";
-import { isProgramHere } from "../../cluster/local/program-in-path.ts";
+import { isProgramHere } from "../../cluster/server/program-in-path.ts";
 import { UsageError } from "../../core/errors.ts";
 import { findNamed } from "../../core/find-named.ts";
+import { connectDaemon } from "../../drivers/docker/daemon.ts";
+import { repairImages } from "../../drivers/docker/images/repair-images.ts";
+import { ensureServerImage } from "../../drivers/docker/images/server-image.ts";
+import { installPackages } from "../../drivers/local/install-packages.ts";
+import { missingNetworkPackages } from "../../drivers/local/probe-networks.ts";
 import type { Registry } from "../../system/registry.ts";
 import type { System } from "../../system/system.ts";
 import {

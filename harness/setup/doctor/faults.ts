@@ -1,8 +1,8 @@
 import { displayFaultName } from "../../api/compat/old-names.ts";
 import type { Capabilities } from "../../cluster/cluster.ts";
 import { capabilitiesOf } from "../../cluster/fault-table.ts";
-import { PROGRAM_FAULTS } from "../../cluster/local/local-faults.ts";
 import { FAULT_NAMES } from "../../core/faults/faults.ts";
+import { PROGRAM_FAULTS } from "../../drivers/local/local-faults.ts";
 import type { Finding } from "./finding.ts";
 
 /** Reports which faults a driver can inject on this machine. */

@@ -5,7 +5,7 @@ import { freemem, platform, release } from "node:os";
 import { join } from "node:path";
 import { messageOf } from "../../core/errors.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
-import { traitsOf } from "../../run/drivers/node-traits.ts";
+import { traitsOf } from "../../system/node-traits.ts";
 import type { Registry } from "../../system/registry.ts";
 import type { Finding } from "./finding.ts";
 

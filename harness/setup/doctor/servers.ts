@@ -1,6 +1,6 @@
 import { missingProgram } from "../../cluster/server/missing-program.ts";
 import type { Server } from "../../cluster/server/server.ts";
-import { traitsOf } from "../../run/drivers/node-traits.ts";
+import { traitsOf } from "../../system/node-traits.ts";
 import type { System } from "../../system/system.ts";
 import type { Finding } from "./finding.ts";
 

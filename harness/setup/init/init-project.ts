@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { UsageError } from "../../core/errors.ts";
-import { writeWhole } from "../../history/files.ts";
+import { writeWhole } from "../../core/files/files.ts";
 import { shellWord } from "../../options/command-line.ts";
 import { CONFIG_FILE } from "../../system/load-config.ts";
 import type { Registry } from "../../system/registry.ts";

@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { FIXED_WORKER, OUTBOX_FILES, stalling } from "../../cli/service/testing/outbox-tutorial.ts";
-import { ensureServerImage } from "../../cluster/docker/images/server-image.ts";
-import { composeProject } from "../../cluster/docker/project/testing/compose-project.ts";
+import { prepareDaemon } from "../../drivers/docker/docker-driver.ts";
+import { ensureServerImage } from "../../drivers/docker/images/server-image.ts";
+import { composeProject } from "../../drivers/docker/project/testing/compose-project.ts";
 import { packageRoot } from "../../node/compiled-entry.ts";
-import { prepareDaemon } from "../../run/drivers/docker.ts";
 
 const PAGE = readFileSync(join(packageRoot(), "docs/compose.md"), "utf8");
 const block = (language) => new RegExp(`^\`\`\`${language}\\n([^]*?)^\`\`\`$`, "m").exec(PAGE)[1];

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { type Cluster, PERFECT_LINKS } from "../../cluster/cluster.ts";
-import { createSimCluster } from "../../cluster/sim/sim-cluster.ts";
 import type { Op } from "../../core/history/op.ts";
 import type { Trace, TraceEvent } from "../../core/history/trace.ts";
 import { FixtureProgram } from "../../node/fixtures/fixture-program.ts";
+import { createSimCluster } from "../cluster/sim-cluster.ts";
 import { runInVirtualTime } from "../engine/virtual-time.ts";
 import { World } from "../engine/world.ts";
 import { createTraceRecorder, type TraceRecorder } from "./trace-recorder.ts";

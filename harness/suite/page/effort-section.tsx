@@ -1,5 +1,5 @@
+import { countText, shareText } from "../../core/text/numbers.ts";
 import { Section, Tiles } from "../../report/html/parts.tsx";
-import { countText, shareText } from "../../report/text/numbers.ts";
 import type { Trend } from "../trend.ts";
 
 /** Shows how much was tested. A silent drop between suite runs means that the test has become weaker. */

@@ -1,8 +1,8 @@
 import { Fragment } from "preact";
+import { countOf } from "../../core/text/numbers.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import { Badge, LongText, Section } from "../../report/html/parts.tsx";
 import { NumberCell, Table } from "../../report/html/table.tsx";
-import { countOf } from "../../report/text/numbers.ts";
-import { oneLine } from "../../report/text/visible.ts";
 import type { SuiteRunResult, TaskResult } from "../evaluate-suite-run.ts";
 import { outcomeLabel } from "../labels.ts";
 import type { Trend, TrendMark, TrendRow } from "../trend.ts";

@@ -1,5 +1,5 @@
+import { countText } from "../../core/text/numbers.ts";
 import { Headline, LongText } from "../../report/html/parts.tsx";
-import { countText } from "../../report/text/numbers.ts";
 import type { SuiteRunResult } from "../evaluate-suite-run.ts";
 import { countsText, coverageText, type SuiteVerdict, suiteVerdictOf } from "../labels.ts";
 import { reportHref } from "./report-href.ts";

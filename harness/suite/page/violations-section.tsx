@@ -1,6 +1,6 @@
+import { countOf } from "../../core/text/numbers.ts";
+import { oneLine } from "../../core/text/visible.ts";
 import { Command, Section } from "../../report/html/parts.tsx";
-import { countOf } from "../../report/text/numbers.ts";
-import { oneLine } from "../../report/text/visible.ts";
 import type { SuiteRunResult } from "../evaluate-suite-run.ts";
 import { anomalyText, hitText } from "../labels.ts";
 import type { TrackRecord } from "../track-record.ts";

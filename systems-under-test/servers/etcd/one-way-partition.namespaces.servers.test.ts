@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { execa } from "execa";
 import { expect, test } from "vitest";
-import { openLocalDriver } from "../../../harness/run/drivers/local.ts";
+import { openLocalDriver } from "../../../harness/drivers/local/local-driver.ts";
 import { createRunFolder } from "../../../harness/run/folder/run-folder.ts";
 import { runFlagsOf } from "../../../harness/run/plan/run-request.ts";
 import { builtInCase, builtInPlan } from "../../../harness/run/testing/built-in.ts";

@@ -1,9 +1,9 @@
 import type { History } from "../../../core/history/history.ts";
 import { canonicalJson } from "../../../core/values/json.ts";
+import type { CheckBudget, Checker } from "../../../core/verdicts/checker.ts";
 import type { ConsistencyModel } from "../../../core/verdicts/consistency.ts";
 import { type DraftFinding, renderFinding } from "../../../core/verdicts/render.ts";
 import type { Finding } from "../../../core/verdicts/verdict.ts";
-import type { CheckBudget, Checker } from "../../checker.ts";
 import { healedAtNs, SETTLE_MS, whyNotSettled } from "../../consistency/convergence/settling.ts";
 import { namedReason, verdictOn, withLostWrites } from "../../findings.ts";
 import { linearizable } from "../../linearizability/linearizable.ts";

@@ -2,9 +2,9 @@ import type { History } from "../../../core/history/history.ts";
 import { NS_PER_MS, type TimeNs } from "../../../core/ids.ts";
 import type { JsonObject } from "../../../core/values/json.ts";
 import { plural } from "../../../core/values/plural.ts";
+import type { Checker } from "../../../core/verdicts/checker.ts";
 import type { ConsistencyModel } from "../../../core/verdicts/consistency.ts";
 import { type DraftFinding, renderFinding } from "../../../core/verdicts/render.ts";
-import type { Checker } from "../../checker.ts";
 import {
   healedAtNs,
   restOf,

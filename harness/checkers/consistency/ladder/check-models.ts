@@ -1,8 +1,8 @@
 import { HeapShortage } from "../../../core/heap.ts";
 import type { History } from "../../../core/history/history.ts";
 import type { Json } from "../../../core/values/json.ts";
+import type { CheckBudget } from "../../../core/verdicts/checker.ts";
 import { CONSISTENCY_MODELS, type ConsistencyModel } from "../../../core/verdicts/consistency.ts";
-import type { CheckBudget } from "../../checker.ts";
 import { type Deadline, interruptAfter, TIMED_OUT } from "../../limits.ts";
 import { checkLinearizable } from "../../linearizability/linearizable.ts";
 import { causalModels } from "../causal/causal.ts";

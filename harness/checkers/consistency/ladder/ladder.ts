@@ -1,5 +1,6 @@
 import type { History } from "../../../core/history/history.ts";
 import type { Json } from "../../../core/values/json.ts";
+import type { CheckBudget, Checker } from "../../../core/verdicts/checker.ts";
 import type { ConsistencyModel } from "../../../core/verdicts/consistency.ts";
 import {
   LADDER_CHECKER,
@@ -8,7 +9,6 @@ import {
   type Rung,
 } from "../../../core/verdicts/ladder.ts";
 import { type CheckerResult, type Finding, worst } from "../../../core/verdicts/verdict.ts";
-import type { CheckBudget, Checker } from "../../checker.ts";
 import { Deadline } from "../../limits.ts";
 import type { NamedChecker } from "../../named-checker.ts";
 import { whyNothingIsProven } from "../../nothing-succeeded.ts";

@@ -1,4 +1,4 @@
-import type { Anomalies } from "../../checker.ts";
+import type { Anomalies } from "../../../core/verdicts/checker.ts";
 
 /** Register anomalies. The causal patterns are from Bouajjani et al., "On verifying causal consistency", 2017. */
 export const REGISTER_ANOMALIES: Anomalies = {

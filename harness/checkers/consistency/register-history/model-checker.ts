@@ -1,7 +1,7 @@
 import type { Json } from "../../../core/values/json.ts";
+import type { Checker } from "../../../core/verdicts/checker.ts";
 import type { ConsistencyModel } from "../../../core/verdicts/consistency.ts";
 import type { CheckerResult } from "../../../core/verdicts/verdict.ts";
-import type { Checker } from "../../checker.ts";
 import { whyNothingIsProven } from "../../nothing-succeeded.ts";
 import type { SettledOptions } from "../convergence/settled-reads.ts";
 import { healedAtNs, SETTLE_MS } from "../convergence/settling.ts";

@@ -1,7 +1,7 @@
 import type { History } from "../../../core/history/history.ts";
 import type { Json } from "../../../core/values/json.ts";
 import { plural } from "../../../core/values/plural.ts";
-import type { Checker } from "../../checker.ts";
+import type { Checker } from "../../../core/verdicts/checker.ts";
 import { provenRegisters } from "../../linearizability/register-rows.ts";
 import type { NamedChecker } from "../../named-checker.ts";
 import { NO_READ } from "../register-history/columns.ts";

@@ -1,4 +1,4 @@
-import type { Anomalies } from "../../checker.ts";
+import type { Anomalies } from "../../../core/verdicts/checker.ts";
 
 const PLAIN: Anomalies = {
   "garbage-read": "A transaction read a value that was never written.",

@@ -1,5 +1,5 @@
 import { hasHeapFor, largerHeapHint } from "../../../core/heap.ts";
-import type { CheckBudget } from "../../checker.ts";
+import type { CheckBudget } from "../../../core/verdicts/checker.ts";
 import { Deadline, TIMED_OUT } from "../../limits.ts";
 
 const MB = 2 ** 20;

@@ -1,9 +1,9 @@
 import { UsageError } from "../../../core/errors.ts";
 import type { Json } from "../../../core/values/json.ts";
+import type { Checker } from "../../../core/verdicts/checker.ts";
 import type { TransactionModel } from "../../../core/verdicts/consistency.ts";
 import { proofDetails } from "../../../core/verdicts/transaction-proof.ts";
 import type { CheckerResult } from "../../../core/verdicts/verdict.ts";
-import type { Checker } from "../../checker.ts";
 import type { NamedChecker } from "../../named-checker.ts";
 import { TRANSACTION_ANOMALIES } from "../anomalies/meanings.ts";
 import { WorkBudget } from "../complete/work-budget.ts";

@@ -2,9 +2,9 @@ import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { execa } from "execa";
-import { localBase } from "../../../cluster/docker/images/base-image.ts";
-import { buildImage } from "../../../cluster/docker/images/build-image.ts";
-import type { DockerForTests } from "../../../cluster/docker/testing/docker-for-tests.ts";
+import { localBase } from "../../../drivers/docker/images/base-image.ts";
+import { buildImage } from "../../../drivers/docker/images/build-image.ts";
+import type { DockerForTests } from "../../../drivers/docker/testing/docker-for-tests.ts";
 import { compiledEntry } from "../../../node/compiled-entry.ts";
 
 const MAIN = compiledEntry("harness/cli/main.js");

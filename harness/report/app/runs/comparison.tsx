@@ -1,7 +1,7 @@
 import { useEffect, useRef } from "preact/hooks";
+import { countText, durationText, shareText } from "../../../core/text/numbers.ts";
 import type { RunEntry } from "../../../core/verdicts/run-entry.ts";
 import { outcomeOfRun } from "../../runs/run-outcome.ts";
-import { countText, durationText, shareText } from "../../text/numbers.ts";
 import { hrefOf } from "./run-href.ts";
 
 interface ComparisonProps {

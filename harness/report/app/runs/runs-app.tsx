@@ -1,4 +1,5 @@
 import { useMemo, useState } from "preact/hooks";
+import { countOf, countText } from "../../../core/text/numbers.ts";
 import type { RunEntry } from "../../../core/verdicts/run-entry.ts";
 import {
   OUTCOME_SIGNS,
@@ -6,7 +7,6 @@ import {
   RUN_OUTCOMES,
   type RunOutcome,
 } from "../../runs/run-outcome.ts";
-import { countOf, countText } from "../../text/numbers.ts";
 import { Comparison } from "./comparison.tsx";
 import { type Filter, filtered, NO_FILTER } from "./filter-runs.ts";
 import { RunsTable } from "./runs-table.tsx";

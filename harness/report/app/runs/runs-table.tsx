@@ -1,8 +1,8 @@
 import { useMemo, useState } from "preact/hooks";
+import { countText, durationText, shareText } from "../../../core/text/numbers.ts";
 import type { RunEntry } from "../../../core/verdicts/run-entry.ts";
 import { NumberCell } from "../../html/table.tsx";
 import { OUTCOME_SIGNS, outcomeOfRun } from "../../runs/run-outcome.ts";
-import { countText, durationText, shareText } from "../../text/numbers.ts";
 import { type SortColumn, type Sorting, sorted } from "./filter-runs.ts";
 import { hrefOf } from "./run-href.ts";
 

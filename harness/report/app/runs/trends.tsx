@@ -1,8 +1,8 @@
+import { countText, shareText } from "../../../core/text/numbers.ts";
 import { median } from "../../../core/values/statistics.ts";
 import type { RunEntry } from "../../../core/verdicts/run-entry.ts";
 import { NumberCell, Table } from "../../html/table.tsx";
 import { OUTCOME_SIGNS, outcomeOfRun } from "../../runs/run-outcome.ts";
-import { countText, shareText } from "../../text/numbers.ts";
 import { hrefOf } from "./run-href.ts";
 
 const MAX_SQUARES = 40;

@@ -1,5 +1,5 @@
 import { useMemo } from "preact/hooks";
-import { countOf, countText, durationText } from "../../text/numbers.ts";
+import { countOf, countText, durationText } from "../../../core/text/numbers.ts";
 import type { Store } from "../store.ts";
 import { boundsPointDrawer } from "./bounds-points.ts";
 import { Chart, type ChartSpec, type LineSpec } from "./chart.tsx";

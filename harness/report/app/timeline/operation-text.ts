@@ -1,5 +1,5 @@
+import { durationText } from "../../../core/text/numbers.ts";
 import { type OperationTable, OUTCOME_NAMES } from "../../page/operation-table.ts";
-import { durationText } from "../../text/numbers.ts";
 
 export const FONT = '11px system-ui, -apple-system, "Segoe UI", sans-serif';
 

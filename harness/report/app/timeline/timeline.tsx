@@ -1,5 +1,5 @@
 import { useEffect, useRef } from "preact/hooks";
-import { countOf } from "../../text/numbers.ts";
+import { countOf } from "../../../core/text/numbers.ts";
 import { select, zoom } from "../actions.ts";
 import { type Store, useViewState } from "../store.ts";
 import { timeAt } from "./geometry.ts";

@@ -1,7 +1,7 @@
 import { type Operation, outcomeOf } from "../../../core/history/history.ts";
 import { positionText } from "../../../core/history/op.ts";
 import type { TimeNs } from "../../../core/ids.ts";
-import { durationText, momentText } from "../../text/numbers.ts";
+import { durationText, momentText } from "../../../core/text/numbers.ts";
 import { callText, resultText, whereText } from "../../text/operations.ts";
 import type { Plot } from "./time-frame.tsx";
 

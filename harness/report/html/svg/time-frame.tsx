@@ -1,8 +1,8 @@
 import type { ComponentChildren } from "preact";
 import type { FaultWindow } from "../../../core/faults/faults.ts";
 import { NS_PER_S, type TimeNs } from "../../../core/ids.ts";
-import { durationText, momentText } from "../../text/numbers.ts";
-import { clip, oneLine } from "../../text/visible.ts";
+import { durationText, momentText } from "../../../core/text/numbers.ts";
+import { clip, oneLine } from "../../../core/text/visible.ts";
 import { linearScale, niceTicks, type Scale, secondsTexts } from "./scale.ts";
 
 const FRAME_WIDTH = 1080;

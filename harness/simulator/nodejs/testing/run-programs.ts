@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { type Cluster, PERFECT_LINKS } from "../../../cluster/cluster.ts";
-import { ServiceCluster } from "../../../cluster/sim/service-cluster.ts";
 import { sleep } from "../../../core/time/waiting.ts";
 import { packageRoot } from "../../../node/compiled-entry.ts";
+import { ServiceCluster } from "../../cluster/service-cluster.ts";
 import { World } from "../../engine/world.ts";
 
 export const PORT = 8_080;

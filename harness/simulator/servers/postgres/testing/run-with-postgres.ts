@@ -1,9 +1,9 @@
 import { rmSync } from "node:fs";
 import { type Cluster, PERFECT_LINKS } from "../../../../cluster/cluster.ts";
 import type { Role } from "../../../../cluster/server/server.ts";
-import { ServiceCluster } from "../../../../cluster/sim/service-cluster.ts";
 import { assert } from "../../../../core/assert.ts";
 import { sleep } from "../../../../core/time/waiting.ts";
+import { ServiceCluster } from "../../../cluster/service-cluster.ts";
 import { World } from "../../../engine/world.ts";
 import { writeProject } from "../../../nodejs/testing/run-programs.ts";
 import type { Engine, EngineOptions } from "../../server.ts";

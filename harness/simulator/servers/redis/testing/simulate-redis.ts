@@ -1,10 +1,10 @@
 import { Redis } from "ioredis";
 import { redis } from "../../../../../systems-under-test/servers/redis/system.ts";
 import { type Cluster, PERFECT_LINKS } from "../../../../cluster/cluster.ts";
-import { ServiceCluster } from "../../../../cluster/sim/service-cluster.ts";
 import { sleep } from "../../../../core/time/waiting.ts";
-import { enginesOf } from "../../../../run/drivers/sim-engines.ts";
+import { ServiceCluster } from "../../../cluster/service-cluster.ts";
 import { World } from "../../../engine/world.ts";
+import { enginesOf } from "../../../engines.ts";
 
 export const NODE = "n1";
 

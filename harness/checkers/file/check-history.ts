@@ -1,0 +1,109 @@
+import { existsSync, realpathSync, statSync } from "node:fs";
+import type { Readable } from "node:stream";
+import { UsageError } from "../../core/errors.ts";
+import type { History } from "../../core/history/history.ts";
+import { historyFileIn } from "../../history/formats/jepsen/store-folder.ts";
+import { jsonl } from "../../history/formats/jsonl.ts";
+import type { Names } from "../../history/reading/format.ts";
+import { type ReadOptions, readHistory } from "../../history/reading/read-history.ts";
+import { isRunFolder, openRunFolder } from "../../run/folder/run-folder.ts";
+import { LINEARIZABLE } from "../linearizability/linearizable.ts";
+import { checkAllReadings, commandNames } from "./all-readings.ts";
+import { givenIn, type HistoryOptions, timeoutMsOf } from "./check-options.ts";
+import { checkStream } from "./check-stream.ts";
+import { REGISTERS } from "./data-type.ts";
+import { namesOf } from "./given-options.ts";
+import { type HistoryReport, namedCheckers, selectCheckers } from "./selected-checkers.ts";
+import { type CheckedHistory, surveyFile, surveyFor } from "./survey-file.ts";
+
+/**
+ * The history file at a path, which can also be the folder of a run or of a Jepsen test.
+ * @throws UsageError if there is none.
+ */
+export function historyFileAt(given: string): string {
+  if (!existsSync(given))
+    throw new UsageError(`There is no history at ${given}`, {
+      hint: "Give a run folder, such as results/latest, or a history file.",
+    });
+  const path = realpathSync(given);
+  if (isRunFolder(path)) return openRunFolder(path).file("history.jsonl");
+  return statSync(path).isDirectory() ? historyFileIn(path) : path;
+}
+
+/**
+ * Checks a history file. `faultline check` and the API's `check` both end here.
+ * @throws UsageError for a malformed history, for data that fits no single checker, and for an unused option that could
+ * change the verdict.
+ */
+export function checkHistory(file: string, options: HistoryOptions): Promise<HistoryReport> {
+  return checkFile(file, file, options);
+}
+
+/** Like {@link checkHistory}, for a stream. A stream of register operations is checked as it arrives. */
+export async function checkInput(
+  input: Readable,
+  options: HistoryOptions,
+  printStatus: (message: string) => void,
+): Promise<HistoryReport> {
+  const { initial = null } = options;
+  const streams = mayStream(options) && (options.format ?? jsonl.name) === jsonl.name;
+  const checked = await checkStream({
+    input,
+    initial,
+    checkFile: (path, name) => checkFile(path, name, options),
+    reading: readingOf(options),
+    printStatus,
+    survey: streams ? surveyFor(options, initial, timeoutMsOf(options)) : null,
+  });
+  return "results" in checked ? checked : reportOnRegisters(checked, options);
+}
+
+function checkFile(path: string, name: string, options: HistoryOptions): Promise<HistoryReport> {
+  return checkAllReadings(options, (names) => checkReading(path, name, { ...options, ...names }));
+}
+
+async function checkReading(
+  path: string,
+  name: string,
+  options: HistoryOptions & Names,
+): Promise<HistoryReport> {
+  if (mayStream(options)) {
+    const check = async (history: History) => {
+      const { results } = await (await selectCheckers(REGISTERS, options, null)).check(history);
+      return results[LINEARIZABLE.name] as CheckedHistory["result"];
+    };
+    const { initial = null } = options;
+    const timeoutMs = timeoutMsOf(options);
+    const surveyed = await surveyFile({ path, name, flags: options, initial, timeoutMs, check });
+    if (surveyed !== null) return reportOnRegisters(surveyed, options);
+  }
+  const history = await readHistory(path, { ...options, name });
+  const ops = commandNames(history, options);
+  if (!ops) return (await selectCheckers(history, options, path)).check(history);
+  const report = await checkFile(path, name, { ...options, ops });
+  const flags = Object.entries(ops).map((pair) => `--op ${pair.join("=")}`);
+  return { ...report, warnings: [...report.warnings, `Assuming ${flags.join(" ")}.`] };
+}
+
+async function reportOnRegisters(
+  { operationCount, result }: CheckedHistory,
+  options: HistoryOptions,
+): Promise<HistoryReport> {
+  const { report } = await selectCheckers(REGISTERS, options, null);
+  return report({ [LINEARIZABLE.name]: result }, operationCount);
+}
+
+function readingOf({ fields, format, keyIn, ops }: HistoryOptions): ReadOptions {
+  return { fields, format, keyIn, ops };
+}
+
+/**
+ * Whether a history of registers would go to `linearizable`, which can check it without holding it in memory.
+ * @throws UsageError for invalid options, before a long file is read.
+ */
+function mayStream(options: HistoryOptions): boolean {
+  const named = namedCheckers(options);
+  if (options.checkers !== undefined)
+    return options.checkers.length === 1 && named[0] === LINEARIZABLE;
+  return namesOf(givenIn(options)).every((option) => LINEARIZABLE.uses?.includes(option));
+}

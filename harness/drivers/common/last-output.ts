@@ -1,0 +1,89 @@
+import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+import { LOG_LIMIT_BYTES, limitLog } from "../../cluster/common/log-limit.ts";
+
+const LINES = 32;
+const LINE_CHARS = 2_000;
+const STDERR_TAIL_BYTES = 16 * 1024;
+/** How often to check the log size. A node that writes at full speed can fill a disk within minutes. */
+const SIZE_CHECK_INTERVAL_MS = 100;
+
+/** The last lines that one incarnation of a node printed, for the error message if it exits. */
+export class LastOutput {
+  /** The node writes stderr directly to this file, so nothing is lost if the controller crashes. */
+  readonly stderrFd: number;
+  readonly #stderrFile: string;
+  readonly #startByte: number;
+  readonly #timer: NodeJS.Timeout;
+  readonly #stdout: string[] = [];
+  #next = 0;
+  #stderr: readonly string[] | null = null;
+
+  constructor(stderrFile: string) {
+    this.stderrFd = openSync(stderrFile, "a+");
+    this.#stderrFile = stderrFile;
+    this.#startByte = fstatSync(this.stderrFd).size;
+    this.#timer = setInterval(() => this.#limitStderr(), SIZE_CHECK_INTERVAL_MS).unref();
+  }
+
+  addStdoutLine(line: string): void {
+    this.#stdout[this.#next] = line.slice(0, LINE_CHARS);
+    this.#next = (this.#next + 1) % LINES;
+  }
+
+  text(): string {
+    const stdout = [...this.#stdout.slice(this.#next), ...this.#stdout.slice(0, this.#next)];
+    return [...titled("stdout", stdout), ...titled("stderr", this.#stderrLines())].join("\n");
+  }
+
+  /** Only the lines in the file, to which a server writes both stdout and stderr. */
+  log(): string {
+    return titled("output", this.#stderrLines()).join("\n");
+  }
+
+  /** Closes the file. The text remains available. */
+  close(): void {
+    if (this.#stderr) return;
+    clearInterval(this.#timer);
+    this.#limitStderr();
+    this.#stderr = this.#stderrLines();
+    closeSync(this.stderrFd);
+  }
+
+  #limitStderr(): void {
+    if (fstatSync(this.stderrFd).size <= LOG_LIMIT_BYTES) return;
+    try {
+      limitLog(this.#stderrFile);
+    } catch {
+      // The folder is gone or the disk is full. The history writer reports both.
+    }
+  }
+
+  #stderrLines(): readonly string[] {
+    if (this.#stderr) return this.#stderr;
+    const endByte = fstatSync(this.stderrFd).size;
+    // A truncated log can be shorter than it was when this incarnation started.
+    const fromByte = Math.max(Math.min(this.#startByte, endByte), endByte - STDERR_TAIL_BYTES);
+    const bytes = Buffer.alloc(endByte - fromByte);
+    readSync(this.stderrFd, bytes, 0, bytes.length, fromByte);
+    return bytes
+      .toString("utf8")
+      .split("\n")
+      .filter(Boolean)
+      .slice(-LINES)
+      .map((line) => line.slice(0, LINE_CHARS));
+  }
+}
+
+function titled(title: string, lines: readonly string[]): readonly string[] {
+  if (lines.length === 0) return [`Its ${title} was empty.`];
+  return [`Its last lines of ${title}:`, ...counted(lines).map((line) => `    ${line}`)];
+}
+
+/** Collapses consecutive identical lines into one line with a count. */
+function counted(lines: readonly string[]): readonly string[] {
+  const starts = lines.flatMap((line, at) => (line === lines[at - 1] ? [] : [at]));
+  return starts.map((start, i) => {
+    const times = (starts[i + 1] ?? lines.length) - start;
+    return times === 1 ? `${lines[start]}` : `${lines[start]}  (${times} times)`;
+  });
+}

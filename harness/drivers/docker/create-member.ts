@@ -1,0 +1,137 @@
+import { dirname } from "node:path";
+import type { Session } from "../../client/client.ts";
+import { PERFECT_LINKS } from "../../cluster/cluster.ts";
+import type { ByzantineNodes } from "../../cluster/common/byzantine-nodes.ts";
+import { askRealtime } from "../../cluster/common/node-requests.ts";
+import { writeNodeCommand } from "../../cluster/server/command-file.ts";
+import { stderrFileOf } from "../common/node-notes.ts";
+import type { CommonSettings } from "../common/real-cluster.ts";
+import { CLIENT_PORT, PEER_PORT } from "../containers/container-cluster.ts";
+import type { ContainerNodeOptions } from "../containers/container-node.ts";
+import { Traffic } from "../network/traffic.ts";
+import { createFaultyClock, type FaultyClock } from "./clock/faulty-clock.ts";
+import { ServerClock } from "./clock/server-clock.ts";
+import { causeOf, type DockerMember } from "./docker-faults.ts";
+import { DockerNode, type DockerNodeOptions } from "./docker-node.ts";
+import { NodeLimits } from "./limits/node-limits.ts";
+import type { NodeContainerSpec } from "./node-container.ts";
+import type { DockerClusterOptions } from "./options.ts";
+import type { Pod } from "./pod.ts";
+import type { RunResources } from "./run-resources.ts";
+import { dataFolderOf, roleInImage, serverContainer } from "./server-container.ts";
+import { DATA_FOLDER } from "./storage/node-disk.ts";
+import { ServerDisk } from "./syscalls/server-disk.ts";
+
+export interface MemberSpec extends ContainerNodeOptions, Pick<DockerNodeOptions, "onLost"> {
+  /** The name of the node's container. Those of its helper containers start with it. */
+  readonly name: string;
+  readonly pod: Pod;
+  readonly peerPort: number;
+  readonly resources: RunResources;
+  readonly control: Session;
+  readonly byzantine: ByzantineNodes;
+  readonly settingsOf: (incarnation: number) => CommonSettings;
+}
+
+/** Connects a node to its pod, its disk and its clock. */
+export function createMember(options: DockerClusterOptions, spec: MemberSpec): DockerMember {
+  const { image, linkConditions = PERFECT_LINKS, partitionPorts = [], server } = options;
+  const { docker } = options.daemon;
+  const { byzantine, id, name, peerPort, pod, resources } = spec;
+  const { address, agent, client } = pod;
+  const peers = [...resources.pods.values()].flatMap((it) => (it === pod ? [] : it.address));
+  const disk = resources.disks.of(id);
+  const dataFolder = server ? dataFolderOf(roleInImage(server, id)) : DATA_FOLDER;
+  const programClock = server ? null : programClockOf(spec);
+  const node = new DockerNode({
+    ...spec,
+    disk,
+    async containerSpec(incarnation) {
+      await programClock?.beforeStart();
+      return containerSpec(options, spec, member.isUpgraded, programClock, incarnation);
+    },
+    async onReady() {
+      await member.limits.onReady();
+      await member.clock?.onReady?.();
+      await member.serverDisk.onReady();
+    },
+    causeOf: (ended, lastOutput) => causeOf(member, ended, lastOutput),
+  });
+  const helper = { docker, image, labels: resources.labels };
+  const containerId = () => node.container?.container.id ?? null;
+  const member: DockerMember = {
+    id,
+    address,
+    agent,
+    client,
+    node,
+    disk,
+    byzantine,
+    traffic: new Traffic({ agent, linkConditions, blockedPorts: partitionPorts, peerPort, peers }),
+    limits: new NodeLimits(docker, node),
+    clock: server
+      ? new ServerClock({ ...helper, name: `${name}-clock`, containerId })
+      : programClock,
+    serverDisk: new ServerDisk({ ...helper, name: `${name}-strace` }, node, disk, dataFolder ?? ""),
+    usesDisk: dataFolder !== undefined,
+    injected: new Set(),
+    isUpgraded: false,
+    restart: () => node.restart(),
+  };
+  return member;
+}
+
+function programClockOf({ control, id, resources }: MemberSpec): FaultyClock | null {
+  if (resources.libfaketime === null) return null;
+  return createFaultyClock({
+    file: resources.disks.clockOf(id),
+    library: resources.libfaketime,
+    askRealtime: () => askRealtime(control, id),
+  });
+}
+
+/** The image, files and settings of the node's next start. */
+function containerSpec(
+  options: DockerClusterOptions,
+  { id, name, pod, resources, settingsOf }: MemberSpec,
+  isUpgraded: boolean,
+  clock: FaultyClock | null,
+  incarnation: number,
+): NodeContainerSpec {
+  const { daemon, image, entry, server, upgraded } = options;
+  const { disks, labels } = resources;
+  const { addresses } = resources.network;
+  const { mount } = disks.of(id);
+  const own = settingsOf(incarnation);
+  const common = {
+    docker: daemon.docker,
+    node: id,
+    labels,
+    name,
+    netContainerId: pod.containerId,
+    stderrFile: stderrFileOf(options, id),
+  };
+  if (server) {
+    const version = (isUpgraded && upgraded) || { server, settings: own.settings };
+    const made = serverContainer(version, { id, addresses, disk: mount, bugs: own.bugs });
+    writeNodeCommand(dirname(common.stderrFile), { command: made.command, image: made.image });
+    // After the first start, the files belong to the server and must not be overwritten.
+    const files = incarnation === 1 ? made.files : [];
+    return { ...common, ...made, files, onFiles: () => disks.of(id).sync() };
+  }
+  const tcp = {
+    peerPort: PEER_PORT,
+    clientPort: CLIENT_PORT,
+    hosts: Object.fromEntries(addresses),
+  };
+  return {
+    ...common,
+    image,
+    program: { entry, settings: { ...own, dataFolder: DATA_FOLDER, tcp } },
+    command: null,
+    files: [],
+    logs: [],
+    mounts: [mount, ...(clock ? [clock.mount] : [])],
+    env: clock?.env ?? [],
+  };
+}

@@ -1,0 +1,84 @@
+import { capabilitiesOf } from "../../cluster/fault-table.ts";
+import { assert } from "../../core/assert.ts";
+import type { Plan } from "../../core/plans/plan.ts";
+import { plural } from "../../core/values/plural.ts";
+import type { System } from "../../system/system.ts";
+import { clusterOptionsOf } from "../cluster-options.ts";
+import type { Driver } from "../driver.ts";
+import { probeDocker } from "./capabilities.ts";
+import { whyNoServerClocks } from "./clock/server-clock.ts";
+import { connectDaemon, type Daemon } from "./daemon.ts";
+import { createDockerCluster } from "./docker-cluster.ts";
+import { DOCKER_FAULTS } from "./docker-faults.ts";
+import { ensureImages, type ImageNames } from "./images/images.ts";
+import { inImages } from "./in-images.ts";
+import type { ServerInImage } from "./options.ts";
+import { dataFolderOf } from "./server-container.ts";
+import { sweepDeadRuns } from "./sweep.ts";
+import { whyNoStrace } from "./syscalls/strace.ts";
+import { inTrialRun } from "./trial-run.ts";
+
+/**
+ * Opens the driver that runs nodes as containers on a private network. Cleans up after crashed runs, builds missing
+ * images, and probes which faults the Docker daemon and the kernel support.
+ * @param say reports slow steps.
+ * @throws HarnessError if there is no usable Docker daemon or the images cannot be built.
+ */
+export async function openDockerDriver(
+  { nodes }: Pick<System, "nodes">,
+  settings: Plan["settings"],
+  printStatus: (message: string) => void,
+): Promise<Driver> {
+  const { base, daemon, image } = await prepareDaemon(printStatus);
+  const servers =
+    nodes.kind === "server"
+      ? await inImages({ daemon, onProgress: printStatus }, base, nodes, settings)
+      : null;
+  const [unmet, clock, strace] = await Promise.all([
+    probeDocker(daemon, image),
+    servers && inTrialRun((runId) => whyNoServerClocks(daemon, image, runId)),
+    servers && inTrialRun((runId) => whyNoStrace(daemon, image, runId)),
+  ]);
+  const ofNodes = servers
+    ? { clock, strace, dataFolder: whyNoDisk(servers.server) }
+    : { server: SERVERS_ONLY };
+  const capabilities = capabilitiesOf(DOCKER_FAULTS, { ...unmet, ...ofNodes });
+  return {
+    capabilities,
+    stage({ plan }, folder) {
+      const common = { ...clusterOptionsOf(plan, folder), capabilities, daemon, image };
+      const cluster = createDockerCluster(
+        servers ? { ...common, ...servers } : { ...common, entry: entryOf(nodes) },
+      );
+      return { clock: common.clock, cluster, play: (work) => work() };
+    },
+  };
+}
+
+/** Connects to Docker, cleans up after crashed runs and builds the images. @throws as {@link openDockerDriver}. */
+export async function prepareDaemon(
+  printStatus: (message: string) => void,
+): Promise<ImageNames & { readonly daemon: Daemon }> {
+  const daemon = await connectDaemon();
+  const swept = await sweepDeadRuns(daemon);
+  if (swept.runs.length > 0)
+    printStatus(`Cleaned up after ${plural(swept.runs.length, "crashed run")}.`);
+  return { daemon, ...(await ensureImages({ daemon, onProgress: printStatus })) };
+}
+
+function entryOf(nodes: System["nodes"]): string {
+  assert(
+    nodes.kind === "program",
+    "assertStartable must have checked that this driver can start the system",
+  );
+  return nodes.entry;
+}
+
+const SERVERS_ONLY =
+  "only for servers; for a built-in system, use power-loss, which stalls its disk between a write and a sync";
+const NO_DISK = "this server has no persistent data: its definition names no data folder";
+
+function whyNoDisk(server: ServerInImage): string | null {
+  const roles = server.roles ? Object.values(server.roles) : [server];
+  return roles.some((role) => dataFolderOf(role) !== undefined) ? null : NO_DISK;
+}

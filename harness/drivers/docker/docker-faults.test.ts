@@ -1,0 +1,66 @@
+import { expect, test } from "vitest";
+import { capabilitiesOf } from "../../cluster/fault-table.ts";
+import { unmetTrafficNeeds } from "../network/traffic-faults.ts";
+import { causeOf, DOCKER_FAULTS } from "./docker-faults.ts";
+
+const AGENT = {
+  iptables: null,
+  netem: "Specified qdisc kind is unknown",
+  queue: null,
+  shaper: null,
+};
+
+function refused(unmet) {
+  const all = Object.entries(capabilitiesOf(DOCKER_FAULTS, unmet));
+  return Object.fromEntries(all.filter(([fault, reason]) => reason !== null && fault !== "clog"));
+}
+
+test("supports every fault but clog if all mechanisms are available, even without netem", () => {
+  expect(refused(unmetTrafficNeeds(AGENT))).toEqual({});
+  expect(capabilitiesOf(DOCKER_FAULTS).clog).toContain("partition");
+});
+
+test("gives the reason for each unsupported network fault", () => {
+  const reason = "packets cannot be filtered: no such table";
+  expect(
+    refused(unmetTrafficNeeds({ ...AGENT, iptables: "no such table", queue: "none" })),
+  ).toEqual({
+    partition: reason,
+    reset: reason,
+    packet: reason,
+    bandwidth: reason,
+  });
+  expect(
+    refused(unmetTrafficNeeds({ ...AGENT, queue: "no such target", shaper: "no htb" })),
+  ).toEqual({
+    packet: "packets cannot be queued: no such target",
+    bandwidth: "traffic cannot be shaped: no htb",
+  });
+});
+
+test.each([
+  ["powerLoss", ["power-loss", "crash-point"]],
+  ["corruption", ["corruption", "stale-chunk"]],
+  ["diskFull", ["disk-full"]],
+  ["strace", ["crash-point", "disk-error", "disk-slow"]],
+  ["freezer", ["freeze"]],
+  ["clock", ["clock"]],
+  ["cpu", ["cpu"]],
+  ["memory", ["memory"]],
+])("without %s, refuses %j", (need, faults) => {
+  expect(Object.keys(refused({ [need]: "missing" }))).toEqual(faults);
+});
+
+test("restarts a node whose disk-full crash is reported only after the disk was freed", async () => {
+  const proven = async () => ({ holds: true, evidence: "proven" });
+  const node = { state: "running", endedBy: null, restart: proven };
+  const disk = { fill: proven, free: proven };
+  const member = { node, disk, usesDisk: true, injected: new Set(), serverDisk: {} };
+  const { heal, inject } = DOCKER_FAULTS["disk-full"];
+  await inject(member);
+  setImmediate(() => {
+    node.state = "down";
+    node.endedBy = causeOf(member, { oomKilled: false }, "ENOSPC");
+  });
+  expect((await heal(member)).evidence).toEqual({ lifted: "proven", restart: "proven" });
+});

@@ -1,0 +1,165 @@
+import type { Verification } from "../../cluster/cluster.ts";
+import { BYZANTINE, type ByzantineTarget } from "../../cluster/common/byzantine-nodes.ts";
+import { PROCESS_FAULTS, UPGRADE } from "../../cluster/common/process-faults.ts";
+import {
+  type FaultTable,
+  NOTHING_TO_HEAL,
+  type PartitionedLinks,
+} from "../../cluster/fault-table.ts";
+import { HarnessError } from "../../core/errors.ts";
+import type { FaultName } from "../../core/faults/faults.ts";
+import { waitUntil } from "../common/process-state.ts";
+import type { Probed } from "../network/link-probes.ts";
+import { TRAFFIC_FAULTS, type TrafficNeed } from "../network/traffic-faults.ts";
+import type { SkewableClock } from "./clock/faulty-clock.ts";
+import type { DockerNode } from "./docker-node.ts";
+import { EXIT_REPORT_DELAY_MS, type NodeLimits } from "./limits/node-limits.ts";
+import type { Ended } from "./node-container.ts";
+import type { Pod } from "./pod.ts";
+import type { NodeDisk, StorageCapabilities } from "./storage/node-disk.ts";
+import type { ServerDisk } from "./syscalls/server-disk.ts";
+
+/** A node together with its fault controls. */
+export interface DockerMember extends Probed, ByzantineTarget, Pick<Pod, "client"> {
+  readonly node: DockerNode;
+  readonly limits: NodeLimits;
+  readonly disk: NodeDisk;
+  readonly serverDisk: ServerDisk;
+  /** False for a role without a data folder, which does not mount its disk. */
+  readonly usesDisk: boolean;
+  /** Null if the image has no libfaketime. */
+  readonly clock: SkewableClock | null;
+  /** Faults that are active, or whose injection was attempted. */
+  readonly injected: Set<"clock" | "disk-full">;
+  isUpgraded: boolean;
+  restart(): Promise<Verification>;
+}
+
+export type DockerNeed =
+  | TrafficNeed
+  | keyof StorageCapabilities
+  | "clock"
+  | "cpu"
+  | "dataFolder"
+  | "freezer"
+  | "memory"
+  | "server"
+  | "strace";
+
+export const DOCKER_FAULTS: FaultTable<DockerMember, PartitionedLinks, DockerNeed> = {
+  ...TRAFFIC_FAULTS,
+  ...PROCESS_FAULTS,
+  freeze: {
+    needs: ["freezer"],
+    inject: ({ node }) => node.freeze(),
+    heal: ({ node }) => node.thaw(),
+  },
+  cpu: {
+    needs: ["cpu"],
+    inject: ({ limits }, limit) => limits.set(limit),
+    heal: ({ limits }) => limits.remove("cpu"),
+  },
+  memory: {
+    needs: ["memory"],
+    inject: ({ limits }, limit) => limits.set(limit),
+    async heal({ limits, node }) {
+      const healed = await limits.remove("memory");
+      await untilExitIsReported(node);
+      return restartIfCrashed(node, "memory", healed);
+    },
+  },
+  clock: {
+    needs: ["clock"],
+    async inject({ clock, injected }, skew) {
+      if (!clock) throw new HarnessError("Cannot skew clocks: the image has no libfaketime.");
+      // A skew is relative to the clock's current value, so reset the previous one to replace it.
+      if (injected.has("clock")) await clock.reset();
+      injected.add("clock");
+      return clock.skew(skew);
+    },
+    async heal({ clock, injected, node }) {
+      const healed = (await clock?.reset()) ?? NOTHING_TO_HEAL;
+      injected.delete("clock");
+      // A node that is not running cannot report its time, but will have the correct time when it runs again.
+      return node.state === "running" ? healed : { ...healed, holds: true };
+    },
+  },
+  "power-loss": {
+    needs: ["dataFolder", "powerLoss"],
+    inject: onDisk(({ node }) => node.losePower()),
+  },
+  corruption: {
+    needs: ["dataFolder", "corruption"],
+    inject: onDisk(({ node }, { corruption }) => node.corrupt(corruption)),
+  },
+  "disk-full": {
+    needs: ["dataFolder", "diskFull"],
+    inject: onDisk(({ disk, injected }) => {
+      injected.add("disk-full");
+      return disk.fill();
+    }),
+    async heal({ disk, injected, node }) {
+      const healed = await disk.free();
+      await untilExitIsReported(node);
+      injected.delete("disk-full");
+      return restartIfCrashed(node, "disk-full", healed);
+    },
+  },
+  "crash-point": {
+    needs: ["server", "dataFolder", "strace", "powerLoss"],
+    inject: onDisk(({ serverDisk }, { points, withinMs }) => serverDisk.crashAt(points, withinMs)),
+  },
+  "disk-error": {
+    needs: ["server", "dataFolder", "strace"],
+    inject: onDisk(({ serverDisk }, fault) => serverDisk.inject(fault)),
+    heal: async ({ node, serverDisk }) =>
+      restartIfCrashed(node, "disk-error", await serverDisk.heal("disk-error")),
+  },
+  "disk-slow": {
+    needs: ["server", "dataFolder", "strace"],
+    inject: onDisk(({ serverDisk }, fault) => serverDisk.inject(fault)),
+    heal: ({ serverDisk }) => serverDisk.heal("disk-slow"),
+  },
+  "stale-chunk": {
+    needs: ["server", "dataFolder", "corruption"],
+    inject: onDisk(({ serverDisk }, { seed }) => serverDisk.restoreStaleChunk(seed)),
+  },
+  upgrade: UPGRADE,
+  byzantine: BYZANTINE,
+};
+
+/** The active fault that caused an exit, if there is evidence for one. */
+export function causeOf(
+  { injected, limits, serverDisk }: DockerMember,
+  { oomKilled }: Ended,
+  lastOutput: string,
+): FaultName | null {
+  if (oomKilled && limits.wasMemoryLimited) return "memory";
+  if (serverDisk.hasFailedCalls) return "disk-error";
+  return /ENOSPC|no space left/i.test(lastOutput) && injected.has("disk-full") ? "disk-full" : null;
+}
+
+/** Some roles of a system may have a data folder while others have none. */
+function onDisk<Fault, Result>(inject: (member: DockerMember, fault: Fault) => Result) {
+  return (member: DockerMember, fault: Fault): Result | Verification => {
+    if (member.usesDisk) return inject(member, fault);
+    const unsupported = `${member.id} has no data folder`;
+    return { holds: false, evidence: { dataFolder: null }, unsupported };
+  };
+}
+
+/** A node that crashed just before the heal must be restarted too. */
+async function untilExitIsReported(node: DockerNode): Promise<void> {
+  await waitUntil(EXIT_REPORT_DELAY_MS, () => node.state === "down");
+}
+
+async function restartIfCrashed(
+  node: DockerNode,
+  fault: FaultName,
+  healed: Verification,
+): Promise<Verification> {
+  if (node.state !== "down" || node.endedBy !== fault) return healed;
+  const restart = await node.restart();
+  const evidence = { lifted: healed.evidence, restart: restart.evidence };
+  return { holds: healed.holds && restart.holds, evidence };
+}

@@ -1,0 +1,52 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Verification } from "../../cluster/cluster.ts";
+import type { ContainerState, NodeContainer } from "./node-container.ts";
+
+/** Pauses and resumes a node's container, and verifies the result. */
+
+const TIMEOUT_MS = 2_000;
+const POLL_MS = 10;
+
+/** Sends SIGSTOP to the main process. If that has children, which the signal would miss, uses the freezer. */
+export async function pauseContainer(container: NodeContainer): Promise<Verification> {
+  if ((await container.processCount()) > 1) return freezeContainer(container);
+  await container.signal("SIGSTOP");
+  const state = await awaitState(container, (letter) => letter === "T" || letter === null);
+  return { holds: state === "T", evidence: { signal: "SIGSTOP", state: state ?? "gone" } };
+}
+
+export async function resumeContainer(container: NodeContainer): Promise<Verification> {
+  if ((await container.state()).Paused) return thawContainer(container);
+  await container.signal("SIGCONT");
+  const state = await awaitState(container, (letter) => letter !== "T");
+  return { holds: state !== "T", evidence: { signal: "SIGCONT", state: state ?? "gone" } };
+}
+
+/** Uses the cgroup freezer, which stops the node and all its children without a signal. */
+export async function freezeContainer(container: NodeContainer): Promise<Verification> {
+  if (!(await container.state()).Paused) await container.freeze();
+  const state = await container.state();
+  return { holds: state.Paused, evidence: frozenEvidence(state) };
+}
+
+export async function thawContainer(container: NodeContainer): Promise<Verification> {
+  if ((await container.state()).Paused) await container.thaw();
+  const state = await container.state();
+  return { holds: !state.Paused, evidence: frozenEvidence(state) };
+}
+
+async function awaitState(
+  container: NodeContainer,
+  holds: (letter: string | null) => boolean,
+): Promise<string | null> {
+  const deadlineMs = performance.now() + TIMEOUT_MS;
+  for (;;) {
+    const letter = await container.processState();
+    if (holds(letter) || performance.now() > deadlineMs) return letter;
+    await sleep(POLL_MS);
+  }
+}
+
+function frozenEvidence({ Status, Paused }: ContainerState) {
+  return { status: Status, paused: Paused };
+}

@@ -1,0 +1,93 @@
+import { existsSync } from "node:fs";
+import path from "node:path";
+import type Dockerode from "dockerode";
+import { launchOf, portsOf, roleNameOf } from "../../cluster/server/roles.ts";
+import { addressOf } from "../../cluster/server/server.ts";
+import type { NodeId } from "../../core/ids.ts";
+import { packageRoot } from "../../node/compiled-entry.ts";
+import { foldersAbove } from "./images/server-image.ts";
+import type { NodeContainerSpec } from "./node-container.ts";
+import type { RoleInImage, ServerInImage, ServerVersion } from "./options.ts";
+import { DATA_FOLDER } from "./storage/node-disk.ts";
+
+export interface ServerPlace {
+  readonly id: NodeId;
+  readonly addresses: ReadonlyMap<NodeId, string>;
+  readonly disk: Dockerode.MountSettings;
+  readonly bugs: readonly string[];
+}
+
+/** The container settings specific to a third-party server: image, command, environment and data. */
+export function serverContainer(
+  { server, settings }: ServerVersion,
+  { addresses, bugs, disk, id }: ServerPlace,
+): Pick<
+  NodeContainerSpec,
+  "command" | "env" | "files" | "image" | "logs" | "mounts" | "program" | "workingFolder"
+> {
+  const role = roleInImage(server, id);
+  const dataFolder = dataFolderOf(role);
+  const projectFolder = path.resolve(server.folder ?? ".");
+  const placed = (name: NodeId) =>
+    addressOf(name, addresses.get(name) ?? "", portsOf(server, name));
+  const nodes = [...addresses.keys()].map(placed);
+  const { command, env, files } = launchOf(server, {
+    ...placed(id),
+    nodes,
+    settings,
+    bugs,
+    dataFolder: dataFolder ?? "",
+  });
+  const usesProject =
+    role.source === "project" ||
+    (role.source === "packages" && namesScript(command ?? [], projectFolder));
+  return {
+    image: role.image,
+    program: null,
+    command: role.isImageWhole ? null : command,
+    ...(usesProject && { workingFolder: projectFolder }),
+    mounts: [
+      ...(dataFolder === undefined ? [] : [{ ...disk, Target: dataFolder }]),
+      ...(usesProject ? projectMounts(projectFolder) : []),
+    ],
+    env: Object.entries(env).map(([name, value]) => `${name}=${value}`),
+    files: Object.entries(files).map(([file, content]) => ({
+      path: `${dataFolder ?? ""}/${file}`.slice(1),
+      content: Buffer.from(content),
+    })),
+    logs: (role.logs ?? []).map((file) => path.posix.resolve(dataFolder ?? "/", file)),
+  };
+}
+
+/** The user's own programs always get a data folder, as they do on the local driver. */
+export function dataFolderOf({ dataFolder, source }: RoleInImage): string | undefined {
+  return dataFolder ?? (source === "project" ? DATA_FOLDER : undefined);
+}
+
+export function roleInImage(server: ServerInImage, node: NodeId): RoleInImage {
+  return server.roles?.[roleNameOf(server, node) ?? ""] ?? server;
+}
+
+/**
+ * The project, the packages that Node.js would find above it, as in an npm workspace, and Faultline itself. A program
+ * can import `faultline/assert`, and npm installs a clone of Faultline as a link that leaves the project.
+ */
+function projectMounts(project: string): readonly Dockerode.MountSettings[] {
+  const above = foldersAbove(project).map((folder) => path.join(folder, "node_modules"));
+  return [...new Set([project, ...above.filter((it) => existsSync(it)), packageRoot()])].map(
+    (folder) => ({
+      Type: "bind",
+      Source: folder,
+      Target: folder,
+      ReadOnly: true,
+    }),
+  );
+}
+
+/** Whether the command runs a file of the project, as in `python3 app.py`. */
+function namesScript(command: readonly string[], folder: string): boolean {
+  return command.some((word) => {
+    const file = path.resolve(folder, word);
+    return /[./]/.test(word) && file.startsWith(folder + path.sep) && existsSync(file);
+  });
+}

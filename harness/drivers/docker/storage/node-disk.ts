@@ -1,0 +1,207 @@
+import type Dockerode from "dockerode";
+import type { CorruptionVerification, Verification } from "../../../cluster/cluster.ts";
+import { HarnessError } from "../../../core/errors.ts";
+import type { JsonObject } from "../../../core/values/json.ts";
+import type { ClockFile } from "../clock/faulty-clock.ts";
+import { dockerRequest } from "../docker-request.ts";
+import type { Labels } from "../labels.ts";
+import { CLOCKS_FOLDER, type DiskCorruption, type Space } from "./disk-helper/protocol.ts";
+import { type DiskHelper, startDiskHelper } from "./disk-helper-container.ts";
+import { volumeMount } from "./volume-mount.ts";
+
+/** The disk of one node, which outlives the containers that the node runs in. */
+export interface NodeDisk {
+  /** For `HostConfig.Mounts` of the node's container. Writable by any user. */
+  readonly mount: Dockerode.MountSettings;
+  /**
+   * Calls `kill`, which must stop every container that has the disk mounted, then discards all unsynced data. The
+   * evidence lists the files that differ from what the node last saw.
+   * @param keepsMetadata commit the journal first, so that new names survive without their unsynced data.
+   * @throws HarnessError if the disk does not support power loss or is still mounted elsewhere.
+   */
+  losePower(kill: () => Promise<unknown>, keepsMetadata?: boolean): Promise<Verification>;
+  /**
+   * Whether ext4 writes out the data of a file that replaces another one (`auto_da_alloc`). That hides a missing sync,
+   * and programs cannot rely on it. It is on at first, and again after each power loss. Changing it syncs the disk.
+   */
+  setFlushOnRename(isOn: boolean): Promise<void>;
+  /** Remembers the contents of all files, for `stale` damage. */
+  snapshot(): Promise<void>;
+  /** Syncs the disk, so that its current contents survive a power loss. */
+  sync(): Promise<void>;
+  /** Whether the disk has any data that this kind of corruption applies to. */
+  canCorrupt(corruption: DiskCorruption): Promise<boolean>;
+  /** Corrupts the data of a node that is down. */
+  corrupt(corruption: DiskCorruption): Promise<CorruptionVerification>;
+  /** Fills the disk and keeps it full until {@link free}. The node can be running, paused or down. */
+  fill(): Promise<Verification>;
+  /** Idempotent. */
+  free(): Promise<Verification>;
+}
+
+/** For each disk fault: null if it is supported, otherwise the reason why it is not. */
+export interface StorageCapabilities {
+  readonly powerLoss: string | null;
+  readonly diskFull: string | null;
+  readonly corruption: string | null;
+}
+
+/** The disks and clock files of all nodes of a run, and the helper container that manages them. */
+export interface Disks {
+  readonly capabilities: StorageCapabilities;
+  of(node: string): NodeDisk;
+  clockOf(node: string): ClockFile;
+  /** Removes everything. Call it after the nodes' containers are gone. Never throws; a sweep finds any leftovers. */
+  destroy(): Promise<void>;
+}
+
+export interface DisksSpec {
+  readonly daemon: { readonly docker: Dockerode };
+  readonly image: string;
+  readonly labels: Labels;
+  readonly nodes: readonly string[];
+  readonly runId: string;
+  /** The size of a node's disk, including the journal. */
+  readonly megabytesOf?: (node: string) => number | undefined;
+}
+
+export const DATA_FOLDER = "/data";
+const MEGABYTES = 64;
+
+/**
+ * Creates a disk for each node: an ext4 file system on a loop device or, if Docker does not allow that, a plain volume,
+ * which supports neither power loss nor disk-full.
+ * @throws HarnessError if even plain volumes cannot be created.
+ */
+export async function createDisks(spec: DisksSpec): Promise<Disks> {
+  const { megabytesOf, nodes } = spec;
+  const onEach = <T>(work: (node: string) => Promise<T>) => Promise.all(nodes.map(work));
+  try {
+    return await open(spec, null, null, (helper) =>
+      onEach(async (node) =>
+        createVolume(spec, node, await helper.open(node, megabytesOf?.(node) ?? MEGABYTES)),
+      ),
+    );
+  } catch (thrown) {
+    if (!(thrown instanceof HarnessError)) throw thrown;
+    await onEach((node) => createVolume(spec, node, null));
+    const volumes = new Map(nodes.map((node) => [node, volumeOf(spec, node)]));
+    const lacking = `could not create a file system on a loop device: ${thrown.message}`;
+    return open(spec, volumes, lacking, (helper) => onEach((node) => helper.open(node, null)));
+  }
+}
+
+/** Cleans up on failure. @param lacking why power loss and disk-full are unsupported, or null. */
+async function open(
+  spec: DisksSpec,
+  volumes: ReadonlyMap<string, string> | null,
+  lacking: string | null,
+  openDisks: (helper: DiskHelper) => Promise<unknown>,
+): Promise<Disks> {
+  let helper: DiskHelper | null = null;
+  try {
+    helper = await startDiskHelper({
+      docker: spec.daemon.docker,
+      image: spec.image,
+      name: `faultline-${spec.runId}-keeper`,
+      labels: spec.labels,
+      clocks: clocksOf(spec),
+      volumes,
+    });
+    await openDisks(helper);
+    return disksOf(spec, helper, { powerLoss: lacking, diskFull: lacking, corruption: null });
+  } catch (thrown) {
+    await helper?.remove();
+    await removeVolumes(spec);
+    throw thrown;
+  }
+}
+
+async function createVolume(spec: DisksSpec, node: string, device: string | null): Promise<void> {
+  const name = volumeOf(spec, node);
+  const request = spec.daemon.docker.createVolume({
+    Name: name,
+    Labels: { ...spec.labels },
+    Driver: "local",
+    ...(device === null ? {} : { DriverOpts: { type: "ext4", device, o: "noatime" } }),
+  });
+  await dockerRequest(`create volume ${name}`, request);
+}
+
+function disksOf(spec: DisksSpec, helper: DiskHelper, capabilities: StorageCapabilities): Disks {
+  return {
+    capabilities,
+    of: (node) => nodeDisk(volumeOf(spec, node), node, helper, capabilities),
+    clockOf: (node) => ({
+      mount: volumeMount(clocksOf(spec), CLOCKS_FOLDER, { readOnly: true }),
+      path: `${CLOCKS_FOLDER}/${node}`,
+      write: (line) => helper.setClock(node, line),
+    }),
+    async destroy() {
+      await helper.remove();
+      await removeVolumes(spec);
+    },
+  };
+}
+
+function nodeDisk(
+  volume: string,
+  node: string,
+  helper: DiskHelper,
+  capabilities: StorageCapabilities,
+): NodeDisk {
+  return {
+    mount: volumeMount(volume, DATA_FOLDER),
+    async losePower(kill, keepsMetadata) {
+      assertSupported("power loss", capabilities.powerLoss);
+      await kill();
+      const { changed, isProven, tookMs } = await helper.cutPower(node, keepsMetadata);
+      return { holds: isProven, evidence: { lost: changed, witnessLost: isProven, tookMs } };
+    },
+    setFlushOnRename: (isOn) => helper.setFlushOnRename(node, isOn),
+    snapshot: () => helper.snapshot(node),
+    sync: () => helper.sync(node),
+    canCorrupt: (corruption) => helper.canCorrupt(node, corruption),
+    corrupt: (corruption) => helper.corrupt(node, corruption),
+    async fill() {
+      assertSupported("the disk-full fault", capabilities.diskFull);
+      const space = await helper.fill(node);
+      return { holds: space.refusal === "ENOSPC", evidence: evidenceOf(space) };
+    },
+    async free() {
+      const space = await helper.free(node);
+      return { holds: space.availableBytes > 0, evidence: evidenceOf(space) };
+    },
+  };
+}
+
+function assertSupported(what: string, reason: string | null): void {
+  if (reason === null) return;
+  throw new HarnessError(`The disks of this Docker daemon do not support ${what}: ${reason}`, {
+    hint: "Run `faultline doctor` to see what this Docker daemon supports.",
+  });
+}
+
+function evidenceOf(space: Space): JsonObject {
+  return { ...space };
+}
+
+async function removeVolumes(spec: DisksSpec): Promise<void> {
+  const names = [...spec.nodes.map((node) => volumeOf(spec, node)), clocksOf(spec)];
+  await Promise.all(
+    names.map((name) =>
+      dockerRequest(
+        `remove volume ${name}`,
+        spec.daemon.docker.getVolume(name).remove({ force: true }),
+      ).catch(() => {}),
+    ),
+  );
+}
+
+function volumeOf({ runId }: DisksSpec, node: string): string {
+  return `faultline-${runId}-${node}-data`;
+}
+
+function clocksOf({ runId }: DisksSpec): string {
+  return `faultline-${runId}-clocks`;
+}

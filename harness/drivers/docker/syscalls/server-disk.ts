@@ -1,0 +1,209 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Verification } from "../../../cluster/cluster.ts";
+import { HarnessError } from "../../../core/errors.ts";
+import type { CrashPoint, NodeFault } from "../../../core/faults/fault-types.ts";
+import type { Seed } from "../../../core/random.ts";
+import { SerialQueue } from "../../common/serial-queue.ts";
+import type { DockerNode } from "../docker-node.ts";
+import type { NodeDisk } from "../storage/node-disk.ts";
+import { STOP, Strace, type StraceSpec, type Tampering } from "./strace.ts";
+
+export type TracedNodeFault = Extract<NodeFault, { kind: "disk-error" | "disk-slow" }>;
+
+const CALLS = {
+  fsync: ["fsync", "fdatasync", "msync"],
+  rename: ["rename", "renameat", "renameat2"],
+  write: ["write", "writev", "pwrite64", "pwritev", "pwritev2"],
+} as const;
+
+/** How long a node fault waits for the first call. Servers that sync in the background do so about once a second. */
+const CALL_TIMEOUT_MS = 2_000;
+/** How long a server runs on after a disk error has been healed. */
+const AFTER_ERROR_MS = 1_000;
+/** Docker reports exits with a delay. */
+const EXIT_REPORT_MS = 2_000;
+/** How much older than the rest of its file a stale chunk is. */
+const STALE_MS = 1_000;
+
+/** The faults of a third-party server's disk that depend on what the server does with it. */
+export class ServerDisk {
+  readonly #spec: StraceSpec;
+  readonly #node: DockerNode;
+  readonly #disk: NodeDisk;
+  readonly #dataFolder: string;
+  /** A process can have only one tracer. */
+  readonly #queue = new SerialQueue();
+  #active: TracedNodeFault | null = null;
+  #strace: Strace | null = null;
+  /** The calls that the active node fault hit in earlier incarnations. */
+  #earlierCalls = 0;
+
+  constructor(spec: StraceSpec, node: DockerNode, disk: NodeDisk, dataFolder: string) {
+    this.#spec = spec;
+    this.#node = node;
+    this.#disk = disk;
+    this.#dataFolder = dataFolder;
+  }
+
+  /** Whether the active node fault has failed a call of the current incarnation. */
+  get hasFailedCalls(): boolean {
+    return this.#active?.kind === "disk-error" && (this.#strace?.count ?? 0) > 0;
+  }
+
+  /** Stops the first process that reaches one of the points, and cuts the power. The evidence names the call. */
+  async crashAt(points: readonly CrashPoint[], withinMs: number): Promise<Verification> {
+    this.#assertUntraced();
+    const mayKeepMetadata = points.some(keepsMetadata);
+    if (mayKeepMetadata) await this.#disk.setFlushOnRename(false);
+    const strace = await this.#attach(tamperingAt(points));
+    await strace?.untilTampered(withinMs);
+    // A thread can still reach its point while strace detaches.
+    if (strace?.first === null) await strace.detach();
+    const call = strace?.first ?? "";
+    const point = points.find((it) => callsOf(it).includes(call.split("(")[0] ?? ""));
+    if (point === undefined) {
+      if (mayKeepMetadata) await this.#disk.setFlushOnRename(true);
+      const wanted = points.map(({ at }) => at.split("-")[1]).join(" or ");
+      return this.#notReached(`did not reach the chosen ${wanted} call`, withinMs);
+    }
+    try {
+      const { evidence, holds } = await this.#node.losePower(keepsMetadata(point));
+      // What strace prints after the arguments describes the means of stopping the process.
+      const shown = call.replace(/\) = .*/, ")");
+      return { holds, evidence: { ...point, call: shown, powerLoss: evidence } };
+    } finally {
+      await strace?.detach();
+    }
+  }
+
+  /** Watches the files for a second, and gives one chunk that changed its old contents back. */
+  async restoreStaleChunk(seed: Seed): Promise<Verification> {
+    await this.#disk.snapshot();
+    await sleep(STALE_MS);
+    const restored = await this.#node.corrupt({ kind: "stale", seed });
+    return restored ?? this.#notReached("changed none of its files", STALE_MS);
+  }
+
+  /** Verified by the first call that fails or is delayed. Without such a call, the node fault is removed again. */
+  inject(nodeFault: TracedNodeFault): Promise<Verification> {
+    return this.#queue.take(async () => {
+      if (this.#active?.kind === nodeFault.kind) await this.#detach();
+      this.#assertUntraced();
+      const strace = await this.#attach(this.#tamperingOf(nodeFault));
+      this.#active = nodeFault;
+      this.#strace = strace;
+      const isSlow = nodeFault.kind === "disk-slow";
+      await strace?.untilTampered(CALL_TIMEOUT_MS + (isSlow ? nodeFault.delayMs : 0));
+      // A call that fails while strace detaches can still crash the node, so it counts.
+      if (strace?.first === null) await strace.detach();
+      if (strace?.first) return { holds: true, evidence: { call: strace.first } };
+      await this.#detach();
+      const call = isSlow ? "fsync" : nodeFault.call;
+      return this.#notReached(`made no ${call} call`, CALL_TIMEOUT_MS);
+    });
+  }
+
+  /**
+   * A server that has seen a disk error may exit much later, or refuse writes from then on. It therefore runs for a
+   * moment on the healed disk, and is then restarted, as an operator would do.
+   */
+  async heal(kind: TracedNodeFault["kind"]): Promise<Verification> {
+    const node = this.#node;
+    const { isSuspect, ...healed } = await this.#queue.take(async () => {
+      if (this.#active?.kind !== kind) return { holds: true, evidence: { calls: 0 } };
+      const holds = (await this.#strace?.detach()) ?? true;
+      const calls = this.#earlierCalls + (this.#strace?.count ?? 0);
+      const { container } = node;
+      const hasFailed = this.hasFailedCalls;
+      if (hasFailed) await container?.endWithin(AFTER_ERROR_MS);
+      // If another fault has taken the node down in the meantime, that fault restarts it.
+      const isSuspect = hasFailed && container === node.container && node.state === "running";
+      if (isSuspect) await node.kill();
+      await this.#detach();
+      return { holds, evidence: { calls, detached: holds }, isSuspect };
+    });
+    if (!isSuspect) return healed;
+    const restart = await node.restart();
+    const evidence = { lifted: healed.evidence, restart: restart.evidence };
+    return { holds: healed.holds && restart.holds, evidence };
+  }
+
+  /** Attaches to the node's new incarnation, so that the node fault outlasts a restart. */
+  onReady(): Promise<void> {
+    return this.#queue.take(async () => {
+      if (this.#active === null) return;
+      await this.#strace?.detach();
+      this.#earlierCalls += this.#strace?.count ?? 0;
+      this.#strace = null;
+      this.#strace = await this.#attach(this.#tamperingOf(this.#active));
+    });
+  }
+
+  async #detach(): Promise<void> {
+    await this.#strace?.detach();
+    this.#active = null;
+    this.#strace = null;
+    this.#earlierCalls = 0;
+  }
+
+  /** Null if the node is down, or goes down in the meantime. */
+  async #attach(tampering: Tampering): Promise<Strace | null> {
+    const { container } = this.#node;
+    if (container === null) return null;
+    try {
+      return await Strace.attach(this.#spec, container.container.id, tampering);
+    } catch (thrown) {
+      if ((await container.endWithin(EXIT_REPORT_MS)) === null) throw thrown;
+      return null;
+    }
+  }
+
+  #tamperingOf(nodeFault: TracedNodeFault): Tampering {
+    if (nodeFault.kind === "disk-slow")
+      return { rules: [{ calls: CALLS.fsync, action: `delay_enter=${nodeFault.delayMs}ms` }] };
+    const rules = [{ calls: CALLS[nodeFault.call], action: "error=EIO" }];
+    // The same calls write to sockets and pipes.
+    return nodeFault.call === "write" ? { rules, openBelow: this.#dataFolder } : { rules };
+  }
+
+  #assertUntraced(): void {
+    if (this.#active === null) return;
+    throw new HarnessError(`The fault '${this.#active.kind}' is active on ${this.#node.id}.`, {
+      hint: "Heal it first. A node can have only one of crash-point, disk-error and disk-slow at a time.",
+    });
+  }
+
+  #notReached(what: string, withinMs: number): Verification {
+    const { id, state } = this.#node;
+    const unsupported = `${id} ${what} within ${withinMs / 1_000} s`;
+    return { holds: false, evidence: { calls: 0, state }, unsupported };
+  }
+}
+
+/**
+ * A journal can commit at any time, and then keeps names without the data behind them. That is the worst case between a
+ * rename and a sync. At the other points, the worst case is that the journal commits nothing.
+ */
+function keepsMetadata({ at }: CrashPoint): boolean {
+  return at === "after-rename" || at === "before-fsync";
+}
+
+/** Several points are Faultline's own choice, for which any of the next calls will do. One point is counted exactly. */
+function tamperingAt(points: readonly CrashPoint[]): Tampering {
+  const [point] = points;
+  if (point === undefined || points.length > 1) return { rules: points.map(ruleOf) };
+  return { rules: [ruleOf({ ...point, nth: 1 })], skip: point.nth - 1 };
+}
+
+/**
+ * SIGKILL would be ignored, because a server is usually PID 1 of the namespace that strace runs in. To stop the process
+ * before the call, strace also replaces the call with an error, which the process never sees.
+ */
+function ruleOf(point: CrashPoint): Tampering["rules"][number] {
+  const skip = point.at.startsWith("before") ? "error=EINTR:" : "";
+  return { calls: callsOf(point), action: `${skip}${STOP}:when=${point.nth}+` };
+}
+
+function callsOf({ at }: CrashPoint): readonly string[] {
+  return at.endsWith("fsync") ? CALLS.fsync : CALLS.rename;
+}

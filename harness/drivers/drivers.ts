@@ -1,0 +1,64 @@
+import { rolesOf } from "../cluster/server/roles.ts";
+import { assertNever } from "../core/assert.ts";
+import { UsageError } from "../core/errors.ts";
+import { assertPackages } from "../core/optional-packages.ts";
+import type { Plan } from "../core/plans/plan.ts";
+import { outside } from "../simulator/nodejs/sim-process.ts";
+import type { System } from "../system/system.ts";
+import { assertStartable } from "./assert-startable.ts";
+import { openDockerDriver } from "./docker/docker-driver.ts";
+import type { Driver } from "./driver.ts";
+import { openExistingDriver } from "./existing/existing-driver.ts";
+import { openKubernetesDriver, openWorkloadsDriver } from "./kubernetes/kubernetes-driver.ts";
+import { openLocalDriver } from "./local/local-driver.ts";
+import { managedDriver } from "./managed-driver.ts";
+import { openSimDriver } from "./sim-driver.ts";
+
+export interface DriverOptions {
+  readonly on: Plan["driver"];
+  /** On Kubernetes: the context of the kubeconfig, and where to push images. */
+  readonly context?: string | undefined;
+  readonly registry?: string | undefined;
+  readonly nodeCount: number;
+  /** The system's settings, which can select the server version. */
+  readonly settings: Plan["settings"];
+  /** Reports slow steps. */
+  readonly printStatus: (message: string) => void;
+}
+
+/** @throws UsageError if the system does not run on this driver; HarnessError if the driver is unavailable. */
+export async function openDriver(system: System, options: DriverOptions): Promise<Driver> {
+  assertStartable(system, options.on);
+  const { name, nodes } = system;
+  if (nodes.kind !== "server") return openPlainDriver(system, options);
+  for (const { clientPackages, origin } of rolesOf(nodes))
+    await assertPackages(origin?.system ?? name, clientPackages);
+  // The simulator replaces timers and I/O while the hooks run, and progress output needs the real ones.
+  const printStatus = (message: string): void => outside(() => options.printStatus(message));
+  return managedDriver(system, nodes, printStatus, (managed) => openPlainDriver(managed, options));
+}
+
+async function openPlainDriver(system: System, options: DriverOptions): Promise<Driver> {
+  const { nodeCount, on, printStatus, settings } = options;
+  const server = system.nodes.kind === "server" ? system.nodes : null;
+  if (server?.existing && "kubernetes" in server.existing)
+    return openWorkloadsDriver(server, server.existing.kubernetes, options);
+  const unused = (["context", "registry"] as const).find((flag) => options[flag] !== undefined);
+  if (unused && (on !== "kubernetes" || server?.existing))
+    throw new UsageError(`--${unused} ${options[unused]} applies only to runs on Kubernetes`, {
+      hint: server?.existing ? "Remove the flag." : "Add --on kubernetes, or remove the flag.",
+    });
+  if (server?.existing) return openExistingDriver(server, server.existing, printStatus);
+  switch (on) {
+    case "local":
+      return openLocalDriver(system, nodeCount, settings, printStatus);
+    case "sim":
+      return openSimDriver(system);
+    case "docker":
+      return openDockerDriver(system, settings, printStatus);
+    case "kubernetes":
+      return openKubernetesDriver(system, options);
+    default:
+      return assertNever(on);
+  }
+}

@@ -1,0 +1,40 @@
+import { capabilitiesOf } from "../../cluster/fault-table.ts";
+import type { ExistingServer, Server } from "../../cluster/server/server.ts";
+import { createRealClock } from "../../core/time/real-clock.ts";
+import { prepareDaemon } from "../docker/docker-driver.ts";
+import { PROJECT_FAULTS, ProjectNodes } from "../docker/project/project-nodes.ts";
+import type { Driver } from "../driver.ts";
+import { ADDRESS_FAULTS, nodesAt } from "./addresses.ts";
+import { ExistingCluster } from "./existing-cluster.ts";
+
+/** Opens the driver for nodes that are already running. @throws HarnessError if it needs Docker and finds none. */
+export async function openExistingDriver(
+  server: Server,
+  existing: ExistingServer,
+  printStatus: (message: string) => void,
+): Promise<Driver> {
+  const isProject = "project" in existing;
+  const prepared = isProject ? await prepareDaemon(printStatus) : null;
+  return {
+    capabilities: capabilitiesOf(isProject ? PROJECT_FAULTS : ADDRESS_FAULTS),
+    stage({ plan: { nodes, partitionPorts, settings } }, folder) {
+      const clock = createRealClock();
+      const found =
+        prepared && isProject
+          ? new ProjectNodes({
+              daemon: prepared.daemon,
+              image: prepared.image,
+              project: existing.project,
+              nodes,
+              server,
+              partitionPorts,
+              dataRoot: folder.nodesPath,
+              settings,
+              printStatus,
+            })
+          : nodesAt(nodes, "addresses" in existing ? existing.addresses : [], settings);
+      const cluster = new ExistingCluster({ clock, server, existing: found });
+      return { clock, cluster, play: (work) => work() };
+    },
+  };
+}

@@ -1,0 +1,62 @@
+import { once } from "node:events";
+import { type AddressInfo, createServer, type Server } from "node:net";
+import {
+  type PlacedEndpoint,
+  type ReachedNode,
+  reachedAt,
+  type ServerAddress,
+} from "../../cluster/server/server.ts";
+import type { NodeId } from "../../core/ids.ts";
+import { isListening } from "../network/link-probes.ts";
+import type { PodAgent } from "./agent/pod-agent.ts";
+
+const LOOPBACK = "127.0.0.1";
+
+/** Where a node is now. `agent` is null while its pod is being replaced. */
+type Locate = (node: NodeId) => { address: ServerAddress; agent: PodAgent | null };
+
+/** A port on this machine's loopback for each node. It leads to the client port of the node's current pod. */
+export class ClientPorts {
+  readonly #locate: Locate;
+  readonly #servers = new Map<NodeId, Server>();
+  readonly #ports = new Map<NodeId, number>();
+
+  constructor(locate: Locate) {
+    this.#locate = locate;
+  }
+
+  async open(nodes: readonly NodeId[]): Promise<void> {
+    for (const node of nodes) {
+      const server = createServer({ allowHalfOpen: true }, (socket) => {
+        const { address, agent } = this.#locate(node);
+        if (agent?.isAlive()) agent.forward(socket, address.host, address.port);
+        else socket.destroy();
+      });
+      this.#servers.set(node, server);
+      await once(server.unref().listen(0, LOOPBACK), "listening");
+      this.#ports.set(node, (server.address() as AddressInfo).port);
+    }
+  }
+
+  reach(node: NodeId): ReachedNode {
+    const { address } = this.#locate(node);
+    return reachedAt(address, LOOPBACK, address.port === 0 ? 0 : (this.#ports.get(node) ?? 0));
+  }
+
+  endpointOf(node: NodeId, settings: PlacedEndpoint["settings"]): PlacedEndpoint {
+    return {
+      ...this.reach(node),
+      nodes: [...this.#ports.keys()].map((other) => this.reach(other)),
+      settings,
+      // The port on this machine accepts connections even if the node does not.
+      isListening: async () => {
+        const { address, agent } = this.#locate(node);
+        return agent !== null && isListening(agent, address.host, [address.port]);
+      },
+    };
+  }
+
+  close(): void {
+    for (const server of this.#servers.values()) server.close();
+  }
+}

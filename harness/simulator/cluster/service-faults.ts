@@ -1,0 +1,117 @@
+import type { Verification } from "../../cluster/cluster.ts";
+import { NOT_DOWN } from "../../cluster/common/process-faults.ts";
+import {
+  capabilitiesOf,
+  type FaultTable,
+  type PartitionedLinks,
+} from "../../cluster/fault-table.ts";
+import { serverDiskFaults } from "../../core/faults/faults.ts";
+import { deriveSeed } from "../../core/random.ts";
+import type { Clock } from "../../core/time/clock.ts";
+import { withDeadline } from "../../core/time/waiting.ts";
+import type { ServiceNode } from "../nodejs/service-node.ts";
+import type { Ending } from "../nodejs/sim-process.ts";
+import type { Tcp } from "../nodejs/tcp/tcp.ts";
+import { isIn, SHARED_SIM_FAULTS, type SimTarget } from "./shared-faults.ts";
+
+/** The time between SIGTERM and SIGKILL. */
+const GRACE_MS = 3_000;
+const KILLED: Ending = { by: "signal", how: "was killed" };
+/** How each crash ends a process. */
+export const ENDINGS = { kill: KILLED, "power-loss": { by: "power", how: "lost power" } } as const;
+
+export interface ServiceTarget extends SimTarget {
+  readonly node: ServiceNode;
+  readonly clock: Clock;
+  readonly tcp: Tcp;
+  readonly isDownForDisk: boolean;
+  /** Starts the node and waits until it is ready. Returns null, or what went wrong. */
+  start(): Promise<string | null>;
+  /** Declares that a fault is stopping the node. Resolves when it has exited. */
+  expectEnd(): Promise<Ending>;
+}
+
+/** The faults of simulated Node.js programs and servers. */
+export const SERVICE_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
+  ...SHARED_SIM_FAULTS,
+  kill: {
+    inject(target) {
+      const loss = target.node.beforeStop("kill");
+      return { holds: end(target, KILLED).holds, evidence: { state: target.node.state, ...loss } };
+    },
+  },
+  terminate: {
+    async inject(target) {
+      const { clock, expectEnd, node } = target;
+      if (node.state === "down") return end(target, KILLED);
+      const ended = expectEnd();
+      node.resume();
+      node.signal("SIGTERM");
+      const { how } = await withDeadline(clock, GRACE_MS, ended, () => KILLED);
+      return { holds: end(target, KILLED).holds, evidence: { state: "down", how } };
+    },
+  },
+  "power-loss": {
+    inject(target) {
+      const { disk, incarnation, machine, name } = target.node;
+      const loss = target.node.beforeStop("power-loss");
+      const { holds } = end(target, ENDINGS["power-loss"]);
+      const { lost, kept, oldestLostMs } = disk.losePower(
+        deriveSeed(machine.seed, "power", incarnation),
+      );
+      machine.observer.onPowerLost?.(name, lost, kept, disk.lostChanges);
+      return {
+        holds,
+        evidence: {
+          state: "down",
+          lostWrites: lost,
+          keptWrites: kept,
+          ...(lost > 0 && { oldestLostMs }),
+          ...loss,
+        },
+      };
+    },
+  },
+  reset: {
+    inject: ({ id, tcp }) => ({ holds: true, evidence: { resetConnections: tcp.reset(id) } }),
+    heal({ id, tcp }) {
+      tcp.resetting.delete(id);
+      return { holds: true, evidence: null };
+    },
+  },
+  "disk-full": {
+    inject({ id, node }) {
+      const unsupported = `${id} is a server, whose files are not on the simulated disk`;
+      if (!node.usesDisk) return { holds: false, evidence: null, unsupported };
+      node.disk.isFull = true;
+      return { holds: true, evidence: { full: true } };
+    },
+    async heal(target) {
+      target.node.disk.isFull = false;
+      if (target.isDownForDisk) return restart(target);
+      return { holds: true, evidence: { full: false, restarted: false } };
+    },
+  },
+  clog: "TCP already delivers held data after a partition; use partition",
+  cpu: "simulated code takes no time",
+  corruption: "the simulator does not corrupt the files of Node.js programs",
+  ...serverDiskFaults("needs a real disk; use --on docker, or use power-loss in the simulator"),
+};
+
+export const SERVICE_CAPABILITIES = capabilitiesOf(SERVICE_FAULTS);
+
+/** A node that runs but is not ready may be waiting for others that are still down. */
+export async function restart({ id, node, start }: ServiceTarget): Promise<Verification> {
+  if (node.state !== "down") return NOT_DOWN;
+  const problem = await start();
+  const { state } = node;
+  if (problem === null) return { holds: true, evidence: { state } };
+  if (state !== "down") return { holds: true, evidence: { state, notYet: problem } };
+  return { holds: false, evidence: { error: `${id} did not start: ${problem}` } };
+}
+
+function end({ expectEnd, node }: ServiceTarget, ending: Ending): Verification {
+  void expectEnd();
+  node.end(ending);
+  return isIn(node, "down");
+}

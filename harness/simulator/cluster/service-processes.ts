@@ -1,0 +1,147 @@
+import type { LinkConditions } from "../../cluster/cluster.ts";
+import { launchOf, portsOf, roleNameOf, roleOf } from "../../cluster/server/roles.ts";
+import {
+  addressOf,
+  type Mock,
+  type PlacedEndpoint,
+  type Role,
+  reachedAt,
+  type Server,
+} from "../../cluster/server/server.ts";
+import type { NodeId } from "../../core/ids.ts";
+import { deriveSeed, type Seed } from "../../core/random.ts";
+import { SimClock } from "../engine/sim-clock.ts";
+import type { World } from "../engine/world.ts";
+import type { ServiceObserver } from "../nodejs/incarnation.ts";
+import { DATA_FOLDER, ServiceNode, type ServiceNodeOptions } from "../nodejs/service-node.ts";
+import { CLIENT, outside, SimProcess, type Simulation } from "../nodejs/sim-process.ts";
+import type { Engine, EngineOptions, SimulatedServer } from "../servers/server.ts";
+
+/** How the simulator runs a role that is a third-party server. */
+export interface RoleEngine {
+  readonly engine: Engine;
+  readonly options: EngineOptions;
+}
+
+/** What is left of the roles that ran once, outside the simulator. */
+export type RealSetup = {
+  /** The output of each of those roles. */
+  readonly outputs: Readonly<Record<string, string>>;
+  /** The folder with the resulting data of each server role. */
+  readonly data: Readonly<Record<string, string>>;
+};
+
+export interface ServiceClusterOptions {
+  readonly world: World;
+  readonly server: Server;
+  readonly nodes: readonly NodeId[];
+  readonly settings: Readonly<Record<string, string>>;
+  /** The enabled planted bugs. Default: none. */
+  readonly bugs?: readonly string[];
+  /** Default: all roles are Node.js programs. */
+  readonly engines?: ReadonlyMap<Role, RoleEngine>;
+  /** The working directory of the nodes. */
+  readonly folder: string;
+  readonly seed: Seed;
+  readonly linkConditions: LinkConditions;
+  /** As in the plan. Default: 0. */
+  readonly diskLatencyMs?: number | undefined;
+  readonly observer: ServiceObserver;
+}
+
+/** How a node is tied to its cluster. */
+interface NodeHooks extends Pick<ServiceNodeOptions, "io" | "onEnd" | "onRefusal" | "simulation"> {
+  readonly realSetup: () => RealSetup | null | undefined;
+  readonly reportDeparture: (message: string) => void;
+}
+
+/** The machine of a node, and the address at which clients reach it. */
+export function nodeOf(
+  options: ServiceClusterOptions,
+  name: NodeId,
+  { realSetup, reportDeparture, ...hooks }: NodeHooks,
+): { readonly node: ServiceNode; readonly endpoint: PlacedEndpoint } {
+  const {
+    bugs = [],
+    diskLatencyMs,
+    engines,
+    folder,
+    nodes,
+    observer,
+    seed,
+    server,
+    settings,
+  } = options;
+  const addressAt = (node: NodeId) => addressOf(node, node, portsOf(server, node));
+  const reached = (node: NodeId) => reachedAt(addressAt(node), node, addressAt(node).port);
+  const placed = {
+    ...addressAt(name),
+    nodes: nodes.map(addressAt),
+    settings,
+    bugs,
+    dataFolder: DATA_FOLDER,
+  };
+  const role = roleOf(server, name);
+  const { mock } = role;
+  const used = engines?.get(role);
+  const openEngine: ServiceNodeOptions["openServer"] =
+    used &&
+    (async (machine) => {
+      const initialData =
+        realSetup()?.data[roleNameOf(server, name) ?? ""] ?? used.options.initialData;
+      const files = () => launchOf(server, placed).files;
+      const runner = await used.engine.load();
+      return runner.open(
+        { ...used.options, initialData },
+        { machine, port: placed.port, files, reportDeparture },
+      );
+    });
+  const node = new ServiceNode({
+    ...hooks,
+    name,
+    seed,
+    folder,
+    diskLatencyMs,
+    observer,
+    openServer: mock ? async () => simulatedMock(mock, placed.port) : openEngine,
+    launch: () => {
+      const launch = outside(() => launchOf(server, placed));
+      return { ...launch, command: launch.command ?? [] };
+    },
+  });
+  return { node, endpoint: { ...reached(name), nodes: nodes.map(reached), settings } };
+}
+
+/** The process of the clients, the probes and the hooks. */
+export function clientProcessOf(
+  { observer, seed, world }: ServiceClusterOptions,
+  simulation: Simulation,
+): SimProcess {
+  const clock = new SimClock(world, 0);
+  return new SimProcess({
+    simulation,
+    machine: {
+      node: CLIENT,
+      seed: deriveSeed(seed, CLIENT),
+      dataFolder: DATA_FOLDER,
+      observer,
+      nowUs: () => world.nowUs,
+      wallClockMs: () => clock.realtime(),
+    },
+    number: 1,
+    env: process.env,
+    cwd: process.cwd(),
+    argv: process.argv,
+    onEnd: () => {},
+  });
+}
+
+/** A mock also listens on the ports of `http:` and `https:`, where calls to its real host name arrive. */
+function simulatedMock({ createServer }: Mock, port: number): SimulatedServer {
+  return {
+    main() {
+      for (const each of [port, 80, 443]) createServer?.().listen(each);
+    },
+    close: async () => {},
+  };
+}

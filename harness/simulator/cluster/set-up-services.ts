@@ -1,0 +1,101 @@
+import type { Server } from "../../cluster/server/server.ts";
+import type { Plan } from "../../core/plans/plan.ts";
+import { deriveSeed } from "../../core/random.ts";
+import type { ClusterSetup } from "../../drivers/driver.ts";
+import type { Watch } from "../../run/runner/watch.ts";
+import { Assertions } from "../engine/assertions.ts";
+import type { World } from "../engine/world.ts";
+import { enginesOf } from "../engines.ts";
+import type { ServiceObserver } from "../nodejs/incarnation.ts";
+import { ServiceTraceRecorder } from "../nodejs/service-trace-recorder.ts";
+import { outside } from "../nodejs/sim-process.ts";
+import { EmittingFeed } from "./emitting-feed.ts";
+import { realSetupOf } from "./real-setup.ts";
+import { ServiceCluster } from "./service-cluster.ts";
+import type { RealSetup } from "./service-processes.ts";
+
+/** Sets up a simulated cluster whose nodes are Node.js programs. */
+export function setUpServices(
+  world: World,
+  plan: Plan,
+  server: Server,
+  observer: ServiceObserver,
+): ClusterSetup & { readonly watch: Watch; readonly marks: ReadonlyMap<string, number> } {
+  const assertions = new Assertions(world, deriveSeed(plan.noiseSeed, "assertions"));
+  const logs = new EmittingFeed();
+  const all: ServiceObserver = {};
+  addObserver(all, observer);
+  // Timers that a listener sets must not belong to the process that logged the line.
+  addObserver(all, { onOutput: (node, _, text) => outside(() => logs.write(node, text)) });
+  const { bugs, duplicatePpm, latency, lossPpm, nodes, reorderPpm, settings } = plan;
+  const cluster = new ServiceCluster({
+    world,
+    server,
+    nodes,
+    settings,
+    bugs,
+    engines: enginesOf(server, plan, plan.engines ?? {}),
+    observer: all,
+    folder: server.folder ?? process.cwd(),
+    seed: deriveSeed(plan.noiseSeed, "cluster"),
+    linkConditions: { latency, lossPpm, duplicatePpm, reorderPpm },
+    diskLatencyMs: plan.diskLatencyMs,
+  });
+  const stops: (() => void)[] = [];
+  let realSetup: RealSetup | null = null;
+  return {
+    runOnce: (role) => cluster.runOnce(role),
+    isSetUp: (role) => realSetup?.data[role] !== undefined,
+    clock: world.clock,
+    cluster,
+    logs,
+    marks: assertions.marks,
+    watch: {
+      hash: () => world.hash,
+      eventCount: () => world.eventCount,
+      onBreach: (listener) => assertions.onViolation(plan.ignoresInvariants ? () => {} : listener),
+    },
+    recordMessages(inspection) {
+      const recorder = new ServiceTraceRecorder(world, cluster.hosts, inspection);
+      for (const each of recorder.observers) addObserver(all, each);
+      stops.push(recorder.start());
+      return recorder;
+    },
+    async play(work) {
+      try {
+        realSetup = await realSetupOf(server, plan);
+        return await cluster.play(work, { realSetup });
+      } finally {
+        for (const stop of stops) stop();
+      }
+    },
+    bridge({ interrupt, log, memoryShort, onPhase, sink }) {
+      const relayed = (signal: AbortSignal): AbortSignal => {
+        const inside = new AbortController();
+        const relay = (): void => void world.clock.schedule(0, () => inside.abort());
+        if (signal.aborted) inside.abort();
+        signal.addEventListener("abort", relay);
+        stops.push(() => signal.removeEventListener("abort", relay));
+        return inside.signal;
+      };
+      return {
+        interrupt: relayed(interrupt),
+        memoryShort: memoryShort && relayed(memoryShort),
+        log: (message) => outside(() => log(message)),
+        onPhase: (phase) => outside(() => onPhase(phase)),
+        sink: (op) => outside(() => sink(op)),
+      };
+    },
+  };
+}
+
+/** Makes `all` call `added` too. An event that nothing observes has no method, and so costs nothing. */
+function addObserver(all: ServiceObserver, added: ServiceObserver): void {
+  for (const [name, listener] of Object.entries(added)) {
+    const earlier = Reflect.get(all, name);
+    Reflect.set(all, name, (...args: unknown[]): void => {
+      earlier?.(...args);
+      listener(...args);
+    });
+  }
+}

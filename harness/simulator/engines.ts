@@ -1,0 +1,91 @@
+import { rolesOf, settingsOf } from "../cluster/server/roles.ts";
+import type { Role, Server } from "../cluster/server/server.ts";
+import { folderOf } from "../cluster/server/versions.ts";
+import { UsageError } from "../core/errors.ts";
+import type { Plan } from "../core/plans/plan.ts";
+import type { NotTested } from "../core/verdicts/not-tested.ts";
+import type { Settings, System } from "../system/system.ts";
+import type { RoleEngine } from "./cluster/service-processes.ts";
+import { SERVER_ENGINES } from "./servers/registry.ts";
+
+/** The value of the `engine` setting that selects the first installed engine. */
+const AUTOMATIC = "auto";
+
+/**
+ * The part of a simulated run's plan that records the engine of each server.
+ * @param recorded the engines of the plan that the run replays.
+ * @throws UsageError if a server has no installed engine.
+ */
+export function plannedEngines(
+  { name, nodes }: System,
+  settings: Settings,
+  recorded: NonNullable<Plan["engines"]> | null = null,
+): Pick<Plan, "engines"> {
+  if (nodes.kind !== "server") return {};
+  const chosen = [...enginesOf(nodes, { system: name, settings }, recorded)];
+  const entries = chosen.map(([role, { engine, options }]) => [
+    keyOf(nodes, role, name),
+    { name: engine.name, version: options.installation.version },
+  ]);
+  return entries.length === 0 ? {} : { engines: Object.fromEntries(entries) };
+}
+
+/**
+ * The engine of each role that is a third-party server. The recorded version is used if it is installed.
+ * @param recorded the engines of a plan, or null to choose them.
+ * @throws UsageError if an engine is not installed.
+ */
+export function enginesOf(
+  server: Server,
+  { settings: given, system }: Pick<Plan, "settings" | "system">,
+  recorded: NonNullable<Plan["engines"]> | null,
+): ReadonlyMap<Role, RoleEngine> {
+  const entries = rolesOf(server).flatMap((role): [Role, RoleEngine][] => {
+    const name = serverNameOf(server, role, system);
+    const all = SERVER_ENGINES[name ?? ""];
+    if (all === undefined) return [];
+    const key = keyOf(server, role, system);
+    const settings = settingsOf(role, given);
+    const planned = recorded?.[key];
+    const pinned = settings.engine === AUTOMATIC ? undefined : settings.engine;
+    const wanted = planned?.name ?? (recorded ? all.at(-1)?.name : pinned);
+    const allowed = all.filter((engine) => wanted === undefined || engine.name === wanted);
+    for (const engine of allowed) {
+      const found = engine.installations(folderOf(role, settings));
+      const installation = found.find(({ version }) => version === planned?.version) ?? found[0];
+      if (installation) return [[role, { engine, options: { installation, settings } }]];
+    }
+    const names = wanted ?? all.map((engine) => engine.name).join(" or ");
+    const problem = recorded
+      ? `This plan ran ${key} on ${names}${planned ? ` ${planned.version}` : ""}, which is not installed`
+      : `The simulator needs ${names} for ${key}, but it is not installed`;
+    const hints = allowed.map(({ installHint }) => installHint);
+    throw new UsageError(problem, { hint: hints.join("\n") || "Upgrade Faultline." });
+  });
+  return new Map(entries);
+}
+
+/** What the engines of a plan cannot show. */
+export function engineLimits({ engines = {} }: Plan): readonly NotTested[] {
+  const names = Object.values(engines).map(({ name }) => name);
+  const used = Object.values(SERVER_ENGINES)
+    .flat()
+    .filter(({ name }) => names.includes(name));
+  return [...new Set(used.flatMap(({ limits }) => limits))];
+}
+
+/** Whether the role is a server that the simulator runs. */
+export function hasEngines(server: Server, role: Role, system: string): boolean {
+  return (serverNameOf(server, role, system) ?? "") in SERVER_ENGINES;
+}
+
+/** The name of the packaged server that a role runs. Null if it runs the user's own program. */
+export function serverNameOf(server: Server, role: Role, system: string): string | null {
+  const isPackaged = (role.packages ?? role.versionedPackage) !== undefined;
+  if (role.origin) return isPackaged || role.command === undefined ? role.origin.system : null;
+  return isPackaged && role === server ? system : null;
+}
+
+function keyOf({ roles = {} }: Server, role: Role, system: string): string {
+  return Object.keys(roles).find((name) => roles[name] === role) ?? system;
+}
