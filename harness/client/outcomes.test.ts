@@ -6,7 +6,7 @@ import {
   completionOfThrown,
   ERROR_CODES,
   errorMeaning,
-  wasNotServed,
+  needsBackOff,
 } from "./outcomes.ts";
 
 const errorReply = (code: number, text?: string): Body =>
@@ -48,11 +48,11 @@ test("an unavailable or unreachable node counts as not served, but a negative re
   const unreachable = completionOfThrown(new NodeUnreachable("n1", "it is down"), true);
   const failedCas = completionOfErrorReply(errorReply(22, "it is 3"), true);
   const timedOut = completionOfThrown(new CallTimeout("n1", "read", 1_000), false);
-  expect([refused, unreachable, failedCas, timedOut].map(wasNotServed)).toEqual([
+  expect([refused, unreachable, failedCas, timedOut].map(needsBackOff)).toEqual([
     true,
     true,
     false,
     false,
   ]);
-  expect(wasNotServed({ type: "ok" })).toBe(false);
+  expect(needsBackOff({ type: "ok" })).toBe(false);
 });

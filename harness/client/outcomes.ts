@@ -1,4 +1,5 @@
 import { type Completion, errorName } from "../core/history/op.ts";
+import { REJECTED, UNAVAILABLE } from "../core/history/served.ts";
 import type { Json } from "../core/values/json.ts";
 import type { Body } from "../node/message.ts";
 import { CallTimeout, NodeUnreachable } from "./client.ts";
@@ -44,10 +45,17 @@ export function settlesRequest({ type, code }: Body): boolean {
 
 /** The completion for an error reply. A read-only operation has no effect, so it can always complete as `fail`. */
 export function completionOfErrorReply(reply: Body, changesState: boolean): Completion {
-  const { name, definite } = errorMeaning(reply.code);
+  const { definite } = errorMeaning(reply.code);
+  const name = errorNameOf(reply);
   const text = reply.text;
   const error = typeof text === "string" ? [name, text] : name;
   return { type: definite || !changesState ? "fail" : "info", error };
+}
+
+/** A `DefiniteFailure` can say whether the request was served, which Maelstrom's codes cannot express. */
+function errorNameOf({ code, served }: Body): string {
+  if (typeof served !== "boolean") return errorMeaning(code).name;
+  return served ? REJECTED : UNAVAILABLE;
 }
 
 /** A malformed reply is truncated to this length in the history. */
@@ -74,12 +82,18 @@ export function completionOfThrown(thrown: unknown, changesState: boolean): Comp
   throw thrown;
 }
 
-/** Whether an operation failed because no node was available to execute it. */
-export function wasNotServed(event: {
+const BACK_OFF_AFTER: ReadonlySet<unknown> = new Set([
+  "temporarily-unavailable",
+  "unreachable",
+  "no-client",
+  UNAVAILABLE,
+  REJECTED,
+]);
+
+/** Whether an operation failed in a way that an immediate retry would probably repeat. */
+export function needsBackOff(event: {
   readonly type: string;
   readonly error?: Json | undefined;
 }): boolean {
-  if (event.type !== "fail") return false;
-  const name = errorName(event);
-  return name === "temporarily-unavailable" || name === "unreachable" || name === "no-client";
+  return event.type === "fail" && BACK_OFF_AFTER.has(errorName(event));
 }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { parseRunFlags } from "../cli/run-flags.ts";
-import { wasNotServed } from "../client/outcomes.ts";
+import { needsBackOff } from "../client/outcomes.ts";
 import { harnessNotes } from "../core/history/notes.ts";
 import { NS_PER_MS } from "../core/ids.ts";
 import type { Plan } from "../core/plans/plan.ts";
@@ -38,7 +38,7 @@ test("a client backs off after a rejected request", async () => {
     // The final operations of a run do not back off.
     if (invoke.time > (plan.timeLimitMs - 100) * NS_PER_MS) break;
     expect(invoke.time).toBeGreaterThanOrEqual(backoffUntil.get(client) ?? 0);
-    if (completion === null || !wasNotServed(completion)) continue;
+    if (completion === null || !needsBackOff(completion)) continue;
     backoffUntil.set(client, completion.time + 100 * NS_PER_MS);
     refusals++;
   }

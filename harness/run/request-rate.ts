@@ -1,4 +1,4 @@
-import { wasNotServed } from "../client/outcomes.ts";
+import { needsBackOff } from "../client/outcomes.ts";
 import type { Overload } from "../core/plans/overload.ts";
 import { burstSizeOf, type Plan } from "../core/plans/plan.ts";
 import { deriveSeed } from "../core/random.ts";
@@ -24,7 +24,7 @@ export function atRate(plan: Plan, generator: Generator): Generator {
       ? recoveryRate / rate
       : usual(timeMs, count);
   const staggered = stagger(deriveSeed(plan.seed, "rate"), 1_000 / plan.rate, generator, speedAt);
-  return restAfter(wasNotServed, BACKOFF_MS, staggered);
+  return restAfter(needsBackOff, BACKOFF_MS, staggered);
 }
 
 function speedWith({ durationMs, factor, windowMs }: Overload): (timeMs: number) => number {

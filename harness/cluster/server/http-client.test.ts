@@ -99,3 +99,17 @@ test("the routes are the client's requests, and a wrong one is named", () => {
   expect(requestsOf(httpClient({ add: () => ({ path: "/" }) }))).toEqual(["add"]);
   expect(() => httpClient({ add: { path: "/" } })).toThrow("The route add");
 });
+
+test.each([
+  ["/409", true],
+  ["/422", true],
+  ["/401", undefined],
+  ["/429", false],
+  ["/503", false],
+  ["/reset", false],
+])("the failure of GET %s has served: %s", async (path, served) => {
+  const Client = httpClient({ buy: () => ({ path }) });
+  const client = new Client({ host: "127.0.0.1", port: server.address().port });
+  await expect(client.buy()).rejects.toMatchObject({ definite: true, served });
+  client.close();
+});

@@ -1,6 +1,7 @@
 import http from "node:http";
 import { traceparent } from "../../client/correlation.ts";
 import { UsageError } from "../../core/errors.ts";
+import { isServedStatus } from "../../core/history/served.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import type { Json } from "../../core/values/json.ts";
 import { DefiniteFailure, type ServerEndpoint } from "./server.ts";
@@ -132,22 +133,27 @@ async function call(
     ...options.headers,
     ...request.headers,
   };
-  const failure = (kind: "fail" | "info", what: string): Error =>
+  const failure = (kind: "fail" | "info", what: string, served: boolean | undefined): Error =>
     kind === "fail"
-      ? new DefiniteFailure(`${method} ${path}: ${what}`)
+      ? new DefiniteFailure(`${method} ${path}: ${what}`, { served })
       : new Error(`${method} ${path}: ${what}`);
   const { host, port } = endpoint;
   const response = await send({ agent, host, port, method, path, headers }, body).catch((error) => {
     const wasNotSent = error.syscall === "connect" || error.syscall === "getaddrinfo";
     const usual = wasNotSent || READ_ONLY_METHODS.includes(method) ? "fail" : "info";
-    throw failure(errorOutcome?.(error) ?? usual, error.message);
+    throw failure(errorOutcome?.(error) ?? usual, error.message, false);
   });
   const { status, text } = response;
   const chosen = outcome?.(response);
   const refusal = Object.hasOwn(REFUSALS, name) ? REFUSALS[name] : undefined;
   if (chosen === undefined && refusal?.statuses.includes(status)) return refusal.result;
   const kind = chosen ?? outcomeOf(status, method);
-  if (kind !== "ok") throw failure(kind, `${status} ${text.slice(0, SHOWN_CHARACTERS)}`.trim());
+  if (kind !== "ok")
+    throw failure(
+      kind,
+      `${status} ${text.slice(0, SHOWN_CHARACTERS)}`.trim(),
+      isServedStatus(status),
+    );
   if (request.result) return request.result(response);
   if (refusal?.result === false) return hasSucceeded(response);
   return response.json === undefined ? text || null : response.json;

@@ -6,7 +6,7 @@ import type { Clock } from "../../core/time/clock.ts";
 import { sleep } from "../../core/time/waiting.ts";
 import type { Body, Message } from "../../node/message.ts";
 import { endpointIn, roleOf } from "./roles.ts";
-import type { PlacedEndpoint, Server, ServerEndpoint } from "./server.ts";
+import type { DefiniteFailure, PlacedEndpoint, Server, ServerEndpoint } from "./server.ts";
 import {
   administer,
   CHANGE_MEMBERS,
@@ -128,8 +128,10 @@ export class ServerAdapter {
 }
 
 function replyOfThrown(thrown: unknown): Body {
-  const isDefinite = (thrown as { definite?: unknown } | null)?.definite === true;
-  return errorReply(isDefinite ? TEMPORARILY_UNAVAILABLE : CRASH, textOf(thrown));
+  const { definite, served }: Partial<DefiniteFailure> = thrown ?? {};
+  if (definite !== true) return errorReply(CRASH, textOf(thrown));
+  const reply = errorReply(TEMPORARILY_UNAVAILABLE, textOf(thrown));
+  return typeof served === "boolean" ? { ...reply, served } : reply;
 }
 
 /** Rejects on abort, so that a probe that ignores its signal cannot block startup forever. */

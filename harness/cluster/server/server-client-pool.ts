@@ -76,7 +76,7 @@ export class ServerClientPool {
     try {
       return "open" in clients ? await clients.open(endpoint) : new clients(endpoint);
     } catch (thrown) {
-      throw new DefiniteFailure(`no client: ${textOf(thrown)}`);
+      throw new DefiniteFailure(`no client: ${textOf(thrown)}`, { served: false });
     }
   }
 }

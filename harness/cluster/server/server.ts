@@ -299,9 +299,15 @@ export interface MockServer {
 /** Throw this from a client when the operation definitely had no effect. */
 export class DefiniteFailure extends Error {
   readonly definite = true;
+  /**
+   * True if the system works and rejected the request because of its data, such as an item that is sold out. False if
+   * the system was unavailable. Default: unknown, so the failure shows neither that it recovered nor that it did not.
+   */
+  readonly served: boolean | undefined;
 
-  constructor(message: string) {
+  constructor(message: string, options?: { readonly served?: boolean | undefined }) {
     super(message);
+    this.served = options?.served;
     this.name = "DefiniteFailure";
   }
 }

@@ -4,10 +4,8 @@ import type { History } from "../../core/history/history.ts";
 import { errorName } from "../../core/history/op.ts";
 import { OPEN } from "../../core/history/operation-columns.ts";
 import { operationTypeAt, wasExecutedAt } from "../../core/history/operation-types.ts";
+import { REJECTED } from "../../core/history/served.ts";
 import type { NodeId } from "../../core/ids.ts";
-
-/** An HTTP client reports these as definite failures too, but no system returns them by design. */
-const SERVER_ERROR = /: 5\d\d\b|\bECONN/;
 
 /** An operation type that keeps failing. */
 export interface Unserved {
@@ -51,8 +49,8 @@ export function unservedSince(
     if (index < since) continue;
     const error = lines.error(completion);
     const isDefinite =
-      ERROR_CODES.some((it) => it.definite && it.name === errorName({ error })) &&
-      !SERVER_ERROR.test(String(error));
+      errorName({ error }) === REJECTED ||
+      ERROR_CODES.some((it) => it.definite && it.name === errorName({ error }));
     const peers = healthy.get(type);
     for (const unit of peers?.has(node) && peers.size > 1
       ? [{ type }, { type, node }]
