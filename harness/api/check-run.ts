@@ -22,6 +22,7 @@ const OF_SINGLE_CHECKERS = {
   fields: "--field",
   ops: "--op",
   totalAmount: "--total-amount",
+  allowDuplicates: "--allow-duplicates",
   allowNegativeBalances: "--allow-negative-balances",
   wfrKeys: "--wfr-keys",
   sequentialKeys: "--sequential-keys",

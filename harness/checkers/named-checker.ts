@@ -15,6 +15,8 @@ export interface CheckerChoice {
   readonly consistencyModels: readonly TransactionModel[] | null;
   /** What the checker may assume about each register. */
   readonly assumptions: RegisterAssumptions;
+  /** Sets: a read may return an element more than once. Default: false. */
+  readonly allowDuplicates?: boolean | undefined;
   /** Bank: accounts may be overdrawn (Jepsen's `:negative-balances?`). Default: false. */
   readonly allowNegativeBalances?: boolean | undefined;
   /** Bank: the sum of all balances (Jepsen's `:total-amount`). */
@@ -28,6 +30,7 @@ export type CheckerOption =
   | "claims"
   | "consistencyModels"
   | "assumptions"
+  | "allowDuplicates"
   | "allowNegativeBalances"
   | "totalAmount";
 

@@ -2,6 +2,7 @@ import { existsSync, realpathSync, statSync } from "node:fs";
 import type { Readable } from "node:stream";
 import { UsageError } from "../../core/errors.ts";
 import type { History } from "../../core/history/history.ts";
+import { withPollResults } from "../../history/formats/jepsen/poll-results.ts";
 import { historyFileIn } from "../../history/formats/jepsen/store-folder.ts";
 import { jsonl } from "../../history/formats/jsonl.ts";
 import type { Names } from "../../history/reading/format.ts";
@@ -77,9 +78,13 @@ async function checkReading(
     const surveyed = await surveyFile({ path, name, flags: options, initial, timeoutMs, check });
     if (surveyed !== null) return reportOnRegisters(surveyed, options);
   }
-  const history = await readHistory(path, { ...options, name });
+  const recorded = await readHistory(path, { ...options, name });
+  const { history, warnings } = await withPollResults(recorded, path);
   const ops = commandNames(history, options);
-  if (!ops) return (await selectCheckers(history, options, path)).check(history);
+  if (!ops) {
+    const report = await (await selectCheckers(history, options, path)).check(history);
+    return { ...report, warnings: [...report.warnings, ...warnings] };
+  }
   const report = await checkFile(path, name, { ...options, ops });
   const flags = Object.entries(ops).map((pair) => `--op ${pair.join("=")}`);
   return { ...report, warnings: [...report.warnings, `Assuming ${flags.join(" ")}.`] };

@@ -18,6 +18,8 @@ export interface CheckSettings {
   readonly sequentialKeys?: boolean | undefined;
   /** For `rw-register`: assume that each key is linearizable. Default: false. */
   readonly linearizableKeys?: boolean | undefined;
+  /** For `set-full`: a read may return an element more than once. Default: false. */
+  readonly allowDuplicates?: boolean | undefined;
   /** For `bank`: accounts may be overdrawn. Default: false. */
   readonly allowNegativeBalances?: boolean | undefined;
   /** For `bank`: the sum of all balances. */
@@ -64,6 +66,7 @@ export function givenIn(options: HistoryOptions): GivenOptions {
     claims: claims && parseClaims(claims.join(",")),
     consistencyModels: consistencyModels && transactionModelsNamed(consistencyModels.join(",")),
     assumptions: assumes ? { wfrKeys, sequentialKeys, linearizableKeys } : undefined,
+    allowDuplicates: options.allowDuplicates || undefined,
     allowNegativeBalances: options.allowNegativeBalances || undefined,
     totalAmount: options.totalAmount,
   };

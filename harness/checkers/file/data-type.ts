@@ -176,6 +176,14 @@ function addType({ operations }: History, hasRemove: boolean): DataType {
       : { has: "adds and reads of sets", checker: "set-full", model: "set" };
   if (reads.length > 0 && reads.every(isNumber))
     return { has: "adds and reads of counters", checker: "counter", model: "counter" };
+  const hasRead = operations.some(({ completion: end }) => end?.type === "ok" && end.f !== "add");
+  if (!hasRead && !hasRemove) {
+    // Both checkers answer "unknown" without a read, so the user need not choose.
+    const fitsCounter = operations.every(
+      ({ invoke }) => invoke.f !== "add" || wholeNumberOf(invoke.value) !== null,
+    );
+    return { has: "adds and no successful read", checker: fitsCounter ? "counter" : "set-full" };
+  }
   return {
     has: "add operations, and its reads do not show whether they change a set or a counter",
     hint: "Use --checker set-full for a set, or --checker counter for a counter.",

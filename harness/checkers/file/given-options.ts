@@ -14,6 +14,7 @@ export interface GivenOptions {
   readonly claims?: readonly ConsistencyModel[] | undefined;
   readonly consistencyModels?: readonly TransactionModel[] | undefined;
   readonly assumptions?: RegisterAssumptions | undefined;
+  readonly allowDuplicates?: true | undefined;
   readonly allowNegativeBalances?: true | undefined;
   readonly totalAmount?: number | undefined;
 }
@@ -28,6 +29,7 @@ export function choiceOf(given: GivenOptions, model = given.model): CheckerChoic
     claimed: given.claims ?? null,
     consistencyModels: given.consistencyModels ?? null,
     assumptions: given.assumptions ?? NO_ASSUMPTIONS,
+    allowDuplicates: given.allowDuplicates,
     allowNegativeBalances: given.allowNegativeBalances,
     totalAmount: given.totalAmount,
   };
@@ -49,6 +51,7 @@ const OPTIONS = [
   "claims",
   "consistencyModels",
   "assumptions",
+  "allowDuplicates",
   "allowNegativeBalances",
   "totalAmount",
 ] as const satisfies readonly CheckerOption[];
@@ -119,7 +122,7 @@ function isHarmless(option: CheckerOption, given: GivenOptions, checker: NamedCh
 function flagText(option: CheckerOption, given: GivenOptions): string {
   const flag = (name: string) => `--${name.replace(/[A-Z]/g, (it) => `-${it.toLowerCase()}`)}`;
   if (option === "initial") return `--initial ${canonicalJson(given.initial ?? null)}`;
-  if (option === "allowNegativeBalances") return flag(option);
+  if (given[option] === true) return flag(option);
   if (option !== "assumptions") return `${flag(option)} ${given[option]}`;
   const assumed = Object.entries(given.assumptions ?? {}).filter(([, isAssumed]) => isAssumed);
   return assumed.map(([name]) => flag(name)).join(" ");

@@ -8,6 +8,7 @@ import { jepsenLogHistories } from "./jepsen-history.ts";
 import { hasJepsenShape } from "./jepsen-operations.ts";
 import { type LogHistory, logHistories } from "./log-history.ts";
 import { readCycles, TRANSACTION_LOG_ANOMALIES } from "./read-cycles.ts";
+import { unseenMessages } from "./unseen-messages.ts";
 
 export const KAFKA: NamedChecker = {
   name: "kafka",
@@ -30,8 +31,8 @@ export function logChecker(): Checker {
       const findings = ofEachKindFirst(drafts).map((draft, at) =>
         renderFinding(at < MOST_FINDINGS ? draft : { ...draft, message: "" }, history),
       );
-      const unseen = logs.reduce((sum, log) => sum + unseenCount(log), 0);
-      const acknowledged = logs.reduce((sum, log) => sum + acknowledgedIn(log).length, 0);
+      const unseen = logs.reduce((sum, log) => sum + unseenMessages(log).length, 0);
+      const acknowledged = logs.reduce((sum, log) => sum + acknowledgedCount(log), 0);
       const counts = Object.fromEntries(
         [
           ...new Set([...Object.keys(LOG_ANOMALIES), ...findings.map(({ anomaly }) => anomaly)]),
@@ -40,7 +41,7 @@ export function logChecker(): Checker {
       const details = { logs: logs.length, acknowledged, unseen, ...counts };
       const result = verdictOn(
         findings,
-        whyInconclusive(acknowledged, unseen),
+        whyInconclusive(logs, acknowledged, unseen),
         { details },
         namedReason(findings),
       );
@@ -49,10 +50,17 @@ export function logChecker(): Checker {
   };
 }
 
-function whyInconclusive(acknowledged: number, unseen: number): string | null {
+function whyInconclusive(
+  logs: readonly LogHistory[],
+  acknowledged: number,
+  unseen: number,
+): string | null {
   if (acknowledged === 0) return "No message was acknowledged.";
   if (unseen === 0) return null;
-  return `No poll returned ${unseen} of the ${plural(acknowledged, "acknowledged message")}, but no poll proves that they are lost.`;
+  const hint = logs.some(({ hasUnknownPolls }) => hasUnknownPolls)
+    ? " Some successful polls have no result. For a Maelstrom test, check its whole folder, whose history.txt has the results."
+    : "";
+  return `No poll returned ${unseen} of the ${plural(acknowledged, "acknowledged message")}, but no poll proves that they are lost.${hint}`;
 }
 
 /** Puts the first finding of each anomaly first, so that a frequent anomaly does not hide a rare one. */
@@ -62,11 +70,8 @@ function ofEachKindFirst(findings: readonly DraftFinding[]): readonly DraftFindi
   return [...findings.filter((_, at) => isFirst[at]), ...findings.filter((_, at) => !isFirst[at])];
 }
 
-function unseenCount(log: LogHistory): number {
-  const seen = new Set(log.polls.flatMap(({ pairs }) => pairs.map(([, message]) => message)));
-  return acknowledgedIn(log).filter(({ message }) => !seen.has(message)).length;
-}
-
-function acknowledgedIn({ sends }: LogHistory) {
-  return sends.filter(({ outcome }) => outcome === "ok");
+/** The missing messages of a partly visible transaction count as acknowledged. */
+function acknowledgedCount(log: LogHistory): number {
+  const acknowledged = log.sends.filter(({ outcome }) => outcome === "ok");
+  return new Set([...acknowledged, ...unseenMessages(log)]).size;
 }

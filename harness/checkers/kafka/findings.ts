@@ -3,6 +3,7 @@ import { countBelow } from "../../core/values/binary-search.ts";
 import type { DraftFinding } from "../../core/verdicts/render.ts";
 import { opRef, type Text, text } from "../../core/verdicts/text.ts";
 import type { LogHistory, Poll, Send } from "./log-history.ts";
+import { lostMessages, unseenMessages } from "./unseen-messages.ts";
 
 export const LOG_ANOMALIES = {
   "inconsistent-offsets": "One offset of a log had two messages.",
@@ -138,9 +139,9 @@ interface Places {
 }
 
 /** Finds messages that polls skipped, or that lie beyond an empty poll after the settling period. */
-function checkGaps({ polls, readThrough, sends }: LogHistory, known: Places, report: Report): void {
-  const seen = new Set(polls.flatMap(({ pairs }) => pairs.map(([, message]) => message)));
-  const sent = new Map(sends.map((send) => [send.message, send]));
+function checkGaps(log: LogHistory, known: Places, report: Report): void {
+  const { hasUnknownPolls, polls } = log;
+  const unseen = new Set(unseenMessages(log).map(({ message }) => message));
   const reported = new Set<number>();
   // A node may return as few messages as it likes, so only a client's last poll marks the end of the log.
   const last = new Map(polls.map((poll) => [poll.invoke.process, poll]));
@@ -155,7 +156,7 @@ function checkGaps({ polls, readThrough, sends }: LogHistory, known: Places, rep
       if (had.has(offset) || reported.has(offset)) continue;
       reported.add(offset);
       const { message, shownBy } = known.placed.get(offset) as Placed;
-      const isLost = !seen.has(message) && sent.get(message)?.outcome === "ok";
+      const isLost = unseen.has(message) && !hasUnknownPolls;
       const found = isOver ? "found no more messages" : `skipped to offset ${until}`;
       report(
         isLost ? "lost-write" : "poll-skip",
@@ -164,16 +165,6 @@ function checkGaps({ polls, readThrough, sends }: LogHistory, known: Places, rep
       );
     }
   }
-  if (!readThrough) return;
-  const { end, invoke, offset: reached } = readThrough;
-  const found = Number.isFinite(reached) ? `returned offset ${reached}` : "found no more messages";
-  for (const { end: sentAt, message, offset } of sends) {
-    if (sentAt === null || offset === null || offset >= reached) continue;
-    if (seen.has(message) || reported.has(offset)) continue;
-    report(
-      "lost-write",
-      text`${message} is at offset ${offset} (${opRef(sentAt.index)}), and the poll at ${opRef(end.index)} ${found}, but no poll returned ${message}`,
-      [sentAt, invoke, end],
-    );
-  }
+  for (const { explanation, offset, ops } of lostMessages(log))
+    if (offset === null || !reported.has(offset)) report("lost-write", explanation, ops);
 }

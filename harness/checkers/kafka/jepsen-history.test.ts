@@ -85,6 +85,83 @@ test.each([
   });
 });
 
+const seek = (keys = "[7]", type = "ok") =>
+  ednOp(1, "assign", keys, { more: ":seek-to-beginning? true", type });
+const noResult = (process, options) => ednOp(process, "poll", "[[:poll]]", options);
+const twoPolls = (first, second, rebalances, type = "ok") =>
+  ednOp(1, "poll", "[[:poll] [:poll]]", {
+    result: `[${polled(first)} ${polled(second)}]`,
+    more: rebalances && `:rebalance-log ${rebalances}`,
+    type,
+  });
+const indeterminate = (sends) => txn(3, sends, sends, "info");
+const TWO_KEYS = indeterminate("[[:send 7 10] [:send 8 1]]");
+const ONE_KEY = indeterminate("[[:send 7 10] [:send 7 11]]");
+const SEES_KEY_8 = ednOp(2, "poll", "[[:poll]]", { result: "[[:poll {8 [[0 1]]}]]" });
+const ABORTED = txn(3, "[[:send 7 10]]", "[[:send 7 [0 10]]]", "fail");
+
+/** The anomalies, or else the validity. Operations are so far apart that every poll is settled. */
+async function answerTo(operations) {
+  const { findings, valid } = await check(operations, 6_000);
+  return findings?.map(({ anomaly }) => anomaly).join() ?? valid;
+}
+
+test.each([
+  ["is not the end of the log", "unknown", [send(0), seek(), noResult(1)]],
+  ["may be nil", "unknown", [send(0), seek(), noResult(1, { result: "[[:poll nil]]" })]],
+  ["may have no value", "unknown", [send(0), seek(), noResult(1, { result: "nil" })]],
+  ["may have drained the log", "unknown", [send(0), seek(), noResult(1), poll(1)]],
+  ["may have delivered a message", "unknown", [send(0), send(1), noResult(2), poll(1, 1)]],
+  ["moves the consumer", true, [...THREE, poll(1, 0), noResult(1), poll(1, 2)]],
+  ["does not excuse a full read", "lost-write", [send(0), noResult(2), seek(), poll(1)]],
+  ["covers only its keys", "lost-write", [send(0), send(1), seek("[8]"), noResult(1), poll(2, 1)]],
+])("a poll without a result %s: %s", async (_, answer, operations) => {
+  expect(await answerTo(operations)).toBe(answer);
+});
+
+test.each([
+  ["misses the first message", "poll-skip", [...THREE, seek(), poll(1), poll(1, 1, 2)]],
+  ["has no effect", "poll-skip", [...THREE, poll(1, 0), seek(), poll(1, 1)]],
+  ["rewinds", true, [...THREE, poll(1, 0, 1), seek(), poll(1, 0)]],
+  ["passes aborted records and markers", true, [ABORTED, send(2), send(4), seek(), poll(1, 2, 4)]],
+  ["fails", true, [...THREE, seek("[7]", "fail"), poll(1, 1)]],
+  ["times out", true, [...THREE, seek("[7]", "info"), poll(1, 1)]],
+  ["precedes a failed poll", true, [...THREE, seek(), noResult(1, { type: "fail" }), poll(1, 1)]],
+  ["precedes an empty poll", true, [...THREE, seek(), poll(1)]],
+])("a seek that %s: %s", async (_, answer, operations) => {
+  expect(await answerTo(operations)).toBe(answer);
+});
+
+test.each([
+  ["skip", "poll-skip", [twoPolls(0, 2, "[]")]],
+  ["repeat", "nonmonotonic-poll", [twoPolls(1, 1, "[]")]],
+  ["skip while another key moves", "poll-skip", [twoPolls(0, 2, "({:keys [8]})")]],
+  ["skip, and omit the empty log", "poll-skip", [twoPolls(0, 1, "[{:keys [7]}]"), twoPolls(0, 2)]],
+  ["skip in a rebalance", true, [twoPolls(0, 2, "({:type :revoked, :keys [7]})")]],
+  ["have a log of another form", true, [twoPolls(0, 2, "{:during [{:type :lost}]}")]],
+  ["skip in a history without rebalance logs", true, [twoPolls(0, 2)]],
+  ["repeat and fail", true, [twoPolls(1, 1, "[]", "fail")]],
+  ["pass a marker", true, [send(4), twoPolls(2, 4, "[]")]],
+  ["repeat an earlier operation", true, [twoPolls(0, 1, "[]"), twoPolls(0, 1, "[]")]],
+])("two polls of one operation that %s: %s", async (_, answer, operations) => {
+  expect(await answerTo([...THREE, subscribe, ...operations])).toBe(answer);
+});
+
+test.each([
+  ["is torn", "lost-write", [TWO_KEYS, SEES_KEY_8, seek(), poll(1)]],
+  ["lacks its first message", "lost-write", [ONE_KEY, seek(), poll(1, 1)]],
+  ["is overtaken", "lost-write", [TWO_KEYS, SEES_KEY_8, send(2), seek(), poll(1, 2)]],
+  ["committed", true, [TWO_KEYS, send(2), SEES_KEY_8, seek(), poll(1, 0, 2), poll(1)]],
+  ["aborted", true, [TWO_KEYS, send(2), seek("[7 8]"), poll(1, 2), poll(1)]],
+  ["is read in part", "unknown", [ONE_KEY, seek(), poll(1, 0)]],
+  ["may come later", "unknown", [TWO_KEYS, send(2), SEES_KEY_8, seek(), poll(1, 2)]],
+  ["may have committed after the read", "unknown", [TWO_KEYS, seek(), poll(1), SEES_KEY_8]],
+  ["may precede the consumer's start", "unknown", [TWO_KEYS, SEES_KEY_8, assign(), poll(1)]],
+  ["has a slow reader", "unknown", [TWO_KEYS, send(2), SEES_KEY_8, poll(4, 2), seek(), poll(1)]],
+])("an indeterminate transaction that %s: %s", async (_, answer, operations) => {
+  expect(await answerTo(operations)).toBe(answer);
+});
+
 test("transactions that poll each other's messages are G1c", async () => {
   const [a, b] = [0, 1].map((n) =>
     txn(n, `[[:send 7 1${n}] [:poll]]`, `[[:send 7 [${n} 1${n}]] ${polled(1 - n)}]`).split("\n"),

@@ -1,9 +1,11 @@
-import { type History, type Operation, outcomeOf } from "../../core/history/history.ts";
+import { type History, outcomeOf } from "../../core/history/history.ts";
 import type { Op } from "../../core/history/op.ts";
 import { unknownHere, wrongLine } from "../../core/history/wrong-line.ts";
-import { type Batch, batchesIn, keysIn, sendsIn, TRANSACTIONS } from "./jepsen-operations.ts";
+import { Consumer, type ConsumerPoll } from "./consumer.ts";
+import { lacksResult, sendsIn, TRANSACTIONS } from "./jepsen-operations.ts";
 import {
   type LogHistory,
+  type OffsetAndMessage,
   type Poll,
   type ReadThrough,
   type Send,
@@ -13,48 +15,45 @@ import {
 /** These change no log and return no messages. */
 const WITHOUT_EFFECT: readonly string[] = ["crash", "debug-topic-partitions"];
 
-/** What the history shows about the consumer of one process. */
-interface Consumer {
-  /** Whether a rebalance may move it at any time. */
-  isSubscribed: boolean;
-  keys: ReadonlySet<string>;
-  /** The next offset by key, where it is known. */
-  readonly positions: Map<string, number>;
-  /** Keys that were assigned again since their last message. That assign may have been a seek to the beginning. */
-  readonly reassigned: Set<string>;
-  /** Its last operation, if that was a successful poll. */
-  lastPoll: { readonly invoke: Op; readonly end: Op; readonly batches: readonly Batch[] } | null;
-}
-
 interface OpenLog {
   readonly sends: Send[];
-  readonly polls: (Poll & { readonly mayRestart: boolean })[];
+  readonly polls: ConsumerPoll[];
   readonly abortedPolls: Poll[];
+  hasUnknownPolls: boolean;
 }
 
 /**
- * The logs of a history in the format of Jepsen's and Maelstrom's `kafka` workloads. Polls do not record where they started, so
- * this follows the position of each consumer.
+ * The logs of a history in the format of Jepsen's and Maelstrom's `kafka` workloads.
  * @throws UsageError for unknown operations, malformed values and messages that are not unique.
  */
 export function jepsenLogHistories(history: History): readonly LogHistory[] {
   const logs = new Map<string, OpenLog>();
   const logOf = (key: string): OpenLog => {
-    const log = logs.get(key) ?? { sends: [], polls: [], abortedPolls: [] };
+    const log = logs.get(key) ?? { sends: [], polls: [], abortedPolls: [], hasUnknownPolls: false };
     logs.set(key, log);
     return log;
   };
+  // The sends come first, so that a poll without a result finds all logs.
+  for (const operation of history.operations) {
+    const { completion: end, invoke } = operation;
+    if (TRANSACTIONS.includes(invoke.f))
+      for (const { key, ...sent } of sendsIn(operation))
+        logOf(key).sends.push({ ...sent, invoke, end, outcome: outcomeOf(operation) });
+  }
+  // Jepsen omits an empty rebalance log, and its text files omit all of them.
+  const logsRebalances = history.ops.some(({ rebalanceLog }) => rebalanceLog !== undefined);
   const consumers = new Map<Op["process"], Consumer>();
   for (const operation of history.operations) {
     const { completion: end, invoke } = operation;
     const outcome = outcomeOf(operation);
-    const consumer = consumers.get(invoke.process) ?? newConsumer();
+    const consumer = consumers.get(invoke.process) ?? new Consumer(logsRebalances);
     consumers.set(invoke.process, consumer);
     if (TRANSACTIONS.includes(invoke.f)) {
-      for (const { key, ...sent } of sendsIn(operation))
-        logOf(key).sends.push({ ...sent, invoke, end, outcome });
-      if (end !== null) followPolls(consumer, invoke, end, logOf);
-    } else if (invoke.f === "assign" || invoke.f === "subscribe") reassign(consumer, operation);
+      for (const poll of end === null ? [] : consumer.follow(invoke, end))
+        logOf(poll.key)[outcome === "ok" ? "polls" : "abortedPolls"].push(poll);
+      if (end?.type === "ok" && lacksResult(invoke, end))
+        for (const [key, log] of logs) log.hasUnknownPolls ||= consumer.mayPoll(key);
+    } else if (invoke.f === "assign" || invoke.f === "subscribe") consumer.reassign(operation);
     else if (!WITHOUT_EFFECT.includes(invoke.f))
       throw unknownHere(
         invoke,
@@ -62,61 +61,22 @@ export function jepsenLogHistories(history: History): readonly LogHistory[] {
       );
     // After a crash or a timeout, a process that continues may have a new consumer.
     if (invoke.f === "crash" || (outcome === "info" && invoke.f !== "send"))
-      consumer.positions.clear();
+      consumer.forgetPositions();
   }
   const visible = visibleTransactions(logs.values());
   const settledNs = settledAtNs(history);
-  const drained = [...consumers.values()].filter(
-    ({ isSubscribed, lastPoll }) => !isSubscribed && (lastPoll?.invoke.time ?? -1) >= settledNs,
-  );
   return [...logs].map(([key, log]) => ({
+    ...log,
     key,
-    sends: uniqueSends(key, log.sends).map((send) =>
-      send.outcome === "ok" || visible.has(send.invoke) ? send : { ...send, offset: null },
-    ),
+    sends: uniqueSends(key, log.sends).map((send) => {
+      const partlySeenBy = visible.get(send.invoke);
+      if (partlySeenBy !== undefined) return { ...send, partlySeenBy };
+      // An aborted message has an offset too, which consumers skip.
+      return send.outcome === "ok" ? send : { ...send, offset: null };
+    }),
     polls: withRestarts(log.polls),
-    abortedPolls: log.abortedPolls,
-    readThrough: endOfLog(key, drained) ?? highestPolled(log.polls),
+    readsThrough: readsThrough(key, log, [...consumers.values()], settledNs),
   }));
-}
-
-function newConsumer(): Consumer {
-  const known = { positions: new Map<string, number>(), reassigned: new Set<string>() };
-  return { isSubscribed: false, keys: new Set(), lastPoll: null, ...known };
-}
-
-/** A consumer keeps its position in the keys that stay assigned to it. */
-function reassign(consumer: Consumer, operation: Operation): void {
-  const { invoke } = operation;
-  const keys = keysIn(invoke);
-  if (outcomeOf(operation) === "fail") return;
-  consumer.isSubscribed = invoke.f === "subscribe";
-  consumer.keys = keys;
-  consumer.lastPoll = null;
-  for (const key of consumer.positions.keys())
-    if (consumer.isSubscribed || !keys.has(key)) consumer.positions.delete(key);
-    else consumer.reassigned.add(key);
-}
-
-function followPolls(
-  consumer: Consumer,
-  invoke: Op,
-  end: Op,
-  logOf: (key: string) => OpenLog,
-): void {
-  const { isSubscribed, positions, reassigned } = consumer;
-  const batches = batchesIn(end);
-  const isOk = end.type === "ok";
-  consumer.lastPoll = isOk && invoke.f === "poll" ? { invoke, end, batches } : null;
-  for (const { key, pairs } of batches) {
-    const first = pairs[0]?.[0] ?? 0;
-    const poll = { invoke, end, pairs, from: positions.get(key) ?? first, isSettled: false };
-    if (isOk) logOf(key).polls.push({ ...poll, mayRestart: reassigned.delete(key) });
-    else logOf(key).abortedPolls.push({ ...poll, from: first });
-    // After an abort, a client may or may not rewind.
-    if (isOk && !isSubscribed) positions.set(key, (pairs.at(-1)?.[0] ?? 0) + 1);
-    else positions.delete(key);
-  }
 }
 
 /** The first poll after an assign may start again at the beginning of the log. */
@@ -128,13 +88,18 @@ function withRestarts(polls: OpenLog["polls"]): readonly Poll[] {
   );
 }
 
-/** Invocations of indeterminate transactions that must have committed, because a poll returned one of their messages. */
-function visibleTransactions(logs: Iterable<OpenLog>): ReadonlySet<Op> {
-  const visible = new Set<Op>();
+/** The first poll that returned a message of each indeterminate transaction, by the transaction's invocation. */
+function visibleTransactions(logs: Iterable<OpenLog>): ReadonlyMap<Op, Op> {
+  const visible = new Map<Op, Op>();
   for (const { polls, sends } of logs) {
-    const seen = new Set(polls.flatMap(({ pairs }) => pairs.map(([, message]) => message)));
-    for (const { invoke, message, outcome } of sends)
-      if (outcome === "info" && seen.has(message)) visible.add(invoke);
+    const indeterminate = sends.filter(({ outcome }) => outcome === "info");
+    const senders = new Map(indeterminate.map(({ invoke, message }) => [message, invoke]));
+    for (const { end, pairs } of polls)
+      for (const [, message] of pairs) {
+        const sender = senders.get(message);
+        if (sender && end.index < (visible.get(sender)?.index ?? Infinity))
+          visible.set(sender, end);
+      }
   }
   return visible;
 }
@@ -155,18 +120,32 @@ function uniqueSends(key: string, sends: readonly Send[]): readonly Send[] {
   return sends.filter(({ message, outcome }) => outcome !== "fail" || !possible.has(message));
 }
 
-/** A consumer of the key whose last poll, long after the last send, returned nothing for it. */
-function endOfLog(key: string, drained: readonly Consumer[]): ReadThrough | null {
-  for (const { keys, lastPoll } of drained)
-    if (lastPoll !== null && keys.has(key) && lastPoll.batches.every((one) => one.key !== key))
-      return { invoke: lastPoll.invoke, end: lastPoll.end, offset: Number.POSITIVE_INFINITY };
-  return null;
+/** The polls that got furthest: those that reached the end of the log, and those that returned the highest offset. */
+function readsThrough(
+  key: string,
+  { hasUnknownPolls, polls }: OpenLog,
+  consumers: readonly Consumer[],
+  settledNs: number,
+): readonly ReadThrough[] {
+  const highest = highestPolled(polls);
+  const highestFromStart = highestPolled(polls.filter(({ isFromStart }) => isFromStart));
+  const ends = consumers.flatMap((consumer) => {
+    const poll = consumer.emptyLastPoll(key, settledNs);
+    if (poll === null) return [];
+    const { end, invoke, position } = poll;
+    // An empty poll that stops short of what others have read is no full read.
+    const isFromStart = position?.isFromStart === true && position.next > (highest?.last[0] ?? -1);
+    const from = hasUnknownPolls ? (position?.next ?? Infinity) : -Infinity;
+    return { invoke, end, from, isFromStart, last: null };
+  });
+  return [...ends, hasUnknownPolls ? null : highest, highestFromStart].filter((it) => it !== null);
 }
 
-function highestPolled(polls: readonly Poll[]): ReadThrough | null {
-  let highest: ReadThrough | null = null;
-  for (const { end, invoke, pairs } of polls)
-    for (const [offset] of pairs)
-      if (highest === null || offset > highest.offset) highest = { invoke, end, offset };
+function highestPolled(polls: readonly ConsumerPoll[]) {
+  let highest: (ReadThrough & { readonly last: OffsetAndMessage }) | null = null;
+  for (const { end, invoke, isFromStart, pairs } of polls)
+    for (const last of pairs)
+      if (highest === null || last[0] > highest.last[0])
+        highest = { invoke, end, from: -Infinity, isFromStart, last };
   return highest;
 }

@@ -64,6 +64,22 @@ export function batchesIn(completion: Op): readonly Batch[] {
   });
 }
 
+/** Whether the completion omits what one of the operation's polls returned. An empty result is `{}`. */
+export function lacksResult(invoke: Op, completion: Op): boolean {
+  const pollCount = microOperations(invoke, "poll").length || Number(invoke.f === "poll");
+  const results = microOperations(completion, "poll").map(([, result = null]) => result);
+  return results.length < pollCount || results.includes(null);
+}
+
+/** A rebalance log is a list of `{:keys [...]}`. One in another form may concern any key. */
+export function isRebalanced(key: string, { rebalanceLog = [] }: Op): boolean {
+  const concernsKey = (event: Json) => {
+    const keys = elementsOf(new Map(pairsOf(event)).get("keys") ?? null);
+    return keys?.map(keyName).includes(key) ?? true;
+  };
+  return elementsOf(rebalanceLog)?.some(concernsKey) ?? true;
+}
+
 /** The keys of an `assign` or `subscribe`. */
 export function keysIn(invoke: Op): ReadonlySet<string> {
   const keys = invoke.value === null ? [] : elementsOf(invoke.value);
@@ -74,7 +90,7 @@ export function keysIn(invoke: Op): ReadonlySet<string> {
 
 function microOperations(op: Op, name: "send" | "poll"): readonly (readonly Json[])[] {
   const isOmitted =
-    op.value === null && (op.type === "invoke" ? op.f === "poll" : op.type !== "ok");
+    op.value === null && (op.f === "poll" || op.type === "fail" || op.type === "info");
   if (isOmitted) return [];
   if (!Array.isArray(op.value)) throw malformed(op, op.value);
   return op.value.filter((part) => {

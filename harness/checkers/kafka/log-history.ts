@@ -20,6 +20,8 @@ export interface Send {
   readonly outcome: "ok" | "fail" | "info";
   /** Null if the offset is unknown. */
   readonly offset: number | null;
+  /** For an indeterminate transaction: a poll that returned one of its messages, and so shows that it committed. */
+  readonly partlySeenBy?: Op;
 }
 
 /** The messages that one poll returned for one log. */
@@ -34,11 +36,15 @@ export interface Poll {
 
 export type OffsetAndMessage = readonly [offset: number, message: string];
 
-/** A poll that reached this offset. Infinity: it reached the end of the log. */
+/** Some poll must have returned each committed message from the offset `from` up to where this poll got. */
 export interface ReadThrough {
   readonly invoke: Op;
   readonly end: Op;
-  readonly offset: number;
+  readonly from: number;
+  /** Null if the poll reached the end of the log. */
+  readonly last: OffsetAndMessage | null;
+  /** Whether one consumer read all of the log up to there. */
+  readonly isFromStart: boolean;
 }
 
 export interface LogHistory {
@@ -47,8 +53,10 @@ export interface LogHistory {
   readonly polls: readonly Poll[];
   /** Polls of transactions that failed or are indeterminate. They show offsets, but do not count as delivery. */
   readonly abortedPolls?: readonly Poll[];
-  /** Where polls do not record their start: some poll must have returned each committed message below this offset. */
-  readonly readThrough?: ReadThrough | null;
+  /** Whether a poll without a result may have returned some of the messages. */
+  readonly hasUnknownPolls?: boolean;
+  /** Only for histories whose polls do not record their start. */
+  readonly readsThrough?: readonly ReadThrough[];
 }
 
 /**

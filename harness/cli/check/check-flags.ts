@@ -65,6 +65,7 @@ export const CHECK_FLAGS = {
       "how to treat a read of null from a register that never holds null: unknown (skip it) or value (check it)",
       { defaultText: "unknown" },
     ),
+    allowDuplicates: option(BOOLEAN, "set-full: allow duplicates in a read, as Maelstrom does"),
     checkerTimeout: option(positive(MOST.timeLimitS), "time limit for the checker, in seconds", {
       defaultText: "the run's limit, or 60",
     }),

@@ -102,7 +102,7 @@ describe.each([
     [`${APPENDS}, ${WRITES}`, "", "--checker rw-register"],
     [QUEUE, "--checker linearizable", "--model fifo-queue"],
     [COUNTER, "--checker ladder", "--checker counter"],
-    ['["add",1]', "", "--checker counter"],
+    ['["add",1], ["read",null,null]', "", "--checker counter"],
     ['["push",1], ["pop",null,1]', "", "--model stack"],
     ['["put",1], ["get",null,1]', "", "--op get=read"],
     ['["frobnicate",1]', "", "--op frobnicate="],

@@ -33,6 +33,10 @@ export interface Op {
   readonly observed?: Json;
   /** Marks a read that the test made after the system had recovered (Jepsen's `:final? true`). */
   readonly final?: true;
+  /** Marks an `assign` that rewinds a log's consumer (Jepsen's `:seek-to-beginning? true`). */
+  readonly seekToBeginning?: true;
+  /** The rebalances of a log's consumer during the operation (Jepsen's `:rebalance-log`). */
+  readonly rebalanceLog?: Json;
   /** The 1-based line in the source file. Default: `index + 1`, as in the files that runs write. */
   readonly line?: number;
   /**

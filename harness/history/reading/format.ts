@@ -89,6 +89,10 @@ export interface Entry {
   readonly observed?: Json | undefined;
   /** Jepsen's `:final? true`. */
   readonly final?: true;
+  /** Jepsen's `:seek-to-beginning? true`. */
+  readonly seekToBeginning?: true;
+  /** Jepsen's `:rebalance-log`. */
+  readonly rebalanceLog?: Json;
 }
 
 /** Calls `visit` with each line, without its line end, and its 1-based number. Calls `end` after the last line. */

@@ -114,6 +114,8 @@ function opOf(entry: NamedEntry, index: number, time: TimeNs, invoked: Op | unde
     ...(error !== undefined && { error }),
     ...(observed !== undefined && { observed }),
     ...(entry.final && { final: true }),
+    ...(entry.seekToBeginning && { seekToBeginning: true }),
+    ...(entry.rebalanceLog !== undefined && { rebalanceLog: entry.rebalanceLog }),
     ...(line !== index + 1 && { line }),
     ...(entry.arrayIndex !== undefined && { arrayIndex: entry.arrayIndex }),
   };

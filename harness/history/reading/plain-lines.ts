@@ -56,7 +56,7 @@ export class PlainLines {
     return (
       entry.line === this.lines.length + 1 &&
       entry.arrayIndex === undefined &&
-      entry.final === undefined &&
+      (entry.final ?? entry.seekToBeginning ?? entry.rebalanceLog) === undefined &&
       entry.value !== undefined &&
       Number.isSafeInteger(time) &&
       (time as number) >= this.#lastTime &&

@@ -5,6 +5,7 @@ import { plural } from "../../../core/values/plural.ts";
 import type { Checker } from "../../../core/verdicts/checker.ts";
 import type { ConsistencyModel } from "../../../core/verdicts/consistency.ts";
 import { type DraftFinding, renderFinding } from "../../../core/verdicts/render.ts";
+import type { Finding } from "../../../core/verdicts/verdict.ts";
 import {
   healedAtNs,
   restOf,
@@ -29,13 +30,15 @@ import { type SetHistory, type SetRead, setHistories } from "./set-history.ts";
 export const SET_FULL: NamedChecker = {
   name: "set-full",
   summary: "classifies each element added to a set as stable, lost, stale or divergent",
-  uses: ["claims"],
-  create: ({ claimed }) => setFull({ claimed }),
+  uses: ["claims", "allowDuplicates"],
+  create: ({ allowDuplicates, claimed }) => setFull({ allowDuplicates, claimed }),
 };
 
 export interface SetFullOptions {
   /** The models that the system claims. Null means no-lost-writes and convergence. */
   readonly claimed: readonly ConsistencyModel[] | null;
+  /** Whether a read may return an element more than once. Default: false. */
+  readonly allowDuplicates?: boolean | undefined;
   readonly settleMs?: number;
 }
 
@@ -51,9 +54,13 @@ export interface SetFullOptions {
  * - `stale`: missing from a read that started after it was known. Violates safe and stronger models.
  * - `neverRead`: acknowledged, but no read started afterward.
  *
- * Returning an element twice, without an add, or after a failed add is always a violation.
+ * Returning an element twice, without an add, or after a failed add is a violation under every model.
  */
-export function setFull({ claimed, settleMs = SETTLE_MS }: SetFullOptions): Checker {
+export function setFull({
+  allowDuplicates,
+  claimed,
+  settleMs = SETTLE_MS,
+}: SetFullOptions): Checker {
   return {
     name: "set-full",
     async check(history) {
@@ -63,10 +70,12 @@ export function setFull({ claimed, settleMs = SETTLE_MS }: SetFullOptions): Chec
       const details = detailsOf(analyses, findings);
       const wrong = findings
         .filter(({ anomaly }) => requirements.forbidden.has(anomaly as SetAnomaly))
+        .filter(({ anomaly }) => !(allowDuplicates && anomaly === "duplicated-element"))
         .map((draft) => renderFinding(draft, history));
       const why = `${whyNotSettled(healedAtNs(history), settleMs)}.${finalReadHint(history)}`;
       const unknownReason = whyInconclusive(analyses, requirements, why);
-      const result = verdictOn(wrong, unknownReason, { details }, namedReason(wrong));
+      const reason = `${namedReason(wrong)}${duplicatesHint(wrong, history)}`;
+      const result = verdictOn(wrong, unknownReason, { details }, reason);
       const lost = wrong.filter(({ anomaly }) => anomaly === "lost-write").length;
       if (result.valid !== true || details.lost === 0)
         return withLostWrites(result, { lost, acknowledged: Number(details.acknowledged) });
@@ -77,6 +86,12 @@ export function setFull({ claimed, settleMs = SETTLE_MS }: SetFullOptions): Chec
       };
     },
   };
+}
+
+function duplicatesHint(violations: readonly Finding[], { operations }: History): string {
+  const hasDuplicates = violations.some(({ anomaly }) => anomaly === "duplicated-element");
+  if (!hasDuplicates || !operations.some(({ invoke }) => invoke.f === "broadcast")) return "";
+  return " The duplicate is real, but Maelstrom accepts duplicates. To accept them too, check the history file with --allow-duplicates.";
 }
 
 interface Requirements {

@@ -24,6 +24,8 @@ const SPELLINGS = {
   node: "",
   observed: "",
   final: "",
+  seekToBeginning: "seektobeginning",
+  rebalanceLog: "rebalancelog",
   index: "",
 } as const;
 

@@ -133,7 +133,7 @@ export class RecordEntries {
     const isCsv = this.#syntax === "csv";
     const isNemesis = base.process === NEMESIS && value !== undefined;
     // Spreading `base` here would double the time that it takes to read a file.
-    const entry: Entry = {
+    let entry: Entry = {
       line: base.line,
       arrayIndex: base.arrayIndex,
       process: base.process,
@@ -146,6 +146,9 @@ export class RecordEntries {
       error: error === undefined || (isCsv && error === null) ? undefined : this.plain(error),
       observed: isCsv ? (observed ?? undefined) : observed,
     };
+    const rebalanceLog = record.get("rebalanceLog");
+    if (!isEmpty(rebalanceLog)) entry = { ...entry, rebalanceLog: plainWords(rebalanceLog) };
+    if (record.flag("seekToBeginning")) entry = { ...entry, seekToBeginning: true };
     return record.flag("final") ? { ...entry, final: true } : entry;
   }
 
