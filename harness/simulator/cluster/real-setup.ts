@@ -56,9 +56,17 @@ export async function realSetupOf(managed: Server, plan: Plan): Promise<RealSetu
     needs(role).every((node) => engines.has(roleOf(server, node))),
   );
   const candidates = { server, plan, roles, nodes: [...new Set(roles.flatMap(needs))] };
-  const launches = roles.map((role) => simulatedLaunchOf(candidates, role));
+  const launches = roles.map((role) => simulatedLaunchOf(candidates, onceNodeOf(role)));
   const words = launches.flatMap(({ command }) => command ?? []);
-  const identity = [server.folder, plan.settings, plan.engines, launches, words.map(changedAt)];
+  const servers = candidates.nodes.map((node) => simulatedLaunchOf(candidates, node));
+  const identity = [
+    server.folder,
+    plan.settings,
+    plan.engines,
+    servers,
+    launches,
+    words.map(changedAt),
+  ];
   const key = createHash("sha256").update(JSON.stringify(identity)).digest("hex").slice(0, 16);
   return sharedWork(key, async (folder) => {
     const why = words.some((word) => PRISMA.test(word))
@@ -78,12 +86,12 @@ export async function realSetupOf(managed: Server, plan: Plan): Promise<RealSetu
 }
 
 function simulatedLaunchOf(
-  { plan, server }: Candidates,
-  role: string,
+  { plan, server }: Pick<Candidates, "plan" | "server">,
+  name: NodeId,
 ): ReturnType<typeof launchOf> {
   const addressAt = (node: NodeId) => addressOf(node, node, portsOf(server, node));
   const { bugs, nodes, settings } = plan;
-  const own = addressAt(onceNodeOf(role));
+  const own = addressAt(name);
   return launchOf(server, {
     ...own,
     nodes: nodes.map(addressAt),
@@ -156,10 +164,10 @@ async function runForReal(
       const used = engines.get(roleOf(server, node));
       if (used === undefined) continue;
       mkdirSync(join(folder, node));
-      servers.set(
-        node,
-        await (await used.engine.load()).serveForSetup(used.options, join(folder, node)),
-      );
+      const { command, files } = simulatedLaunchOf({ plan, server }, node);
+      const options = { ...used.options, command, files };
+      const runner = await used.engine.load();
+      servers.set(node, await runner.serveForSetup(options, join(folder, node)));
     }
     const addresses = plan.nodes.map((node) => {
       const ports = portsOf(server, node);

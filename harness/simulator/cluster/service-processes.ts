@@ -89,11 +89,11 @@ export function nodeOf(
     (async (machine) => {
       const initialData =
         realSetup()?.data[roleNameOf(server, name) ?? ""] ?? used.options.initialData;
-      const files = () => launchOf(server, placed).files;
+      const { command, files } = launchOf(server, placed);
       const runner = await used.engine.load();
       return runner.open(
-        { ...used.options, initialData },
-        { machine, port: placed.port, files, reportDeparture },
+        { ...used.options, command, files, initialData },
+        { machine, port: placed.port, reportDeparture },
       );
     });
   const node = new ServiceNode({

@@ -239,8 +239,9 @@ export class ServiceNode {
   signal(name: string): void {
     const receiver = this.#process;
     receiver?.schedule(1, "signal", () => {
-      if (name === "SIGTERM") this.#server?.shutDown?.();
-      signal(receiver, name);
+      const deliver = (): void => signal(receiver, name);
+      if (name === "SIGTERM" && this.#server?.shutDown) this.#server.shutDown(deliver);
+      else deliver();
     });
   }
 

@@ -1,12 +1,18 @@
 import { createServer, type Socket } from "node:net";
+import { isDeepStrictEqual } from "node:util";
 import { deriveSeed, drawBelow } from "../../core/random.ts";
 import type { Incarnation } from "../nodejs/incarnation.ts";
+import { StreamHandle } from "../nodejs/sockets/stream-handle.ts";
+import type { TcpTimeouts } from "../nodejs/tcp/keep-alive.ts";
 
 /** A response waits this long, so a crash can fall between a commit and its acknowledgment. */
 const RESPONSE_US = { least: 100, spread: 900 } as const;
 
 /** The server's end of a connection. */
 export interface Connection {
+  readonly addresses: Pick<Socket, "localAddress" | "localPort" | "remoteAddress" | "remotePort">;
+  /** Null turns keep-alive probes off. Until the first call, the connection has Linux's defaults. */
+  setTimeouts(timeouts: TcpTimeouts | null): void;
   send(bytes: Buffer): void;
   close(): void;
 }
@@ -31,8 +37,8 @@ export function acceptConnections(
     incarnation.schedule(delayUs, "response", run);
   };
   createServer((socket) => {
-    const handler = accept(connectionOf(socket, later));
     socket.setKeepAlive(true);
+    const handler = accept(connectionOf(socket, later));
     socket.on("data", (bytes) => handler.onData(bytes));
     socket.on("error", () => {}).on("close", () => handler.onClose());
   }).listen(port);
@@ -44,7 +50,13 @@ function connectionOf(socket: Socket, later: (run: () => void) => void): Connect
     const bytes = Buffer.concat(unsent.splice(0));
     if (bytes.length > 0 && socket.writable) socket.write(bytes);
   };
+  let current: TcpTimeouts | null | undefined;
   return {
+    addresses: socket,
+    setTimeouts(timeouts) {
+      if (!isDeepStrictEqual(timeouts, current)) StreamHandle.setTimeouts(socket, timeouts);
+      current = timeouts;
+    },
     send(bytes) {
       if (unsent.push(bytes) === 1) later(flush);
     },

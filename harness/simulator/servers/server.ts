@@ -27,6 +27,10 @@ export interface EngineOptions {
   readonly installation: Installation;
   /** The role's settings, with their defaults. */
   readonly settings: Readonly<Record<string, string>>;
+  /** The role's command. An engine runs its own program, with the server's settings that this command passes. */
+  readonly command?: readonly string[] | null | undefined;
+  /** The role's files, such as its configuration. */
+  readonly files?: Readonly<Record<string, string>>;
   /** A folder that {@link EngineRunner.serveForSetup} filled, which must not change. Default: the server starts empty. */
   readonly initialData?: string | undefined;
 }
@@ -47,8 +51,6 @@ export interface SetupServer {
 export interface ServerHost {
   readonly machine: Machine;
   readonly port: number;
-  /** The files of the role's definition, such as its configuration. */
-  files(): Readonly<Record<string, string>>;
   /** Reports behavior that a real server would not have shown. The run is then inconclusive, and never invalid. */
   reportDeparture(message: string): void;
 }
@@ -62,8 +64,8 @@ export interface SimulatedServer {
    * @returns the rest of "The node lost ...", with the setting that allows the loss. Null if it keeps all acknowledged writes.
    */
   beforeStop?(how: StopKind): string | null;
-  /** Called on SIGTERM, after which the node exits. */
-  shutDown?(): void;
+  /** Called on SIGTERM. The server calls `exit` when it has shut down. Default: the node exits at once. */
+  shutDown?(exit: () => void): void;
   /** Called after the run, outside the simulation. */
   close(): Promise<void>;
 }

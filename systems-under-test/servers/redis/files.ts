@@ -5,14 +5,15 @@ import { SETTINGS } from "./settings.ts";
  * A server and its Sentinel form one node and stop together. Sentinels wait four publish periods before they demote an
  * old primary, which is eight seconds by default, so the script shortens the period.
  */
-function startScript({ host, ports }: ServerNode): string {
+function startScript({ host, port, ports }: ServerNode): string {
   return `
 cd "$(dirname "$0")"
 if [ -e sentinel.conf ]; then
   redis-server sentinel.conf --sentinel &
   until redis-cli -h ${host} -p ${ports.sentinel} SENTINEL DEBUG PUBLISH-PERIOD 500; do sleep 0.1; done &
 fi
-exec redis-server redis.conf
+# A role can replace redis.conf, and the other nodes must still reach the server.
+exec redis-server redis.conf --port ${port} --protected-mode no
 `;
 }
 

@@ -1,6 +1,10 @@
 import type { Redis } from "ioredis";
-import type { ReachedNode, ServerEndpoint } from "../../../harness/cluster/server/server.ts";
+import type { ServerEndpoint } from "../../../harness/cluster/server/server.ts";
+import { messageOf } from "../../../harness/core/errors.ts";
 import { command, connect } from "./connection.ts";
+
+/** The server's error codes for a client without a password, or without the right to a command. */
+const ACCESS_DENIED = /^(NOAUTH|NOPERM)\b/;
 
 /** The reply to `ROLE`. */
 export type Role =
@@ -18,13 +22,19 @@ export async function connectToPrimary(node: ServerEndpoint): Promise<Redis> {
   return connect(primary);
 }
 
+/** A server that demands a password does not reveal its role. It is ready when it answers, and the primary if it is alone. */
 export async function roleOf(
-  node: ReachedNode,
-): Promise<{ readonly isPrimary: boolean; readonly isLinked: boolean }> {
-  // Unlike ROLE, PING fails while the server loads its data.
-  await command(node, "PING");
-  const [role, , , link] = (await command(node, "ROLE")).split(",");
-  return { isPrimary: role === "master", isLinked: link === "connected" };
+  node: ServerEndpoint,
+): Promise<{ readonly isPrimary: boolean; readonly isReady: boolean }> {
+  try {
+    // Unlike ROLE, PING fails while the server loads its data.
+    await command(node, "PING");
+    const [role, , , link] = (await command(node, "ROLE")).split(",");
+    return { isPrimary: role === "master", isReady: role === "master" || link === "connected" };
+  } catch (thrown) {
+    if (!ACCESS_DENIED.test(messageOf(thrown))) throw thrown;
+    return { isPrimary: node.nodes.length === 1, isReady: true };
+  }
 }
 
 async function askRole(connection: Redis): Promise<Role> {

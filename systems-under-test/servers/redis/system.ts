@@ -21,10 +21,7 @@ export const redis: DefinedSystem = defineSystem({
   files: filesOf,
   ports: { client: 6379, sentinel: 26379 },
   dataFolder: "/data",
-  ready: async (endpoint) => {
-    const { isPrimary, isLinked } = await roleOf(endpoint);
-    return isPrimary || isLinked;
-  },
+  ready: async (endpoint) => (await roleOf(endpoint)).isReady,
   readyTimeout: 20,
   isLeader: async (endpoint) => (await roleOf(endpoint)).isPrimary,
   asRole: {},

@@ -6,6 +6,7 @@ import { call, hidden, releaseParsers } from "../internals.ts";
 import { outside, type SimProcess } from "../sim-process.ts";
 import { MAX_READ_BYTES } from "../tcp/chunks.ts";
 import { End } from "../tcp/end.ts";
+import { libuvTimeouts, type TcpTimeouts } from "../tcp/keep-alive.ts";
 import { type Address, ANY, LOOPBACK } from "../tcp/tcp.ts";
 
 const ERRNOS = new Map([...getSystemErrorMap()].map(([errno, [code]]) => [code, errno]));
@@ -87,6 +88,11 @@ export class StreamHandle {
     this.#process = process;
     process.local(openHandles).add(this);
     if (end) this.#use(end);
+  }
+
+  /** Sets the options that a third-party server uses and `node:net` lacks. */
+  static setTimeouts(socket: Socket & { _handle?: unknown }, timeouts: TcpTimeouts | null): void {
+    if (socket._handle instanceof StreamHandle) socket._handle.#end?.keepAlive.set(timeouts);
   }
 
   get socket(): Socket | undefined {
@@ -202,7 +208,7 @@ export class StreamHandle {
   }
 
   setKeepAlive(isEnabled: boolean, idleSeconds: number): number {
-    this.#end?.keepAlive.set(isEnabled ? idleSeconds : null);
+    this.#end?.keepAlive.set(isEnabled ? libuvTimeouts(idleSeconds) : null);
     return 0;
   }
 

@@ -70,6 +70,7 @@ export class End {
       onDiscarded: (packets) => this.#onDiscarded(packets),
       onTimeout: () => this.#onTimeout(),
       isOpen: () => this.#isOpen,
+      userTimeoutMs: () => this.keepAlive.userTimeoutMs,
     });
     this.keepAlive = new KeepAlive(tcp, link, {
       isSending: () => !this.#queue.isEmpty,

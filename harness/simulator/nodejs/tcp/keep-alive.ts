@@ -5,16 +5,26 @@ import type { Tcp } from "./tcp.ts";
 
 const US_PER_MS = 1_000;
 
-interface Schedule {
+/** The socket options TCP_KEEPIDLE, TCP_KEEPINTVL, TCP_KEEPCNT and TCP_USER_TIMEOUT of tcp(7). */
+export interface TcpTimeouts {
   readonly idleMs: number;
   readonly intervalMs: number;
   readonly probes: number;
+  /** How long data or probes may go unanswered, in place of their usual number of attempts. Default: 0, which is off. */
+  readonly userTimeoutMs?: number;
 }
 
 /** What libuv sets together with an initial delay. */
 const LIBUV = { intervalMs: 1_000, probes: 10 } as const;
 /** Linux's defaults, which remain if the initial delay is less than a second. */
-const LINUX: Schedule = { idleMs: 7_200_000, intervalMs: 75_000, probes: 9 };
+const LINUX: TcpTimeouts = { idleMs: 7_200_000, intervalMs: 75_000, probes: 9 };
+/** A run does not wait for probes as rare as Redis's or Linux's default before it expects the system to recover. */
+const RARE_IDLE_MS = 300_000;
+
+/** What `socket.setKeepAlive(true, ...)` sets. */
+export function libuvTimeouts(idleSeconds: number): TcpTimeouts {
+  return idleSeconds < 1 ? LINUX : { ...LIBUV, idleMs: idleSeconds * 1_000 };
+}
 
 export interface Prober {
   /** Whether the end has unacknowledged packets, whose retransmission takes the place of probes. */
@@ -31,7 +41,7 @@ export class KeepAlive {
   readonly #tcp: Tcp;
   readonly #link: Link;
   readonly #prober: Prober;
-  #schedule: Schedule | null = null;
+  #schedule: TcpTimeouts | null = null;
   #cancel: Cancel | null = null;
 
   constructor(tcp: Tcp, link: Link, prober: Prober) {
@@ -40,11 +50,14 @@ export class KeepAlive {
     this.#prober = prober;
   }
 
+  get userTimeoutMs(): number {
+    return this.#schedule?.userTimeoutMs || Number.POSITIVE_INFINITY;
+  }
+
   /** Null turns the probes off. */
-  set(idleSeconds: number | null): void {
+  set(timeouts: TcpTimeouts | null): void {
     this.#stop();
-    if (idleSeconds === null) this.#schedule = null;
-    else this.#schedule = idleSeconds < 1 ? LINUX : { ...LIBUV, idleMs: idleSeconds * 1_000 };
+    this.#schedule = timeouts;
     this.watch();
   }
 
@@ -58,14 +71,14 @@ export class KeepAlive {
     this.#probeAfter(idleUs - ((nowUs - this.heardUs) % idleUs), schedule, 0);
   }
 
-  #probeAfter(delayUs: number, schedule: Schedule, unanswered: number): void {
+  #probeAfter(delayUs: number, schedule: TcpTimeouts, unanswered: number): void {
     const { heardUs } = this;
     const { links, options } = this.#tcp;
-    this.#tcp.setRecovering(this, this.#link, schedule !== LINUX);
+    this.#tcp.setRecovering(this, this.#link, schedule.idleMs < RARE_IDLE_MS);
     this.#cancel = options.world.after(Math.max(delayUs, US_PER_MS), this.#link.label, () => {
       this.#stop();
       if (heardUs !== this.heardUs || this.#prober.isSending()) this.watch();
-      else if (unanswered === schedule.probes) this.#prober.onDead("ETIMEDOUT");
+      else if (unanswered === probeLimit(schedule)) this.#prober.onDead("ETIMEDOUT");
       else if (this.#isSilent()) {
         if (this.#link.isBlocked) links.heldPackets++;
         const intervalUs = kernelWaitUs(this.#link, options.world.nowUs, schedule.intervalMs);
@@ -86,4 +99,8 @@ export class KeepAlive {
     const { from, isBlocked, to } = this.#link;
     return !this.#tcp.hasPower(to) || (isBlocked && this.#tcp.links.between(to, from).isBlocked);
   }
+}
+
+function probeLimit({ idleMs, intervalMs, probes, userTimeoutMs }: TcpTimeouts): number {
+  return userTimeoutMs ? Math.max(1, Math.ceil((userTimeoutMs - idleMs) / intervalMs)) : probes;
 }

@@ -6,10 +6,11 @@ import type { Tcp } from "./tcp.ts";
 const US_PER_MS = 1_000;
 /** The waits of Linux 6.5 for an answer to a SYN. After the last, 131 s in all, the connect fails. */
 const SYN_WAITS_MS = [1, 1, 1, 1, 1, 2, 4, 8, 16, 32, 64].map((seconds) => seconds * 1_000);
+const MAX_WAIT_MS = 120_000;
 /** The waits for an acknowledgment: a loss probe, and then timeouts that double up to two minutes. 15 minutes in all. */
 const DATA_WAITS_MS = [
   204,
-  ...Array.from({ length: 16 }, (_, n) => Math.min(204 * 2 ** n, 120_000)),
+  ...Array.from({ length: 16 }, (_, n) => Math.min(204 * 2 ** n, MAX_WAIT_MS)),
 ];
 /** The kernel's timers are coarse, and expire a few percent late. */
 const LATE_PERMILLE = { least: 10, spread: 35 } as const;
@@ -40,6 +41,8 @@ export interface Sender {
   /** The first packet was retransmitted for too long. */
   onTimeout(): void;
   isOpen(): boolean;
+  /** How long a packet may be retransmitted. Infinite if only the number of attempts is limited. */
+  userTimeoutMs(): number;
 }
 
 /** A wait of the kernel, made late by an amount that the seed decides. */
@@ -56,6 +59,8 @@ export class SendQueue {
   #packets: Packet[] = [];
   /** How often the first packet has been lost. */
   #losses = 0;
+  /** For how long it has been retransmitted. */
+  #waitedMs = 0;
 
   constructor(tcp: Tcp, link: Link, sender: Sender) {
     this.#tcp = tcp;
@@ -78,7 +83,7 @@ export class SendQueue {
 
   #resetLosses(): void {
     if (this.#losses > 0) this.#tcp.setRecovering(this, this.#link, false);
-    this.#losses = 0;
+    this.#losses = this.#waitedMs = 0;
   }
 
   #post(packet: Packet, dueUs: number): void {
@@ -89,10 +94,10 @@ export class SendQueue {
   readonly #arrive = (first: Packet): void => {
     const packets = this.#packets;
     if (packets[0] !== first) return;
-    const waitsMs = first.kind === "syn" || first.kind === "accept" ? SYN_WAITS_MS : DATA_WAITS_MS;
+    const waitMs = this.#nextWaitMs(first);
     if (this.#isAbandoned(first)) this.discard();
-    else if (this.#losses === waitsMs.length) this.#sender.onTimeout();
-    else if (this.#isLost(first)) this.#retransmit(first, waitsMs[this.#losses++] as number);
+    else if (waitMs <= 0) this.#sender.onTimeout();
+    else if (this.#isLost(first)) this.#retransmit(first, waitMs);
     else {
       const { nowUs } = this.#tcp.options.world;
       const next = packets.findIndex(({ dueUs }) => dueUs > nowUs);
@@ -102,6 +107,13 @@ export class SendQueue {
       this.#sender.onArrived(arrived);
     }
   };
+
+  /** Zero once the kernel gives up. */
+  #nextWaitMs({ kind }: Packet): number {
+    const waitsMs = kind === "syn" || kind === "accept" ? SYN_WAITS_MS : DATA_WAITS_MS;
+    const leftMs = this.#sender.userTimeoutMs() - this.#waitedMs;
+    return Math.min(waitsMs[this.#losses] ?? (Number.isFinite(leftMs) ? MAX_WAIT_MS : 0), leftMs);
+  }
 
   /** An answer to the peer survives a power loss, because the peer would otherwise wait for it without retransmitting. */
   #isAbandoned({ kind, sentIn }: Packet): boolean {
@@ -120,6 +132,8 @@ export class SendQueue {
 
   #retransmit(first: Packet, waitMs: number): void {
     const { nowUs } = this.#tcp.options.world;
+    this.#losses++;
+    this.#waitedMs += waitMs;
     this.#tcp.setRecovering(this, this.#link, true);
     if (this.#packets.at(-1)?.kind === "reset") this.discard();
     else this.#post(first, nowUs + kernelWaitUs(this.#link, nowUs, waitMs));

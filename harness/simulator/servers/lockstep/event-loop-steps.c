@@ -5,6 +5,7 @@
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,13 +19,7 @@
 #define SIMULATOR 3
 // Above the kernel's limit, so that a signal to this id reaches no process.
 #define FIXED_PID 5000000
-
-// The layout that redis-process.ts reads.
-static struct {
-  double next_timer_ms;
-  double synced_inode;
-  double synced_bytes;
-} report;
+#define SYNCED ".synced"
 
 static int is_forked_child;
 static int has_woken_thread = 1;
@@ -42,18 +37,32 @@ pid_t fork(void) {
   return child;
 }
 
-// Only a simulated power loss discards data, so a sync just records how much of the append-only file is durable.
+// Only a simulated power loss discards data, so a sync just records how many bytes of the file are durable. The record
+// is a second file, which persistence.ts reads. That also works for threads and children, and outlives a kill.
 int fsync(int file) {
   struct stat status;
+  char link[32], path[PATH_MAX + sizeof SYNCED] = "";
   if (fstat(file, &status) < 0) return -1;
-  if (S_ISREG(status.st_mode) && (fcntl(file, F_GETFL) & O_APPEND)) {
-    report.synced_inode = status.st_ino;
-    report.synced_bytes = status.st_size;
-  }
-  return 0;
+  if (!S_ISREG(status.st_mode)) return 0;
+  snprintf(link, sizeof link, "/proc/self/fd/%d", file);
+  if (readlink(link, path, PATH_MAX) < 0) return -1;
+  int record = open(strcat(path, SYNCED), O_WRONLY | O_CREAT, 0600);
+  int written = dprintf(record, "%-20lld", (long long)status.st_size);
+  close(record);
+  return written < 0 ? -1 : 0;
 }
 
 int fdatasync(int file) { return fsync(file); }
+
+int rename(const char *from, const char *to) {
+  char old_record[PATH_MAX], new_record[PATH_MAX];
+  if (renameat(AT_FDCWD, from, AT_FDCWD, to) < 0) return -1;
+  snprintf(old_record, sizeof old_record, "%s" SYNCED, from);
+  snprintf(new_record, sizeof new_record, "%s" SYNCED, to);
+  unlink(new_record);
+  renameat(AT_FDCWD, old_record, AT_FDCWD, new_record);
+  return 0;
+}
 
 // The server wakes a background thread to sync, close or free something.
 static int wake_with(const char *name, pthread_cond_t *condition) {
@@ -92,9 +101,9 @@ int epoll_wait(int poller, struct epoll_event *events, int most, int timeout_ms)
   has_woken_thread = 0;
   int count = epoll_pwait(poller, events, most, 0, NULL);
   if (count != 0 || timeout_ms == 0) return count;
-  report.next_timer_ms = timeout_ms;
+  double next_timer_ms = timeout_ms;
   char go;
-  if (write(SIMULATOR, &report, sizeof report) < 0) _exit(1);
+  if (write(SIMULATOR, &next_timer_ms, sizeof next_timer_ms) < 0) _exit(1);
   while ((count = read(SIMULATOR, &go, 1)) < 0 && errno == EINTR) {}
   if (count <= 0) _exit(1);
   return epoll_pwait(poller, events, most, 0, NULL);

@@ -4,6 +4,8 @@
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <semaphore.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -42,9 +44,16 @@ static pid_t own_id, own_real_id;
 static int64_t alarm_us = NEVER;
 static int is_socket_full;
 
+// The connection that was accepted last, which a backend inherits from the postmaster.
+static int client_socket = -1;
+static struct { struct sockaddr_in remote, local; } addresses;
+static struct tcp_timeouts { int32_t idle_s, interval_s, probes, user_timeout_ms; } timeouts;
+static const struct tcp_timeouts LINUX_DEFAULTS = {7200, 75, 9, 0};
+
 // Reports share stderr with the log, which keeps them in order. A log line cannot contain their leading zero byte.
 static void report(enum report_kind kind, pid_t real_id, int64_t deadline_us) {
-  struct { uint8_t zero, kind; int32_t real_id; double deadline_us; } message = {0, kind, real_id, deadline_us};
+  struct { uint8_t zero, kind; int32_t real_id; double deadline_us; struct tcp_timeouts timeouts; } message = {
+      0, kind, real_id, deadline_us, timeouts};
   if (write(STDERR_FILENO, &message, sizeof message) < 0) _exit(1);
 }
 
@@ -160,6 +169,51 @@ int sem_wait(sem_t *semaphore) {
 int sem_post(sem_t *semaphore) {
   if (server && *waiter_of(semaphore)) report(WOKEN, *waiter_of(semaphore), NEVER);
   return ((typeof(&sem_post))dlsym(RTLD_NEXT, "sem_post"))(semaphore);
+}
+
+// Connections. Each is a Unix socket that appears as the simulated TCP connection, whose addresses are its first bytes.
+// The server then applies its own keep-alive settings, wherever they come from, and the `host` lines of pg_hba.conf.
+
+static void copy_address(struct sockaddr_in address, struct sockaddr *out, socklen_t *size) {
+  address.sin_family = AF_INET;
+  memcpy(out, &address, *size = sizeof address);
+}
+
+int accept(int listener, struct sockaddr *remote, socklen_t *size) {
+  int socket = accept4(listener, remote, size, 0);
+  if (!server || socket < 0 || read(socket, &addresses, sizeof addresses) != sizeof addresses) return socket;
+  copy_address(addresses.remote, remote, size);
+  timeouts = LINUX_DEFAULTS;
+  return client_socket = socket;
+}
+
+int getsockname(int socket, struct sockaddr *local, socklen_t *size) {
+  if (socket != client_socket) return syscall(SYS_getsockname, socket, local, size);
+  copy_address(addresses.local, local, size);
+  return 0;
+}
+
+static int32_t *tcp_option(int name) {
+  static int32_t ignored;
+  switch (name) {
+    case TCP_KEEPIDLE: return &timeouts.idle_s;
+    case TCP_KEEPINTVL: return &timeouts.interval_s;
+    case TCP_KEEPCNT: return &timeouts.probes;
+    case TCP_USER_TIMEOUT: return &timeouts.user_timeout_ms;
+    default: return &ignored;
+  }
+}
+
+int setsockopt(int socket, int level, int name, const void *value, socklen_t size) {
+  if (socket != client_socket || level != IPPROTO_TCP) return syscall(SYS_setsockopt, socket, level, name, value, size);
+  *tcp_option(name) = *(const int *)value;
+  return 0;
+}
+
+int getsockopt(int socket, int level, int name, void *value, socklen_t *size) {
+  if (socket != client_socket || level != IPPROTO_TCP) return syscall(SYS_getsockopt, socket, level, name, value, size);
+  *(int *)value = *tcp_option(name);
+  return 0;
 }
 
 // Processes

@@ -1,7 +1,9 @@
 import type { Cancel } from "../../../core/time/clock.ts";
 import type { Incarnation } from "../../nodejs/incarnation.ts";
+import type { TcpTimeouts } from "../../nodejs/tcp/keep-alive.ts";
 import type { Connection, ConnectionHandler } from "../connections.ts";
 import { SyncSocket } from "../lockstep/sync-socket.ts";
+import { settingIn } from "./configuration.ts";
 import type { RedisProcess } from "./redis-process.ts";
 import { blockingMs, escapes, needsTimers, type Request, RequestReader } from "./requests.ts";
 
@@ -12,6 +14,7 @@ const TIMEOUT_SLACK_MS = 2;
 const MAX_TIMEOUT_MS = 2 ** 40;
 /** After a smaller read, the socket's buffer was not full, so the server has written everything. */
 const MAYBE_FULL_BYTES = 4_096;
+const KEEP_ALIVE = { setting: "tcp-keepalive", defaultSeconds: 300, probes: 3 } as const;
 const PUSH = ">".charCodeAt(0);
 const ESCAPE_HINT = "The simulator runs one Redis server on its own. Use --on local.";
 /** The fields of INFO that describe the real machine, or depend on its speed or on the length of earlier replies to INFO. */
@@ -38,6 +41,7 @@ export class RedisClients {
   readonly #afterWork: () => void;
   readonly #clients = new Map<SyncSocket, Client>();
   #runsTimers = false;
+  #mayHaveNewKeepAlive = false;
 
   /** @param afterWork called at the end of each event in which the server ran. */
   constructor(server: RedisProcess, incarnation: Incarnation, afterWork: () => void) {
@@ -50,6 +54,7 @@ export class RedisClients {
   }
 
   accept(connection: Connection): ConnectionHandler {
+    connection.setTimeouts(this.#keepAlive());
     const socket = this.#server.connect();
     if (socket === null) throw new Error("The server has stopped listening");
     const client: Client = { connection, socket, waiting: [], blocked: null, expectsInfo: false };
@@ -81,6 +86,17 @@ export class RedisClients {
     this.#incarnation.schedule(this.#untilNextTimerUs(), "server timer", tick);
   }
 
+  /** What the server sets on a new TCP connection. Asking it would show in its statistics, so that is the exception. */
+  #keepAlive(): TcpTimeouts | null {
+    const { defaultSeconds, probes, setting } = KEEP_ALIVE;
+    const value = this.#mayHaveNewKeepAlive
+      ? this.#server.setting(setting)
+      : settingIn(this.#server.configuration, setting);
+    const seconds = Number(value ?? defaultSeconds);
+    const intervalMs = 1_000 * Math.max(1, Math.floor(seconds / probes));
+    return seconds > 0 ? { idleMs: 1_000 * seconds, intervalMs, probes } : null;
+  }
+
   #wake(): void {
     this.#server.step();
     this.#collect();
@@ -108,6 +124,7 @@ export class RedisClients {
     for (const request of batch) {
       if (escapes(request)) this.#incarnation.refuse(`${request.words[0]}`, ESCAPE_HINT);
       if (needsTimers(request)) this.runTimers();
+      this.#mayHaveNewKeepAlive ||= request.words.includes("TCP-KEEPALIVE");
     }
     const alone = special === 0 ? batch[0] : undefined;
     const timeoutMs = alone ? blockingMs(alone) : null;

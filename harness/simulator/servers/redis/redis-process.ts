@@ -1,7 +1,10 @@
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Machine } from "../../nodejs/incarnation.ts";
+import { outside } from "../../nodejs/sim-process.ts";
 import type { ServerHost } from "../lockstep/server-host.ts";
 import { SyncSocket } from "../lockstep/sync-socket.ts";
+import { OWN_USER, settingIn } from "./configuration.ts";
 import { encode } from "./requests.ts";
 
 const US_PER_MS = 1_000;
@@ -10,32 +13,34 @@ const GO = Buffer.from("g");
 const WAIT_MS = 100;
 /** The server takes a monotonic time of zero to mean "never". */
 const UPTIME_US = 1_000_000_000;
-
-/** The last sync of the append-only file. */
-export interface Synced {
-  readonly inode: number;
-  readonly bytes: number;
-}
+/** The longest time between two runs of the server's periodic work, with `hz 1`. */
+const LONGEST_PERIOD_US = 1_000_000;
 
 /** One start of the real server. It stands still, except during {@link RedisProcess.step}. */
 export class RedisProcess {
   /** The virtual time at which the server's next timer is due. */
   nextTimerUs = 0;
-  /** Null until this process has synced the file. */
-  synced: Synced | null = null;
+  /** What the server started with. CONFIG REWRITE changes it for the next start. */
+  readonly configuration: string;
   readonly #host: ServerHost;
   readonly #machine: Machine;
   readonly #control: SyncSocket;
+  readonly #pid: number;
+  #uptimeUs = UPTIME_US;
 
   /** Returns when the server has loaded its data, or has exited. */
-  constructor(host: ServerHost, machine: Machine, command: readonly string[]) {
+  constructor(host: ServerHost, machine: Machine, program: string) {
+    this.configuration = readFileSync(join(host.folder, "redis.conf"), "utf8");
     this.#host = host;
     this.#machine = machine;
     const [control, theirs] = SyncSocket.pair();
     this.#control = control;
     this.#setTime();
     try {
-      host.start(command, { descriptors: [theirs.descriptor], preload: "event-loop-steps" });
+      this.#pid = host.start([program, "redis.conf"], {
+        descriptors: [theirs.descriptor],
+        preload: "event-loop-steps",
+      });
     } finally {
       theirs.close();
     }
@@ -65,14 +70,28 @@ export class RedisProcess {
     return SyncSocket.connect(join(this.#host.folder, "socket"));
   }
 
-  /** Runs a command on a connection of its own, and returns the raw reply. */
+  /** Runs a command on a connection of its own, and returns the raw replies to AUTH and to the command. */
   call(...words: readonly string[]): string {
     const socket = this.connect();
-    socket?.write(encode(...words));
+    socket?.write(Buffer.concat([encode("AUTH", OWN_USER, ""), encode(...words)]));
     this.step();
     const reply = socket?.read().toString() ?? "";
     socket?.close();
     return reply;
+  }
+
+  /** The current value of a setting. If the configuration disables CONFIG, that is the value that it sets, if any. */
+  setting(name: string): string | undefined {
+    const [, value] = /\r\n(\w+)\r\n$/.exec(this.call("CONFIG", "GET", name)) ?? [];
+    return value ?? settingIn(this.configuration, name);
+  }
+
+  /** Sends SIGTERM. The server saves and exits in its periodic work, so its clock skips ahead to that. */
+  terminate(): void {
+    // The server refuses to exit until it has noticed that its first append-only file is written.
+    this.#runPeriodicWork();
+    if (!this.hasExited) outside(() => process.kill(this.#pid, "SIGTERM"));
+    this.#runPeriodicWork();
   }
 
   kill(): void {
@@ -80,10 +99,15 @@ export class RedisProcess {
     this.#control.close();
   }
 
+  #runPeriodicWork(): void {
+    this.#uptimeUs += LONGEST_PERIOD_US;
+    this.step();
+  }
+
   #setTime(): void {
     const nowUs = this.#machine.nowUs();
     const wallUs = this.#machine.wallClockMs() * US_PER_MS + (nowUs % US_PER_MS);
-    this.#host.setTime(wallUs, UPTIME_US + nowUs);
+    this.#host.setTime(wallUs, this.#uptimeUs + nowUs);
   }
 
   /** Reads the report of event-loop-steps.c. */
@@ -92,8 +116,6 @@ export class RedisProcess {
       const report = this.#control.read(WAIT_MS);
       if (report.length === 0) continue;
       this.nextTimerUs = this.#machine.nowUs() + report.readDoubleLE(0) * US_PER_MS;
-      const inode = report.readDoubleLE(8);
-      if (inode !== 0) this.synced = { inode, bytes: report.readDoubleLE(16) };
       return;
     }
   }

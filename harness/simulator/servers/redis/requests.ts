@@ -95,7 +95,7 @@ export function blockingMs({ words }: Request): number | null {
 }
 
 /** The settings with which the server acts on its own in ways that a client notices. */
-export const TIMED_SETTING = /^(notify-keyspace-events|timeout)\b/im;
+export const TIMED_SETTING = /^\s*(notify-keyspace-events|timeout)\b/im;
 
 /** Whether the server's own timers can send something to a client after this request. */
 export function needsTimers({ words }: Request): boolean {

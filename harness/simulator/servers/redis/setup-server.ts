@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { existsSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync } from "node:fs";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { join } from "node:path";
 import { pipeline } from "node:stream";
@@ -8,22 +8,22 @@ import { HarnessError } from "../../../core/errors.ts";
 import { EPOCH_MS } from "../../engine/sim-clock.ts";
 import { isRunning, ServerHost } from "../lockstep/server-host.ts";
 import type { EngineOptions, SetupServer } from "../server.ts";
+import { writeConfiguration } from "./configuration.ts";
 
 const POLL_MS = 5;
 const TIMER_MS = 100;
 const US_PER_MS = 1_000;
 
 /** Serves a real program. The server's clock stands at the start of simulated time, so that expiry times are right for every run. */
-export async function serveForSetup(
-  { installation, settings: { appendonly = "no" } }: EngineOptions,
-  folder: string,
-): Promise<SetupServer> {
+export async function serveForSetup(options: EngineOptions, folder: string): Promise<SetupServer> {
   const host = new ServerHost("redis");
   host.setTime(EPOCH_MS * US_PER_MS);
   const unixsocket = join(host.folder, "socket");
-  const options = { port: 0, unixsocket, dir: folder, appendonly, "jemalloc-bg-thread": "no" };
-  const flags = Object.entries(options).flatMap(([name, value]) => [`--${name}`, `${value}`]);
-  const pid = host.start([installation.path, ...flags]);
+  const data = join(host.folder, "data");
+  mkdirSync(data);
+  writeConfiguration(options, host.folder);
+  // With a save point, the data reaches the runs even if the role turns snapshots off.
+  const pid = host.start([options.installation.path, "redis.conf", "--save", "3600", "1"]);
   while (!existsSync(unixsocket)) {
     if (!isRunning(pid)) throw new HarnessError(`Redis did not start:\n${host.readLog()}`);
     await sleep(POLL_MS);
@@ -40,6 +40,7 @@ export async function serveForSetup(
         host.setTime(EPOCH_MS * US_PER_MS, ms * US_PER_MS);
         await sleep(POLL_MS);
       }
+      cpSync(data, folder, { recursive: true });
       host.dispose();
     },
   };

@@ -9,13 +9,20 @@ import { SharedBackend } from "./shared-backend.ts";
 
 const US_PER_MS = 1_000;
 
-/** Runs PGlite in place of a PostgreSQL server. Committed data survives every crash, and nothing else does. */
+/** Runs PGlite in place of a PostgreSQL server. A crash keeps all commits, except those to unlogged tables. */
 export const PGLITE_RUNNER: EngineRunner = {
   async open(_, host) {
     const { machine } = host;
     const backend = await Backend.acquire(machine.seed, () => machine.wallClockMs());
+    let shared: SharedBackend | undefined;
     return {
-      main: (incarnation) => serve(backend, incarnation, host),
+      main(incarnation) {
+        shared = serve(backend, incarnation, host);
+      },
+      shutDown(exit) {
+        shared?.shutDown();
+        exit();
+      },
       close: async () => backend.release(),
     };
   },
@@ -26,7 +33,7 @@ export const PGLITE_RUNNER: EngineRunner = {
   },
 };
 
-function serve(backend: Backend, incarnation: Incarnation, host: ServerHost): void {
+function serve(backend: Backend, incarnation: Incarnation, host: ServerHost): SharedBackend {
   const { node, observer } = incarnation.machine;
   const log = (line: string): void => observer.onOutput?.(node, "stderr", `${line}\n`);
   const shared = new SharedBackend(
@@ -43,7 +50,7 @@ function serve(backend: Backend, incarnation: Incarnation, host: ServerHost): vo
       refuse: (what) => incarnation.refuse(`${what} on PGlite`, REAL_SERVER_HINT),
     },
   );
-  incarnation.onExit(() => shared.crash());
+  incarnation.onExit(() => shared.onExit());
   acceptConnections(incarnation, host.port, (connection) => {
     const session = shared.open(connection);
     return {
@@ -52,4 +59,5 @@ function serve(backend: Backend, incarnation: Incarnation, host: ServerHost): vo
     };
   });
   log("PGlite is ready to accept connections. It runs one transaction at a time.");
+  return shared;
 }

@@ -27,7 +27,7 @@ async function serve(seed = 1) {
   const stop = () => {
     if (isStopped) return;
     isStopped = true;
-    shared.crash();
+    shared.onExit();
     for (const client of clients) client.connection.stream.destroy();
     server.close();
     backend.release();
@@ -41,7 +41,7 @@ async function serve(seed = 1) {
     return Object.assign(client, { rows: async (...query) => (await client.query(...query)).rows });
   };
   const restart = () => {
-    shared.crash();
+    shared.onExit();
     shared = new SharedBackend(backend, host);
   };
   const [a, b] = [await connect(), await connect()];

@@ -26,6 +26,11 @@ const CHANGES_SETTINGS = /(?:^|;)\s*(?:set\s+(?!local\b|transaction\b)|reset\s)|
 /** PostgreSQL lists no parameters with a dot in their name, such as `app.tenant`, so they are taken from the SQL. */
 const CUSTOM_SETTING = /\b(?:set\s+(?:session\s+)?"?|set_config\s*\(\s*')(\w+\.\w+)/gi;
 
+/** What crash recovery does. One statement empties them all, because they can refer to each other. */
+const EMPTY_UNLOGGED_TABLES = `do $$ begin execute coalesce('truncate ' || (
+  select string_agg(oid::regclass::text, ', ') from pg_class where relpersistence = 'u' and relkind = 'r'
+) || ' restart identity', ''); end $$`;
+
 type Executor = Pick<Backend, "execute" | "parameters">;
 
 interface BackendHost {
@@ -54,6 +59,7 @@ export class SharedBackend {
   /** The prepared statements of closed connections. They can be freed only between two transactions. */
   readonly #orphans: string[] = [];
   #sessionCount = 0;
+  #hasShutDown = false;
 
   constructor(backend: Executor, host: BackendHost) {
     this.#backend = backend;
@@ -79,10 +85,21 @@ export class SharedBackend {
     this.#serve();
   }
 
-  /** The server has exited: only committed data remains. */
-  crash(): void {
+  /** Disconnects all clients, as a fast shutdown does. */
+  shutDown(): void {
+    this.#hasShutDown = true;
+    const error = fatalError("57P01", "terminating connection due to administrator command");
+    for (const session of this.#sessions) {
+      session.connection.send(error);
+      this.#disconnect(session);
+    }
+  }
+
+  /** The server has exited: only committed data remains, and unlogged tables only after a shutdown. */
+  onExit(): void {
     for (const session of this.#sessions) this.#remove(session);
     this.#query("discard all");
+    if (!this.#hasShutDown) this.#query(EMPTY_UNLOGGED_TABLES);
   }
 
   #query(sql: string): readonly Message[] {

@@ -3,9 +3,11 @@ import { cpSync, existsSync, renameSync, rmSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { HarnessError } from "../../../../core/errors.ts";
+import type { Connection } from "../../connections.ts";
 import { ServerHost } from "../../lockstep/server-host.ts";
 import { SyncSocket } from "../../lockstep/sync-socket.ts";
 import type { EngineOptions, Installation } from "../../server.ts";
+import { installConfiguration, settingsIn } from "./configuration.ts";
 import { DataFolder } from "./data-folder.ts";
 import { Turns } from "./turns.ts";
 
@@ -68,20 +70,25 @@ export class Instance {
     const at = idle.findIndex((it) => it.#key === key);
     const instance = (at < 0 ? undefined : idle.splice(at, 1)[0]) ?? new Instance(options, key);
     instance.data.reset();
+    installConfiguration(options.files ?? {}, instance.data.path);
     return instance;
   }
 
-  private constructor({ initialData, installation, settings }: EngineOptions, key: string) {
+  private constructor(
+    { command, initialData, installation, settings }: EngineOptions,
+    key: string,
+  ) {
     const { folder } = this.host;
     this.#key = key;
     this.data = new DataFolder(initialData ?? this.#emptyDatabase(installation), folder);
     const all = {
+      default_transaction_isolation: settings.isolation?.replace("-", " ") ?? "read committed",
+      ...settingsIn(command ?? []),
       ...SETTINGS,
       ...(Number.parseInt(installation.version, 10) >= FIRST_WITH_IO_WORKERS && {
         io_method: "sync",
       }),
       unix_socket_directories: folder,
-      default_transaction_isolation: settings.isolation?.replace("-", " ") ?? "read committed",
     };
     const flags = Object.entries(all).map(([name, value]) => `--${name}=${value}`);
     this.turns = new Turns(this.host, [installation.path, "-D", this.data.path, ...flags]);
@@ -96,9 +103,16 @@ export class Instance {
   }
 
   /** The postmaster accepts the connection at its next turn. */
-  connect(): SyncSocket {
+  connect({
+    localAddress,
+    localPort,
+    remoteAddress,
+    remotePort,
+  }: Connection["addresses"]): SyncSocket {
     const socket = SyncSocket.connect(`${this.host.folder}/${SOCKET}`);
     if (socket === null) throw new HarnessError("PostgreSQL does not listen on its socket");
+    socket.write(socketAddress(remoteAddress, remotePort));
+    socket.write(socketAddress(localAddress, localPort));
     return socket;
   }
 
@@ -134,4 +148,12 @@ export class Instance {
     }
     return created;
   }
+}
+
+/** A `struct sockaddr_in` without its family, as `accept` in postgres-turns.c reads it. */
+function socketAddress(ip = "0.0.0.0", port = 0): Buffer {
+  const bytes = Buffer.alloc(16);
+  bytes.writeUInt16BE(port, 2);
+  bytes.set(ip.split(".").map(Number), 4);
+  return bytes;
 }

@@ -15,15 +15,20 @@ const WAKE_US = { least: 10, spread: 200 } as const;
 export const POSTGRES_RUNNER: EngineRunner = {
   async open(options, { port }) {
     const instance = Instance.acquire(options);
+    let scheduler: Scheduler | undefined;
     return {
-      main: (incarnation) => guarded(() => serve(instance, incarnation, port)),
+      main(incarnation) {
+        scheduler = guarded(() => serve(instance, incarnation, port));
+      },
+      // A fast shutdown, which is how the official image and `pg_ctl stop` stop the server.
+      shutDown: (exit) => guarded(() => (scheduler?.isRunning ? scheduler.shutDown(exit) : exit())),
       close: async () => instance.release(),
     };
   },
   serveForSetup,
 };
 
-function serve(instance: Instance, incarnation: Incarnation, port: number): void {
+function serve(instance: Instance, incarnation: Incarnation, port: number): Scheduler {
   const { machine, seed } = incarnation;
   const syncTimes = new SyncTimes(machine.seed, machine.node);
   syncTimes.restart(deriveSeed(seed, "syncs"));
@@ -47,6 +52,7 @@ function serve(instance: Instance, incarnation: Incarnation, port: number): void
       onClose: () => guarded(() => handler?.onClose()),
     };
   });
+  return scheduler;
 }
 
 /** An error here is Faultline's own. It must end the run, and not count as a crash of the node. */

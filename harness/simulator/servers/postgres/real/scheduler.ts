@@ -2,6 +2,7 @@ import { HarnessError } from "../../../../core/errors.ts";
 import type { Cancel } from "../../../../core/time/clock.ts";
 import type { Connection, ConnectionHandler } from "../../connections.ts";
 import type { SyncSocket } from "../../lockstep/sync-socket.ts";
+import { fatalError } from "../wire.ts";
 import type { Instance } from "./instance.ts";
 import type { Turn } from "./turns.ts";
 
@@ -54,7 +55,8 @@ export class Scheduler {
   readonly #runnable = new Set<ServerProcess>();
   readonly #background = new Set<ServerProcess>();
   readonly #postmaster: ServerProcess;
-  #isShuttingDown = false;
+  /** Null until a shutdown begins. */
+  #onShutDown: (() => void) | null = null;
 
   /** Starts the server, which recovers if it was killed. @throws HarnessError if it exits. */
   constructor(instance: Instance, timing: Timing, log: (text: string) => void) {
@@ -66,7 +68,8 @@ export class Scheduler {
   }
 
   accept(connection: Connection): ConnectionHandler {
-    const socket = this.#instance.connect();
+    if (this.#onShutDown) return refuseDuringShutdown(connection);
+    const socket = this.#instance.connect(connection.addresses);
     const client: Client = { connection, socket, unsent: NOTHING, hasClosed: false };
     const pid = this.#takeTurn(this.#postmaster).forked.at(-1);
     const backend = this.#processes.get(pid ?? 0);
@@ -95,9 +98,9 @@ export class Scheduler {
     for (const process of this.#processes.values()) this.#remove(process);
   }
 
-  /** Begins a clean shutdown, which has ended when {@link Scheduler.isRunning} is false. */
-  shutDown(): void {
-    this.#isShuttingDown = true;
+  /** Begins a fast shutdown, which disconnects the clients and writes a checkpoint. */
+  shutDown(onDone: () => void): void {
+    this.#onShutDown = onDone;
     this.#instance.turns.requestShutdown();
     this.#run(this.#postmaster);
   }
@@ -146,7 +149,8 @@ export class Scheduler {
       client.unsent = client.unsent.subarray(sent);
       if (!isFirst && !isFull && sent === 0) break;
       if (client.hasClosed && client.unsent.length === 0) socket.close();
-      const { end } = this.#takeTurn(backend);
+      const { end, timeouts } = this.#takeTurn(backend);
+      if (end !== "exited") connection.setTimeouts(timeouts);
       const output = socket.read();
       if (output.length > 0) connection.send(output);
       isFull = end === "socket-full";
@@ -180,8 +184,10 @@ export class Scheduler {
     }
     if (turn.end !== "stopped") return turn;
     this.kill();
-    if (this.#isShuttingDown) return turn;
-    throw new HarnessError(`PostgreSQL exited unexpectedly:\n${log}`.trim());
+    if (this.#onShutDown === null)
+      throw new HarnessError(`PostgreSQL exited unexpectedly:\n${log}`.trim());
+    this.#onShutDown();
+    return turn;
   }
 
   #wake(process: ServerProcess | undefined, what: "wake" | "fsync", delayUs: () => number): void {
@@ -211,4 +217,15 @@ export class Scheduler {
       if (!process.isScheduled) this.#run(process);
     });
   }
+}
+
+/** The postmaster would answer the same, but it stops accepting connections shortly before it exits. */
+function refuseDuringShutdown(connection: Connection): ConnectionHandler {
+  return {
+    onData() {
+      connection.send(fatalError("57P03", "the database system is shutting down"));
+      connection.close();
+    },
+    onClose() {},
+  };
 }

@@ -1,7 +1,6 @@
 import { once } from "node:events";
 import { cpSync } from "node:fs";
 import { type AddressInfo, createServer, type Socket } from "node:net";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { EngineOptions, SetupServer } from "../../server.ts";
 import { Instance, SETUP_TIME_US } from "./instance.ts";
 import { Scheduler, type Timing } from "./scheduler.ts";
@@ -24,6 +23,9 @@ export async function serveForSetup(options: EngineOptions, folder: string): Pro
   );
   const listener = createServer({ noDelay: true }, (socket) => {
     const { onClose, onData } = scheduler.accept({
+      // Real ports differ between runs, and must not get into the data.
+      addresses: { remoteAddress: "127.0.0.1", remotePort: 0, localAddress: "127.0.0.1" },
+      setTimeouts() {},
       send(bytes) {
         if (bytes.subarray(-READY.length - 1, -1).equals(READY)) waiting.delete(socket);
         socket.write(bytes);
@@ -45,8 +47,7 @@ export async function serveForSetup(options: EngineOptions, folder: string): Pro
     port: (listener.address() as AddressInfo).port,
     async close() {
       listener.close();
-      scheduler.shutDown();
-      while (scheduler.isRunning) await sleep(1);
+      await new Promise<void>((resolve) => scheduler.shutDown(resolve));
       cpSync(instance.data.path, folder, { recursive: true });
       instance.release();
     },

@@ -1,20 +1,23 @@
 import { HarnessError } from "../../../../core/errors.ts";
 import { outside } from "../../../nodejs/sim-process.ts";
+import type { TcpTimeouts } from "../../../nodejs/tcp/keep-alive.ts";
 import type { ServerHost } from "../../lockstep/server-host.ts";
 import { SyncSocket } from "../../lockstep/sync-socket.ts";
 
 /** These four constants follow postgres-turns.c. */
 const TURN_SIGNAL = 40;
-const REPORT_BYTES = 16;
+const REPORT_BYTES = 32;
 const KINDS = ["parked", "socket-full", "syncing", "woken", "forked", "exited", "stopped"] as const;
 const NEVER_US = 2 ** 63;
 /** The simulator's watchdog can stop a statement that never ends only between two waits. */
 const WAIT_MS = 250;
+const MS_PER_S = 1_000;
 
 interface Report {
   readonly kind: (typeof KINDS)[number];
   readonly pid: number;
   readonly deadlineUs: number;
+  readonly timeouts: TcpTimeouts;
 }
 
 /** What a process did between two waits. Process ids are real. */
@@ -26,6 +29,8 @@ export interface Turn {
   /** The processes that it signaled or released. */
   readonly woken: readonly number[];
   readonly forked: readonly number[];
+  /** What a backend has set on its client's socket. Meaningless after an exit. */
+  readonly timeouts: TcpTimeouts;
 }
 
 /** Runs the processes of a PostgreSQL server one at a time. All methods wait synchronously. */
@@ -64,12 +69,18 @@ export class Turns {
     const [woken, forked]: [number[], number[]] = [[], []];
     signal(pid, TURN_SIGNAL);
     for (;;) {
-      const { deadlineUs, kind, pid: subject } = this.#next();
+      const { deadlineUs, kind, pid: subject, timeouts } = this.#next();
       if (kind === "woken") woken.push(subject);
       else if (kind === "forked") forked.push(subject);
       else if (kind === "stopped" || subject === pid) {
         if (kind === "stopped") this.#postmaster = null;
-        return { end: kind, deadlineUs: deadlineUs < NEVER_US ? deadlineUs : null, woken, forked };
+        return {
+          end: kind,
+          deadlineUs: deadlineUs < NEVER_US ? deadlineUs : null,
+          woken,
+          forked,
+          timeouts,
+        };
       }
     }
   }
@@ -118,6 +129,12 @@ export class Turns {
       kind: KINDS[bytes.readUInt8(at + 1)] ?? "stopped",
       pid: bytes.readInt32LE(at + 4),
       deadlineUs: bytes.readDoubleLE(at + 8),
+      timeouts: {
+        idleMs: bytes.readInt32LE(at + 16) * MS_PER_S,
+        intervalMs: bytes.readInt32LE(at + 20) * MS_PER_S,
+        probes: bytes.readInt32LE(at + 24),
+        userTimeoutMs: bytes.readInt32LE(at + 28),
+      },
     };
   }
 }
