@@ -39,16 +39,27 @@ export async function assertPackages(
   for (const name of packages) {
     const problem = versionProblem(name);
     if (problem !== null) {
-      const [oldest, before] = VERSIONS[name] ?? [];
       throw new UsageError(`${what} ${problem}`, {
-        hint: `Install a version that works in the same project as Faultline: npm install ${name}@${before ? `~${oldest}` : "latest"}`,
+        hint: `Install a version that works in the same project as Faultline: npm install ${name}@${rangeToInstall(name) ?? "latest"}`,
       });
     }
     if (await isMissingPackage(name))
       throw new UsageError(`${what} needs the package ${name}, which is not installed`, {
-        hint: `Install it in the same project as Faultline: npm install ${packages.join(" ")}`,
+        hint: `Install it in the same project as Faultline: npm install ${packages.map(installSpecOf).join(" ")}`,
       });
   }
+}
+
+/** The argument of `npm install` for a version that works. */
+export function installSpecOf(name: string): string {
+  const range = rangeToInstall(name);
+  return range === null ? name : `${name}@${range}`;
+}
+
+function rangeToInstall(name: string): string | null {
+  const [oldest, before] = VERSIONS[name] ?? [];
+  // Version 2 of the Kafka client needs Node.js 22.
+  return before !== undefined || name === "@platformatic/kafka" ? `~${oldest}` : null;
 }
 
 /** Loads a package. @throws whatever an installed package throws while it loads. */

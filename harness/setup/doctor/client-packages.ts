@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { HarnessError } from "../../core/errors.ts";
-import { isMissingPackage, versionProblem } from "../../core/optional-packages.ts";
+import { installSpecOf, isMissingPackage, versionProblem } from "../../core/optional-packages.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import type { System } from "../../system/system.ts";
 import type { Finding } from "./finding.ts";
@@ -22,7 +22,7 @@ export async function missingClientPackages(
 export function examineClientPackages(missing: readonly string[]): readonly Finding[] {
   if (missing.length === 0) return [];
   const message = `not installed: ${missing.join(", ")}`;
-  const fix = `Install them in the same project as Faultline: npm install --save-dev ${missing.join(" ")}`;
+  const fix = `Install them in the same project as Faultline: npm install --save-dev ${missing.map(installSpecOf).join(" ")}`;
   return [{ name: "clients", state: "limited", message, fix }];
 }
 
@@ -37,7 +37,7 @@ export async function installClientPackages(
   const isNpmProject = existsSync("node_modules/faultline") && !OTHER_LOCK_FILES.some(existsSync);
   if (missing.length === 0 || !isNpmProject) return missing;
   const { execa } = await import("execa");
-  const args = ["install", "--save-dev", ...missing];
+  const args = ["install", "--save-dev", ...missing.map(installSpecOf)];
   const { failed } = await execa("npm", args, { stdio: ["inherit", 2, 2], reject: false });
   if (failed)
     throw new HarnessError(`'npm ${args.join(" ")}' failed`, { hint: "See the output above." });
