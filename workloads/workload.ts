@@ -50,6 +50,8 @@ export interface WorkloadOptions {
   readonly topology?: TopologyName;
   /** The shape of generated transactions. Default: `DEFAULT_TRANSACTION_SHAPE`. */
   readonly transactions?: TransactionShape;
+  /** The methods of the system's own client. Undefined if the nodes speak Maelstrom's protocol. */
+  readonly clientMethods?: readonly string[] | undefined;
   /** Set for the clients of a run. */
   readonly run?: RunningTest;
 }

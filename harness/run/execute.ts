@@ -150,6 +150,7 @@ export function runOnCluster(
   let journal: Journal;
   const workloadOptions: WorkloadOptions = {
     ...workloadOptionsOf({ ...plan, nodes: clientNodes }),
+    clientMethods: traits.clientMethods,
     run: {
       clock,
       interrupt: observers.interrupt,

@@ -1,6 +1,7 @@
 import { roleOf } from "../cluster/server/roles.ts";
 import { initTimeoutMsOf, type Server } from "../cluster/server/server.ts";
 import { serverAdministration } from "../cluster/server/server-administration.ts";
+import { requestsOf } from "../cluster/server/server-requests.ts";
 import { assertNever } from "../core/assert.ts";
 import type { Administration } from "../core/faults/administration.ts";
 import type { NodeId } from "../core/ids.ts";
@@ -35,6 +36,8 @@ export interface NodeTraits {
   readonly startMs: number;
   /** How to change the membership and transfer the leadership. Undefined if the system supports neither. */
   readonly administration: Administration | undefined;
+  /** The methods of the system's own client. Undefined if the nodes speak Maelstrom's protocol. */
+  readonly clientMethods?: readonly string[];
   /** The nodes that clients connect to. */
   clientNodes(nodes: readonly NodeId[]): readonly NodeId[];
 }
@@ -88,6 +91,7 @@ export function traitsOf(
         isOpaque: true,
         startMs: initTimeoutMsOf(nodes),
         administration: serverAdministration(nodes),
+        clientMethods: requestsOf(nodes.client),
         clientNodes(all) {
           const served = all.filter((node) => roleOf(nodes, node).client !== undefined);
           return served.length > 0 ? served : all;

@@ -33,13 +33,21 @@ const heartbeatOk = z.object({
   assigned: z.record(z.string(), offset.nullable()),
 });
 
+interface GroupClientOptions extends LeaderSeekerOptions {
+  /**
+   * Whether requests go to the system's own client, which finds leaders and retries by itself. It holds the state of the
+   * producer and the member, so all requests go through the home node, one at a time.
+   */
+  readonly hasOwnClient: boolean;
+}
+
 /** A producer that retries, and a member of the consumer group. @param keys the names of all partitions. */
-export function openGroupClient(options: LeaderSeekerOptions, keys: readonly string[]): Client {
+export function openGroupClient(options: GroupClientOptions, keys: readonly string[]): Client {
   return new GroupClient(options, keys);
 }
 
 class GroupClient implements Client {
-  readonly #options: LeaderSeekerOptions;
+  readonly #options: GroupClientOptions;
   readonly #keys: readonly string[];
   readonly #routes: Routes;
   #sequence = 0;
@@ -48,10 +56,12 @@ class GroupClient implements Client {
   /** The next offset to fetch from each assigned partition. Null: the group has not committed an offset. */
   #positions: Record<string, number | null> = {};
 
-  constructor(options: LeaderSeekerOptions, keys: readonly string[]) {
+  constructor(options: GroupClientOptions, keys: readonly string[]) {
     this.#options = options;
     this.#keys = keys;
-    this.#routes = new Routes(options);
+    this.#routes = new Routes(
+      options.hasOwnClient ? { ...options, nodes: [options.home] } : options,
+    );
   }
 
   async invoke({ f, key, value }: Invocation): Promise<Completion> {
@@ -85,9 +95,10 @@ class GroupClient implements Client {
   ): Promise<Answer<z.infer<typeof produceOk>>> {
     const identity = { producer: this.#options.session.id, sequence: ++this.#sequence };
     const request = { type: "produce", key, msg, transaction, ...identity };
-    const { callTimeoutMs } = this.#options;
+    const { callTimeoutMs, hasOwnClient } = this.#options;
     const attempt = (fraction: number) =>
       this.#routes.call(key, request, produceOk, true, Math.ceil(fraction * callTimeoutMs));
+    if (hasOwnClient) return attempt(1);
     const first = await attempt(FIRST_TIMEOUT);
     if ("reply" in first || first.failure.type === "fail") return first;
     for (const fraction of RETRY_TIMEOUTS) {
@@ -144,7 +155,7 @@ class GroupClient implements Client {
     const msgs: Record<string, Json> = {};
     const failures: Completion[] = [];
     const assigned = Object.entries(this.#positions);
-    const fetches = assigned.map(async ([key, position]) => {
+    const fetchOne = async ([key, position]: readonly [string, number | null]) => {
       const fetched = await this.#fetch(key, position);
       if ("failure" in fetched) failures.push(fetched.failure);
       else {
@@ -152,8 +163,9 @@ class GroupClient implements Client {
         msgs[key] = fetched.reply.msgs;
         this.#positions[key] = fetched.reply.next;
       }
-    });
-    await Promise.all(fetches);
+    };
+    if (this.#options.hasOwnClient) for (const partition of assigned) await fetchOne(partition);
+    else await Promise.all(assigned.map(fetchOne));
     const [failure] = failures;
     if (failure !== undefined && failures.length === assigned.length) return failure;
     const committed = reply.committed ? offsets : {};

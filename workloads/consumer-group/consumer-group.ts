@@ -34,9 +34,10 @@ export const consumerGroup: Workload = {
     { f: "send", key: "0", value: -1 - client - concurrency * attempt },
     { f: "poll", value: null },
   ],
-  openClient: (session, home, { callTimeoutMs, keyCount, nodes }) => {
+  openClient: (session, home, { callTimeoutMs, clientMethods, keyCount, nodes }) => {
     const keys = Array.from({ length: keyCount }, (_, key) => String(key));
-    return openGroupClient({ session, home, nodes, callTimeoutMs }, keys);
+    const hasOwnClient = clientMethods !== undefined;
+    return openGroupClient({ session, home, nodes, callTimeoutMs, hasOwnClient }, keys);
   },
   checkers: (claimed) => [groupChecker(claimed)],
 };

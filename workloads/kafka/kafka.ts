@@ -42,7 +42,11 @@ export const kafka: Workload = {
       ),
     ),
   finalTimeoutMs: PATIENT_FINAL_MS,
-  requiredOperations: (client) => [{ f: "send", key: "0", value: -1 - client }, POLL],
+  // Each attempt needs a new message, because an earlier attempt may have taken effect.
+  requiredOperations: (client, { concurrency }, attempt) => [
+    { f: "send", key: "0", value: -1 - client - concurrency * attempt },
+    POLL,
+  ],
   openClient: (session, home, { callTimeoutMs, keyCount }) =>
     openLogClient({ session, home, callTimeoutMs, keys: keysOf(keyCount) }),
   checkers: () => [logChecker()],

@@ -3,9 +3,13 @@ import { type HomeOptions, homeClient } from "../../harness/client/exchange.ts";
 
 /** Sends requests to the client's home node only. */
 export function openMessagesClient(options: HomeOptions): Client {
-  return homeClient(options, ({ f, key = null, value }) =>
-    f === "enqueue"
-      ? { request: { type: f, key, value }, changesState: true }
-      : { request: { type: f, key }, changesState: true, result: (reply) => reply.value },
-  );
+  return homeClient(options, ({ f, key = null, value }) => {
+    if (f === "enqueue") return { request: { type: f, key, value }, changesState: true };
+    const type = f === "read-log" ? "read_log" : f;
+    return {
+      request: { type, key },
+      changesState: f === "dequeue",
+      result: (reply) => reply.value,
+    };
+  });
 }

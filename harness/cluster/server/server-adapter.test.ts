@@ -287,3 +287,10 @@ describe("readiness", () => {
     expect(await reply).toMatchObject({ type: "error", code: 11 });
   });
 });
+
+test("a log's method gets the request, and a user-defined one of the same name gets its value", async () => {
+  const { ask } = adapterOf({ send: (given) => ({ given }) });
+  const request = { type: "send", key: "0", msg: 5 };
+  expect(await ask(request)).toMatchObject({ type: "send_ok", given: request });
+  expect(await ask({ type: "send", value: 5 })).toMatchObject({ value: { given: 5 } });
+});

@@ -1,5 +1,5 @@
 import { errorMeaning } from "../../client/outcomes.ts";
-import type { Json } from "../../core/values/json.ts";
+import type { Json, JsonObject } from "../../core/values/json.ts";
 import type { Body } from "../../node/message.ts";
 import type { MicroOperation, ServerClient, ServerClients } from "./server.ts";
 
@@ -21,6 +21,21 @@ const REQUEST_NAMES = [
 /** Standard requests of these types always have a key. Without a key, they come from a user-defined workload. */
 const ALWAYS_KEYED: readonly string[] = ["acquire", "release", "watch"];
 type RequestName = (typeof REQUEST_NAMES)[number];
+/**
+ * The requests to a log, each with a field that tells it from a user-defined request of the same name. Their methods take
+ * the request, and return the fields of the reply.
+ */
+const LOG_REQUESTS: Readonly<Record<string, string>> = {
+  send: "msg",
+  poll: "offsets",
+  commit_offsets: "offsets",
+  list_committed_offsets: "keys",
+  produce: "msg",
+  fetch: "offset",
+  heartbeat: "member",
+  end_transaction: "transaction",
+  read_log: "key",
+};
 /** Client methods that a request must never call. */
 const NO_REQUESTS: readonly string[] = ["constructor", "close"];
 
@@ -66,6 +81,11 @@ export async function callClient(client: ServerClient, body: Body): Promise<Body
   }
   if (Array.isArray(body.arguments))
     return { type: `${type}_ok`, value: (await method.apply(client, body.arguments)) ?? null };
+  const logField = LOG_REQUESTS[type];
+  if (logField !== undefined && logField in body && !("value" in body)) {
+    const fields = (await method.call(client, body)) as JsonObject | undefined;
+    return { ...fields, type: `${type}_ok` };
+  }
   const isUserDefined = ALWAYS_KEYED.includes(type) && body.key === undefined;
   if (isUserDefined || !REQUEST_NAMES.some((name) => name === type))
     return { type: `${type}_ok`, value: (await method.call(client, operand(body.value))) ?? null };

@@ -69,6 +69,7 @@ function tallyOf(operations: readonly Operation[]): QueueTally {
   for (const operation of operations) {
     if (operation.invoke.f === "enqueue") noteEnqueue(tally, operation);
     else if (operation.invoke.f === "dequeue") noteDequeue(tally, operation);
+    else if (operation.invoke.f === "read-log") noteLog(tally, operation);
   }
   return tally;
 }
@@ -94,6 +95,14 @@ function noteDequeue(tally: QueueTally, operation: Operation): void {
   } else if (outcome === "ok" || [completion?.error].flat()[0] === "empty") {
     tally.lastEmptyAt = invoke.index;
   }
+}
+
+/** A log still has the dequeued elements, so no indeterminate dequeue explains a missing one. */
+function noteLog(tally: QueueTally, { invoke, completion }: Operation): void {
+  if (completion?.type !== "ok" || !Array.isArray(completion.value)) return;
+  for (const value of completion.value) elementOf(tally, value).taken[0] ??= completion;
+  tally.takers = 0;
+  tally.lastEmptyAt = invoke.index;
 }
 
 function elementOf({ elements }: QueueTally, value: Json): QueuedElement {

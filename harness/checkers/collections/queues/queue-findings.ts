@@ -126,6 +126,8 @@ function acknowledgedText({ element, enqueue }: Missing): Text {
 }
 
 function foundNothing(drained: EndedDequeue): Text {
+  if (drained.f === "read-log")
+    return text`after the last enqueue had completed, ${named(drained)} did not find it in the log`;
   return drained.f === "drain"
     ? text`after the last enqueue had completed, ${named(drained)} emptied the queue`
     : text`after the settling period, ${named(drained)} found the queue empty`;

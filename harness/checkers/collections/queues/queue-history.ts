@@ -13,9 +13,12 @@ export interface Enqueue {
   readonly acknowledged: Moment | null;
 }
 
-/** A dequeue that did not fail, or a drain, which removes elements until the queue is empty. */
+/**
+ * A dequeue that did not fail; a drain, which removes elements until the queue is empty; or a read of a whole log, which
+ * still has the dequeued elements.
+ */
 export interface Dequeue {
-  readonly f: "dequeue" | "drain";
+  readonly f: "dequeue" | "drain" | "read-log";
   readonly call: Moment;
   /** Null if the operation is indeterminate. */
   readonly end: Moment | null;
@@ -51,7 +54,7 @@ export interface QueueHistory {
   readonly lastEnqueueNs: TimeNs;
 }
 
-/** @throws UsageError for an operation other than `enqueue`, `dequeue` and `drain`. */
+/** @throws UsageError for an operation other than `enqueue`, `dequeue`, `drain` and `read-log`. */
 export function queueHistories(history: History): readonly QueueHistory[] {
   return [...history.byKey()].map(([key, operations]) => queueHistory(key, operations));
 }
@@ -90,8 +93,10 @@ function queueHistory(key: Json | undefined, operations: readonly Operation[]): 
     const { invoke } = operation;
     if (invoke.f === "enqueue") noteEnqueue(builder, operation);
     else if (invoke.f === "dequeue") noteDequeue(builder, operation);
-    else if (invoke.f === "drain") noteDrain(builder, operation);
-    else throw unknownHere(invoke, "Queues have the operations enqueue, dequeue and drain.");
+    else if (invoke.f === "drain" || invoke.f === "read-log")
+      noteDrain(builder, operation, invoke.f);
+    else
+      throw unknownHere(invoke, "Queues have the operations enqueue, dequeue, drain and read-log.");
   }
   const { drains, elements, empties, hasOpenDrain, lastEnqueueNs, open } = builder;
   return { key, elements, empties, open, drains, hasOpenDrain, lastEnqueueNs };
@@ -126,31 +131,34 @@ function noteDequeue(builder: QueueBuilder, operation: Operation): void {
 }
 
 /** Jepsen records a drain as one operation that returns all the elements that it removed. */
-function noteDrain(builder: QueueBuilder, operation: Operation): void {
+function noteDrain(builder: QueueBuilder, operation: Operation, f: "drain" | "read-log"): void {
   const { completion, invoke } = operation;
   const outcome = outcomeOf(operation);
   if (outcome === "fail") return;
   if (outcome === "info" || completion === null) {
-    builder.hasOpenDrain = true;
+    builder.hasOpenDrain ||= f === "drain";
     return;
   }
   const elements = elementsOf(completion.value);
   if (elements === null) {
-    const what = `a drain of a queue returned ${canonicalJson(completion.value)}`;
+    const what = `a ${f} of a queue returned ${canonicalJson(completion.value)}`;
     throw wrongLine(
       completion,
       what,
-      "A drain must return the list of all elements that it removed.",
+      `A ${f} must return the list of all elements that it ${f === "drain" ? "removed" : "read"}.`,
     );
   }
   const ended: EndedDequeue = {
-    f: "drain",
+    f,
     call: at(invoke),
     end: at(completion),
     process: invoke.process,
     node: completion.node,
   };
-  for (const element of elements) builder.element(element).dequeues.push(ended);
+  for (const { dequeues } of elements.map((element) => builder.element(element)))
+    if (f === "drain" || dequeues.length === 0) dequeues.push(ended);
+  // No dequeue removes an element from a log, so none explains a missing one.
+  if (f === "read-log") builder.open.length = 0;
   builder.drains.push(ended);
 }
 

@@ -35,7 +35,7 @@ const MAX_PER_ANOMALY = 5;
  *
  * - Always: no element is dequeued more often than it was enqueued, or although its enqueue failed.
  * - no-lost-writes: if the queue is empty after the settling period, every acknowledged element was dequeued.
- *   Each indeterminate dequeue explains at most one missing element.
+ *   Each indeterminate dequeue explains at most one missing element, unless the queue is a log that was read again.
  * - linearizable: the history also fits the `fifo-queue` model. Repeated elements can make that inconclusive.
  *
  * With no-lost-writes alone, the result is unknown if elements are missing but the settled queue was never
@@ -106,7 +106,8 @@ async function orderOf(
   budget: CheckBudget,
   known: readonly Finding[],
 ): Promise<Order> {
-  if (history.operations.some(({ invoke }) => invoke.f === "drain")) return ORDER_OF_DRAINS;
+  if (history.operations.some(({ invoke }) => invoke.f === "drain" || invoke.f === "read-log"))
+    return ORDER_OF_DRAINS;
   const keyOf = ({ key }: Finding) => (key === undefined ? undefined : canonicalJson(key));
   const reportedKeys = new Set(known.map(keyOf));
   const fifoChecker = linearizable({ model: "fifo-queue", initial: null });
