@@ -4,7 +4,7 @@ import type { Completion } from "../harness/core/history/op.ts";
 import type { Json } from "../harness/core/values/json.ts";
 import type { Checker } from "../harness/core/verdicts/checker.ts";
 import { withoutValues } from "../harness/core/verdicts/failure-groups.ts";
-import { type Duration, millisecondsOf, poll } from "./waiting.ts";
+import { clockSpreadMs, type Duration, millisecondsOf, poll } from "./waiting.ts";
 import type { RunningTest } from "./workload.ts";
 
 /** Nothing or true if the state is correct. Otherwise false, or one message or {@link Violation} for each problem. */
@@ -65,13 +65,14 @@ export function finalChecker(finalCheck: FinalCheck): Checker {
   };
 }
 
-/** Repeats the final request until the check holds or `within` has passed. Completes with the last state that it saw. */
+/** Repeats the final request until the check holds or `within` has passed, which clock faults extend. Completes with the last state that it saw. */
 export async function awaitFinalState(
   finalCheck: FinalCheck,
   run: RunningTest,
   request: () => Promise<Completion>,
 ): Promise<Completion> {
-  const withinMs = millisecondsOf("finalCheck.within", finalCheck.within ?? 0);
+  const withinMs =
+    millisecondsOf("finalCheck.within", finalCheck.within ?? 0) + clockSpreadMs(run.history());
   let last: Completion = { type: "fail", error: "interrupted" };
   await poll(run, async (waitedMs) => {
     const completion = await request();

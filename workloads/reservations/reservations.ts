@@ -81,10 +81,12 @@ function reservationsChecker(capacity: number): Checker {
 }
 
 function whyUntested(items: readonly (readonly Operation[])[], capacity: number): string | null {
-  if (!items.some((requests) => requests.some(isGrant)))
-    return "No reservation was granted, so nothing was tested. If items must exist first, give the client a method stock(item, capacity).";
-  if (items.some((requests) => requests.length > capacity)) return null;
-  return `No item got more than ${plural(capacity, "request")}, so none could be oversold. Run longer, or lower the capacity.`;
+  // An item that was never granted may not have been stocked, so its requests test nothing.
+  const granted = items.filter((requests) => requests.some(isGrant));
+  if (granted.length === 0)
+    return "No reservation was granted, so nothing was tested. If items must exist first, give the client a method stock(item, capacity). If httpClient calls the responses ambiguous, give the request a result function.";
+  if (granted.some((requests) => requests.length > capacity)) return null;
+  return `No granted item got more than ${plural(capacity, "request")}, so none could be oversold. Run longer, or lower the capacity.`;
 }
 
 function requestsByItem({ operations }: History): readonly (readonly Operation[])[] {

@@ -53,13 +53,14 @@ const INTERRUPTING = [
 
 const MOST_FAULTS_NAMED = 3;
 
-/** Checks that every accepted task had its effect at `source`, and with `exactly-once` that none had it twice. */
+/** Checks that every accepted task had its effect at `source`, that no refused task had, and with `exactly-once` that none had it twice. */
 export function tasksChecker(source: string, delivery: Delivery): Checker {
   return {
     name: "tasks",
     anomalies: {
       "lost-task": "The application accepted a task, but the task never had its effect.",
       "duplicate-effect": "A task had its effect more than once.",
+      "refused-task-effect": "The application refused a task, but the task had its effect.",
     },
     async check(history) {
       const settle = history.operations.findLast(({ invoke }) => invoke.f === SETTLE);
@@ -76,37 +77,40 @@ export function tasksChecker(source: string, delivery: Delivery): Checker {
         ({ effects, id }) => effects.length === 0 && !deadLetters.has(id),
       );
       const repeated = all.filter(({ effects }) => effects.length > 1);
+      const refused = all.filter(({ submission }) => submission.completion?.type === "fail");
       const mismatch = whyNoIdMatches(history, source, all, settlement);
       const waitedMs = mismatch === null ? (settlement?.gaveUpAfterMs ?? null) : null;
       const drafts = [
         ...(delivery === "exactly-once" ? repeated.map((it) => duplicate(it, history)) : []),
         ...(waitedMs === null ? [] : missing.map((it) => lost(it, history, waitedMs))),
+        ...refused.filter(hasEffect).map((it) => refusedWithEffect(it, history)),
       ];
       const details = {
         accepted: accepted.length,
         withoutEffect: missing.length,
         repeated: repeated.length,
         deadLetters: deadLetters.size,
-        isIdle: accepted.length === 0,
+        isIdle: missing.length === 0 && !accepted.some(hasEffect),
       };
       const findings = drafts.map((draft) => renderFinding(draft, history));
-      return verdictOn(findings, mismatch ?? whyUnknown(settle, accepted, source), { details });
+      const unknownReason = mismatch ?? whyUnknown(settle, accepted, missing, source);
+      return verdictOn(findings, unknownReason, { details });
     },
   };
 }
 
-/** The submissions that succeeded. */
-export function acceptedTasks({ operations }: History): readonly Operation[] {
-  return operations.filter(
-    ({ completion, invoke }) => invoke.f === "submit" && completion?.type === "ok",
-  );
+/** The id of the task that an operation submitted. */
+export function taskIdOf({ invoke }: Operation): string {
+  return String(invoke.value);
 }
 
 function tasksIn(history: History, source: string, end: Op | null): readonly Task[] {
   const byId = new Map<string, Task>();
   for (const submission of history.operations) {
-    const id = String(submission.invoke.value);
-    if (submission.invoke.f === "submit")
+    const id = taskIdOf(submission);
+    // A task counts as refused only if all its submissions were.
+    const isRefusedRetry = byId.has(id) && submission.completion?.type === "fail";
+    if (submission.invoke.f === "submit" && !isRefusedRetry)
       byId.set(id, { id, submission, effects: [], mockFaults: [] });
   }
   for (const { call, op } of mockCalls(history)) {
@@ -117,6 +121,10 @@ function tasksIn(history: History, source: string, end: Op | null): readonly Tas
   if (end !== null)
     for (const id of (end.value as Settlement).effects ?? []) byId.get(id)?.effects.push(end);
   return [...byId.values()];
+}
+
+function hasEffect({ effects }: Task): boolean {
+  return effects.length > 0;
 }
 
 /** A wrong `idOf` or a list of other ids would make every task look lost. */
@@ -140,13 +148,22 @@ function whyNoIdMatches(
 function whyUnknown(
   settle: Operation | undefined,
   accepted: readonly Task[],
+  missing: readonly Task[],
   source: string,
 ): string | null {
   if (accepted.length === 0) return "No task was accepted, so nothing was tested.";
   if (settle === undefined) return "The run ended before it waited for the effects of its tasks.";
-  if (settle.completion?.type === "ok") return null;
-  const error = [settle.completion?.error ?? "no response"].flat().join(": ");
-  return `The wait for the effects at '${source}' ended without an answer (${error}). If the system needs longer, raise the option within of tasks.`;
+  if (settle.completion?.type !== "ok")
+    return `The wait for the effects at '${source}' ended without an answer (${errorOf(settle)}). If the system needs longer, raise the option within of tasks.`;
+  // Earlier releases stopped waiting at the first repeated id.
+  if (missing.length > 0)
+    return `The wait ended early, when ${missing.length} of the accepted tasks had not had their effect. Run the test again.`;
+  if (accepted.some(hasEffect)) return null;
+  return "No task had its effect, so nothing was tested: every accepted task is a dead letter. Look for the cause in the application's log.";
+}
+
+function errorOf({ completion }: Operation): string {
+  return [completion?.error ?? "no response"].flat().slice(0, 2).join(": ");
 }
 
 function duplicate(task: Task, history: History): DraftFinding {
@@ -167,6 +184,15 @@ function lost(task: Task, history: History, waitedMs: number): DraftFinding {
   const faults = faultsBetween(task, history, submission.invoke.index, Infinity);
   const message = text`Task ${id} was accepted at ${opRef(submission.completion?.index ?? 0)}, but never had its effect. ${faultsText(faults, "After the submission")} No task finished in the last ${waitedMs / 1_000} s of the run; if yours can take longer, raise the option within of tasks.`;
   return { anomaly: "lost-task", message, ops: linesOf(submission, faults, []) };
+}
+
+function refusedWithEffect(task: Task, history: History): DraftFinding {
+  const { effects, id, submission } = task;
+  const lines = [...new Set(effects.map(({ index }) => index))];
+  const refusal = submission.completion?.index ?? 0;
+  const faults = faultsBetween(task, history, submission.invoke.index, refusal);
+  const message = text`Task ${id} was refused at ${opRef(refusal)} (${errorOf(submission)}), but had its effect, as seen at ${opRefs(lines)}. ${faultsText(faults, "During the submission")} If this error leaves the outcome open, make the client report it as info.`;
+  return { anomaly: "refused-task-effect", message, ops: linesOf(submission, faults, lines) };
 }
 
 /** The first faults that were active between two lines. */

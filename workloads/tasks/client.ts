@@ -7,7 +7,7 @@ import type { NodeId } from "../../harness/core/ids.ts";
 import { plural } from "../../harness/core/values/plural.ts";
 import { clockSpreadMs, poll, runningTest } from "../waiting.ts";
 import type { RunningTest, WorkloadOptions } from "../workload.ts";
-import { acceptedTasks, type Delivery, SETTLE, type Settlement } from "./checker.ts";
+import { type Delivery, SETTLE, type Settlement, taskIdOf } from "./checker.ts";
 
 export interface TasksSettings {
   readonly effects: string;
@@ -49,7 +49,9 @@ async function settle(
   settings: TasksSettings,
 ): Promise<Completion> {
   const { withinMs, watchMs } = limitsOf(run, settings);
-  const accepted = acceptedTasks(run.history()).map(({ invoke }) => String(invoke.value));
+  const submissions = run.history().operations.filter(({ invoke }) => invoke.f === "submit");
+  const submitted = new Set(submissions.map(taskIdOf));
+  const accepted = submissions.filter(({ completion }) => completion?.type === "ok").map(taskIdOf);
   let result: Completion = { type: "fail", error: "interrupted" };
   let fewestMissing = Number.POSITIVE_INFINITY;
   let progressAtMs = 0;
@@ -63,22 +65,27 @@ async function settle(
     const finished = new Set([...seen.effects, ...seen.deadLetters]);
     const missing = accepted.filter((id) => !finished.has(id)).length;
     if (missing < fewestMissing) [fewestMissing, progressAtMs] = [missing, waitedMs];
-    const isDecided =
-      settings.delivery === "exactly-once" && new Set(seen.effects).size < seen.effects.length;
     const idleMs = waitedMs - progressAtMs;
-    if (!isDecided && missing > 0 && idleMs < withinMs)
-      return `${missing} of ${plural(accepted.length, "task")}`;
-    if (!isDecided && missing === 0 && idleMs < watchMs) return "late duplicates";
+    // A duplicate does not end this wait: it can be a known failure, and must not hide a lost task.
+    if (missing > 0 && idleMs < withinMs) return `${missing} of ${plural(accepted.length, "task")}`;
+    if (missing === 0 && idleMs < watchMs && !hasDuplicate(seen.effects, submitted))
+      return "late duplicates";
     const value: Settlement = {
       // The history already has the calls of a mock.
       ...(run.effectsAt(settings.effects) === undefined && { effects: seen.effects }),
       deadLetters: seen.deadLetters,
-      gaveUpAfterMs: missing > 0 && idleMs >= withinMs ? withinMs : null,
+      gaveUpAfterMs: missing > 0 ? withinMs : null,
     };
     result = { type: "ok", value, node: route.node };
     return null;
   });
   return result;
+}
+
+/** Other ids can repeat freely, such as the one that `idOf` reads from a health check. */
+function hasDuplicate(effects: readonly string[], submitted: ReadonlySet<string>): boolean {
+  const ofTasks = effects.filter((id) => submitted.has(id));
+  return new Set(ofTasks).size < ofTasks.length;
 }
 
 function limitsOf(
