@@ -42,10 +42,35 @@ test.each([
   ["POST", "/500", "info"],
   ["POST", "/503", "info"],
   ["POST", "/reset", "info"],
-  ["GET", "/500", "fail"],
-  ["GET", "/reset", "fail"],
+  ["GET", "/500", "info"],
+  ["GET", "/reset", "info"],
 ])("%s %s completes as %s", async (method, path, outcome) => {
   expect(await send("submit", { method, path })).toBe(outcome);
+});
+
+test.each(["/500", "/reset"])(
+  "GET %s is definite for a request that changes nothing",
+  async (path) => {
+    expect(await send("sent", { path })).toBe("fail");
+  },
+);
+
+test.each([
+  ["write", "/202?body="],
+  ["reserve", "/202?body="],
+  ["submit", '/200?body={"error":"busy"}'],
+  ["submit", '/200?body={"accepted":false}'],
+  ["cas", '/200?body={"ok":false,"error":"timeout"}'],
+  ["cas", '/200?body={"updated":0}'],
+  ["reserve", '/200?body={"ok":false,"reserved":true}'],
+  ["reserve", '/200?body={"ok":true,"soldOut":true}'],
+  ["reserve", '/201?body={"status":"waitlisted"}'],
+  ["reserve", '/200?body={"seat":null}'],
+  ["reserve", "/200?body=Sold out"],
+])("%s of %s is ambiguous, unless result reads it", async (name, path) => {
+  const request = { method: "POST", path: encodeURI(path) };
+  expect(await send(name, request)).toBe("info");
+  expect(await send(name, { ...request, result: () => false })).toEqual({ ok: false });
 });
 
 test("a refused connection is definite", async () => {
@@ -86,6 +111,12 @@ test("sends JSON, forms and headers", async () => {
 test.each([
   ["read", "/404", null],
   ["cas", "/412", false],
+  ["submit", "/202?body=Later", "Later"],
+  ["cas", '/200?body={"ok":true,"data":{"swapped":false}}', false],
+  ["reserve", '/200?body={"success":true,"reserved":false}', false],
+  ["reserve", '/200?body={"id":3,"left":0,"error":null}', true],
+  ["reserve", '/201?body={"id":3,"paid":false}', true],
+  ["reserve", "/200?body=OK", true],
   ["reserve", "/409", false],
   ["reserve", "/201?body=", true],
   ["reserve", "/200?body=false", false],

@@ -4,6 +4,7 @@ import { UsageError } from "../../core/errors.ts";
 import { isServedStatus } from "../../core/history/served.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import type { Json } from "../../core/values/json.ts";
+import { answerIn } from "./response-body.ts";
 import { DefiniteFailure, type ServerEndpoint } from "./server.ts";
 
 type Headers = Readonly<Record<string, string>>;
@@ -24,6 +25,7 @@ export interface HttpClientOptions {
   /**
    * Decides what a response means: `ok`, `fail` if the request definitely had no effect, or `info` if that is unknown.
    * Return undefined for the default: 2xx is `ok`, 4xx other than 408 and 499 is `fail`, and all others are `info`.
+   * An ambiguous 2xx response, such as 202 for `write`, is also `info`.
    */
   readonly outcome?: (response: HttpResponse) => "ok" | "fail" | "info" | undefined;
   /** Decides the same for an error without a response. Default: `fail` if no connection was made, otherwise `info`. */
@@ -115,6 +117,12 @@ const REFUSALS: Readonly<Record<string, { statuses: readonly number[]; result: J
   reserve: { statuses: [409, 410, 422], result: false },
 };
 
+/** The requests of built-in workloads that change state, even if they are sent as GET. */
+const UPDATES = ["submit", "enqueue", "stock", "reserve", "write", "cas", "add", "remove"];
+/** These only hand work over, so the status 202 confirms them. */
+const SUBMISSIONS = ["submit", "enqueue"];
+const ACCEPTED = 202;
+
 async function call(
   name: string,
   request: HttpRequest,
@@ -126,6 +134,7 @@ async function call(
   const { errorOutcome = options.errorOutcome, outcome = options.outcome, path } = request;
   const { body, type } = bodyOf(request);
   const method = request.method?.toUpperCase() ?? (body === undefined ? "GET" : "POST");
+  const isReadOnly = READ_ONLY_METHODS.includes(method) && ![...UPDATES, "dequeue"].includes(name);
   const trace = traceparent();
   const headers = {
     ...(type && { "content-type": type }),
@@ -140,23 +149,43 @@ async function call(
   const { host, port } = endpoint;
   const response = await send({ agent, host, port, method, path, headers }, body).catch((error) => {
     const wasNotSent = error.syscall === "connect" || error.syscall === "getaddrinfo";
-    const usual = wasNotSent || READ_ONLY_METHODS.includes(method) ? "fail" : "info";
+    const usual = wasNotSent || isReadOnly ? "fail" : "info";
     throw failure(errorOutcome?.(error) ?? usual, error.message, false);
   });
   const { status, text } = response;
   const chosen = outcome?.(response);
   const refusal = Object.hasOwn(REFUSALS, name) ? REFUSALS[name] : undefined;
   if (chosen === undefined && refusal?.statuses.includes(status)) return refusal.result;
-  const kind = chosen ?? outcomeOf(status, method);
-  if (kind !== "ok")
-    throw failure(
-      kind,
-      `${status} ${text.slice(0, SHOWN_CHARACTERS)}`.trim(),
-      isServedStatus(status),
-    );
+  const kind = chosen ?? outcomeOf(status, isReadOnly);
+  const shown = `${status} ${text.slice(0, SHOWN_CHARACTERS)}`.trim();
+  if (kind !== "ok") throw failure(kind, shown, isServedStatus(status));
   if (request.result) return request.result(response);
-  if (refusal?.result === false) return hasSucceeded(response);
-  return response.json === undefined ? text || null : response.json;
+  const result = resultOf(name, response, chosen === "ok");
+  if (result !== undefined) return result;
+  throw new Error(
+    `${method} ${path}: ${shown} is ambiguous. Say what it means with the option result`,
+  );
+}
+
+/**
+ * The default result of a successful response, or undefined if the response leaves the outcome open.
+ * @param isVouchedFor whether the user's `outcome` said `ok`.
+ */
+function resultOf(
+  name: string,
+  { json, status, text }: HttpResponse,
+  isVouchedFor: boolean,
+): Json | undefined {
+  const body = json === undefined ? text || null : json;
+  if (!UPDATES.includes(name)) return body;
+  if (status === ACCEPTED && !SUBMISSIONS.includes(name) && !isVouchedFor) return undefined;
+  const answer = answerIn(json === undefined ? text : json, status);
+  const isNegative = answer === "no" || answer === "error";
+  const isYesOrNo = name === "cas" || name === "reserve";
+  if (!isYesOrNo) return isNegative && !isVouchedFor ? undefined : body;
+  // A false `cas` claims that nothing changed, which an error does not prove. A false `reserve` is just not counted.
+  const isOpen = answer === "unclear" || (answer === "error" && name === "cas");
+  return isOpen ? undefined : !isNegative;
 }
 
 function bodyOf({ form, json, text }: HttpRequest): { body: string | undefined; type?: string } {
@@ -191,18 +220,10 @@ export function jsonIn(text: string): Json | undefined {
   }
 }
 
-function outcomeOf(status: number, method: string): "ok" | "fail" | "info" {
+function outcomeOf(status: number, isReadOnly: boolean): "ok" | "fail" | "info" {
   if (status >= 200 && status < 300) return "ok";
   const isRefused = status >= 400 && status < 500 && !TIMEOUT_STATUSES.includes(status);
-  return isRefused || READ_ONLY_METHODS.includes(method) ? "fail" : "info";
-}
-
-/** Some services refuse with the status 200, and say so in the body. */
-function hasSucceeded({ json }: HttpResponse): boolean {
-  const flag = [json, json?.ok, json?.success, json?.granted, json?.reserved].find(
-    (it) => typeof it === "boolean",
-  );
-  return flag ?? json?.error == null;
+  return isRefused || isReadOnly ? "fail" : "info";
 }
 
 function assertKnown(what: string, given: object, known: readonly string[]): void {
