@@ -2,6 +2,8 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { clockSpreadMs } from "../../workloads/waiting.ts";
+import { mockCalls } from "../core/history/mock-calls.ts";
 import { isIdle } from "../hunt/run-summary.ts";
 import { simulate as simulatePlan } from "../hunt/simulate.ts";
 import { defineWorkload, hunt, reservations, run, tasks } from "./index.ts";
@@ -32,7 +34,9 @@ describe("tasks", () => {
   });
 
   test("a retry under a new key is a duplicate, and the finding names the lost response", async () => {
-    const verdict = await verdictOf(shop(charges(), { bug: "new-key" }));
+    const verdict = await verdictOf(
+      shop(charges(), { bug: "new-key", mock: { faults: ["lose-response"] } }),
+    );
     expect(anomaliesOf(verdict, "tasks")).toEqual(["duplicate-effect"]);
     expect(verdict.checkers.tasks.findings[0].message).toMatch(
       /submitted at line \d+.*lose-response by payments/,
@@ -57,6 +61,25 @@ describe("tasks", () => {
     expect((await verdictOf(shop(charges({ deadLetters: "abandoned" }), options))).valid).toBe(
       true,
     );
+  });
+
+  test.each([
+    ["an id that was never submitted", "other", ["lost-task"]],
+    ["a task", "1", ["duplicate-effect", "lost-task"]],
+  ])("a repetition of %s does not hide lost tasks", async (_, repeatedId, anomalies) => {
+    const idOf = ({ form: { "metadata[order]": id } }) => (id % 3 === 0 ? repeatedId : id);
+    const verdict = await verdictOf(shop(charges({ idOf, within: 10 })));
+    expect(anomaliesOf(verdict, "tasks")).toEqual(anomalies);
+  });
+
+  test("a run in which every task is a dead letter is inconclusive", async () => {
+    const system = shop(charges({ deadLetters: "abandoned" }), { bug: "never-charges" });
+    expect((await verdictOf(system)).checkers.tasks.valid).toBe("unknown");
+  });
+
+  test("a refused task must have no effect", async () => {
+    const verdict = await verdictOf(shop(charges(), { bug: "refuses-late" }));
+    expect(anomaliesOf(verdict, "tasks")).toEqual(["refused-task-effect"]);
   });
 
   test("a backlog that takes longer than the deadline is no loss", async () => {
@@ -106,6 +129,43 @@ describe("tasks", () => {
   });
 });
 
+describe("mocks", () => {
+  const stripe = { host: "api.stripe.com" };
+  const statusesOf = ({ history }) =>
+    [...new Set(mockCalls(history).map(({ call }) => call.status))].sort();
+
+  test("a new key after a 5xx status is a duplicate", async () => {
+    const verdict = await verdictOf(shop(charges(), { bug: "new-key-after-5xx" }));
+    expect(anomaliesOf(verdict, "tasks")).toEqual(["duplicate-effect"]);
+  });
+
+  test("only Stripe's host has Stripe's rules, and only in a plan that records the mock's faults", async () => {
+    const bug = "changes-parameters";
+    expect(statusesOf(await simulate(shop(charges(), { bug })))).toEqual([200, 500, 503]);
+    const system = shop(charges(), { bug, mock: stripe });
+    const result = await simulate(system);
+    expect(statusesOf(result)).toEqual(expect.arrayContaining([400, 429]));
+    const { mockFaults, ...oldPlan } = JSON.parse(
+      readFileSync(join(result.folder, "plan.json"), "utf8"),
+    );
+    expect(mockFaults.payments).toContain("error-after-effect");
+    expect(statusesOf(await simulatePlan(oldPlan, { subject: { system } }))).toEqual([200, 503]);
+  });
+
+  test("state that survives a run is named as the cause, instead of a lost task", async () => {
+    const charged = new Set();
+    function respond({ text }) {
+      const status = charged.has(text) ? 409 : 200;
+      charged.add(text);
+      return { status };
+    }
+    const system = shop(charges({ within: 10 }), { mock: { respond } });
+    await expect(hunt({ system, nemesis: "none", seed: 1, seeds: 4, out })).rejects.toMatchObject({
+      hint: expect.stringContaining("state of the mock payments"),
+    });
+  });
+});
+
 describe("reservations", () => {
   test("a hunt shrinks a race to the requests that oversell one item", async () => {
     const system = shop(reservations({ capacity: 1 }), { bug: "races" });
@@ -136,14 +196,15 @@ describe("a final check with within", () => {
           done.length === operations.filter((it) => it.invoke.f === "submit").length,
       },
     });
-  const slow = (within) =>
+  const slow = (within, nemesis = "none") =>
     run({
       system: shop(allDone(within), { jobMs: 2_000 }),
       on: "sim",
       seed: 1,
       timeLimit: 2,
       rate: 10,
-      nemesis: "none",
+      nemesis,
+      nemesisInterval: 0.2,
       out,
     });
 
@@ -151,6 +212,13 @@ describe("a final check with within", () => {
     const { verdict } = await slow("5m");
     expect(verdict.valid).toBe(true);
     expect(verdict.ops.total.fail).toBe(0);
+  });
+
+  test("clock faults extend the wait", async () => {
+    const { history } = await slow("3s", "clock");
+    const { completion, invoke } = history.operations.at(-1);
+    expect(clockSpreadMs(history)).toBeGreaterThan(2_000);
+    expect((completion.time - invoke.time) / 1e6).toBeGreaterThan(3_000 + clockSpreadMs(history));
   });
 
   test("names the option when the time has passed", async () => {

@@ -49,7 +49,7 @@ export async function managedDriver(
       endpoints.clear();
       const stage = driver.stage({ ...testCase, system: managed }, ...others);
       const { clock, cluster: inner } = stage;
-      mocks = new Mocks(server, testCase.plan, inner.driver === "sim");
+      mocks = new Mocks(server, testCase.plan, clock, inner.driver === "sim");
       const supervisor = new Supervisor(inner, server, clock, printStatus);
       const healed = <T>(healing: Promise<T>) => healing.finally(() => supervisor.onHealed());
       const cluster = overridden(inner, {

@@ -67,7 +67,9 @@ export async function checkDeterminism(
   difference ??= lineThatDiffers(first.history, second.history);
   if (difference !== null) {
     const isService = traitsOf(subject.system).isOpaque;
-    throw new HarnessError(difference, { hint: isService ? SERVICE_CAUSES : USUAL_CAUSES });
+    throw new HarnessError(difference, {
+      hint: nondeterminismHint(plan, isService ? SERVICE_CAUSES : USUAL_CAUSES),
+    });
   }
   return { eventCount: second.eventCount, hash: second.hash };
 }
@@ -88,6 +90,16 @@ export async function assertDeterministic(
   }
   const { eventCount, hash } = await checkDeterminism(plan, simulate, subject);
   return `Deterministic: both runs had the same ${countOf(eventCount, "event")}, hash ${hash}.`;
+}
+
+/** The hint for two runs of a plan that differ. It names the plan's mocks, because they run outside the simulated programs. */
+export function nondeterminismHint(
+  { mockFaults }: Plan,
+  advice = "Use faultline run --on sim --check-determinism to find the first event that differs.",
+): string {
+  if (mockFaults === undefined) return advice;
+  const mocks = Object.keys(mockFaults).join(" or ");
+  return `The likely cause is state of the mock ${mocks} that survives from one run to the next. If respond changes a variable, create that variable in the option state: mockService({ state: () => new Set(), respond: (request, state) => ... }). ${advice}`;
 }
 
 function listening(onObservation: (observation: Observation) => void): Observers {

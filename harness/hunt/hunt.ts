@@ -5,6 +5,7 @@ import type { Seed } from "../core/random.ts";
 import type { Clock } from "../core/time/clock.ts";
 import { withDeadline } from "../core/time/waiting.ts";
 import type { NotTested } from "../core/verdicts/not-tested.ts";
+import { nondeterminismHint } from "./determinism.ts";
 import { lostRun, type RunSummary } from "./run-summary.ts";
 import { Tally } from "./tally.ts";
 
@@ -134,7 +135,9 @@ class Search {
       const plan = this.#options.planOf(seed);
       const run = await this.#runIn(slot, plan);
       for (const limit of run.limits ?? []) this.limits.set(limit.message, limit);
-      if (seed % DETERMINISM_CHECK_EVERY === 0)
+      // State that a mock keeps between runs would make the verdicts of all later seeds wrong.
+      const checksMocks = plan.mockFaults !== undefined && seed === this.#options.firstSeed;
+      if (checksMocks || seed % DETERMINISM_CHECK_EVERY === 0)
         this.#compare(plan, run, await this.#runIn(slot, plan));
       this.#add(plan, run);
     }
@@ -186,12 +189,12 @@ class Search {
   }
 
   /** A run without a hash did not finish, and the reason has already been reported. */
-  #compare({ seed }: Plan, { hash: first }: RunSummary, { hash: second }: RunSummary): void {
+  #compare(plan: Plan, { hash: first }: RunSummary, { hash: second }: RunSummary): void {
     if (first === null || second === null || first === second) return;
     this.failure ??= new HarnessError(
-      `Seed ${seed} is not deterministic: the first run had hash ${first}, the second ${second}`,
+      `Seed ${plan.seed} is not deterministic: the first run had hash ${first}, the second ${second}`,
       {
-        hint: "Use faultline run --on sim --check-determinism to find the first event that differs.",
+        hint: nondeterminismHint(plan),
       },
     );
   }

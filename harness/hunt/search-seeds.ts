@@ -3,6 +3,7 @@ import { assertWritable } from "../core/files/files.ts";
 import { createRealClock } from "../core/time/real-clock.ts";
 import { keepPatches } from "../drivers/sim-driver.ts";
 import { traitsOf } from "../system/node-traits.ts";
+import { nondeterminismHint } from "./determinism.ts";
 import { type Find, type HuntResult, hunt } from "./hunt.ts";
 import { huntPlans } from "./hunt-plan.ts";
 import {
@@ -115,7 +116,7 @@ export const saveAndShrink: SaveViolation = async (
       {
         hint: group.includes(STACK_OVERFLOW)
           ? `The depth at which a stack overflows depends on what V8 has optimized, so this crash may not repeat. Look for a deep recursion near that line, or go on with --known-failure "${STACK_OVERFLOW}".`
-          : "Use faultline run --on sim --check-determinism to find the first event that differs.",
+          : nondeterminismHint(plan),
       },
     );
   }

@@ -1,6 +1,12 @@
 import { fileURLToPath } from "node:url";
 import type { Workload } from "../../../workloads/workload.ts";
-import { type DefinedSystem, defineSystem, httpClient, mockService } from "../definitions.ts";
+import {
+  type DefinedSystem,
+  defineSystem,
+  httpClient,
+  type MockServiceOptions,
+  mockService,
+} from "../definitions.ts";
 
 const PROGRAM = fileURLToPath(new URL("../fixtures/shop/shop.mjs", import.meta.url));
 
@@ -9,17 +15,18 @@ interface ShopOptions {
   readonly jobMs?: number;
   /** The address that the shop calls. Default: that of the mock's role. */
   readonly payments?: string;
+  readonly mock?: MockServiceOptions;
 }
 
 /** The shop of `fixtures/shop`, with a mock of its payment provider. */
 export function shop(
   workload: Workload,
-  { bug = "", jobMs = 10, payments }: ShopOptions = {},
+  { bug = "", jobMs = 10, mock, payments }: ShopOptions = {},
 ): DefinedSystem {
   return defineSystem({
     name: "shop",
     roles: {
-      payments: mockService({ host: "pay.example", idempotencyHeader: "Idempotency-Key" }),
+      payments: mockService({ host: "pay.example", idempotencyHeader: "Idempotency-Key", ...mock }),
       api: {
         command: ["node", PROGRAM],
         dependsOn: ["payments"],

@@ -1,8 +1,12 @@
 import type { Plan } from "../../core/plans/plan.ts";
+import type { Clock } from "../../core/time/clock.ts";
 import { serveThroughRelay } from "./mock-relay.ts";
 import { type MockObserver, MockService } from "./mock-service.ts";
-import type { Role, Server } from "./server.ts";
+import type { Mock, Role, Server } from "./server.ts";
 import { mapRoles } from "./tracked-endpoints.ts";
+
+/** The only faults that mocks had before plans recorded them. */
+const ORIGINAL_FAULTS: Mock["faults"] = ["refuse", "delay", "lose-response"];
 
 /** The mocks of one run. */
 export class Mocks {
@@ -10,10 +14,14 @@ export class Mocks {
   readonly #closed = new AbortController();
   readonly #isSimulated: boolean;
 
-  constructor({ roles = {} }: Server, { seed }: Plan, isSimulated: boolean) {
+  constructor({ roles = {} }: Server, plan: Plan, clock: Clock, isSimulated: boolean) {
     this.#isSimulated = isSimulated;
     for (const [name, { mock }] of Object.entries(roles))
-      if (mock) this.#services.set(name, new MockService(name, mock, seed));
+      if (mock)
+        this.#services.set(
+          name,
+          new MockService(name, asPlanned(name, mock, plan), plan.seed, clock),
+        );
   }
 
   /** Connects the roles that are mocks to the mocks of the current run. */
@@ -50,4 +58,19 @@ export class Mocks {
     this.observe(null);
     this.#closed.abort();
   }
+}
+
+/** Records the faults of each mock, so that a plan replays the same way after the defaults change. */
+export function plannedMockFaults(server: Server | null): Pick<Plan, "mockFaults"> {
+  const entries = Object.entries(server?.roles ?? {}).flatMap(([name, { mock }]) =>
+    mock ? [[name, mock.faults] as const] : [],
+  );
+  return entries.length > 0 ? { mockFaults: Object.fromEntries(entries) } : {};
+}
+
+/** A plan without `mockFaults` was made when mocks had fewer faults and no rules for keys. */
+function asPlanned(role: string, mock: Mock, { mockFaults }: Plan): Mock {
+  if (mockFaults) return { ...mock, faults: mockFaults[role] ?? mock.faults };
+  const faults = mock.faults.filter((fault) => ORIGINAL_FAULTS.includes(fault));
+  return { ...mock, faults, keyRules: {} };
 }

@@ -277,13 +277,25 @@ export interface MockResponse {
   readonly headers?: Readonly<Record<string, string>>;
   readonly json?: unknown;
   readonly text?: string;
+  /** Whether the call took effect. Default: true if the status is below 400 and the body reports no error. */
+  readonly performed?: boolean;
+}
+
+/** How a mock treats an idempotency key that it has seen before. `mockService` documents the fields. */
+export interface KeyRules {
+  readonly rejectChangedParameters?: boolean;
+  readonly rejectConcurrentCalls?: boolean;
+  readonly storeErrors?: boolean;
+  readonly keyLifetimeMs?: number;
 }
 
 /** An outside service that Faultline stands in for. `mockService` documents the fields. */
 export interface Mock {
   readonly hosts: readonly string[];
-  readonly idempotencyHeader?: string | undefined;
-  readonly respond: (request: MockRequest) => MockResponse | Promise<MockResponse>;
+  readonly keyOf: (request: MockRequest) => string | undefined;
+  readonly keyRules: KeyRules;
+  /** Returns the user's `respond`, bound to a new state. */
+  readonly createResponder: () => (request: MockRequest) => MockResponse | Promise<MockResponse>;
   readonly faults: readonly MockFault[];
   readonly maxFaultsPerTask: number;
   /** Creates the HTTP server of the current run. Set when the system is opened on a driver. */

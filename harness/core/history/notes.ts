@@ -7,7 +7,13 @@ import { LOG_ANOMALIES } from "./log-lines.ts";
 import type { Op } from "./op.ts";
 
 /** The faults that a `mockService` injects by itself. */
-export const MOCK_FAULTS = ["refuse", "delay", "lose-response"] as const;
+export const MOCK_FAULTS = [
+  "refuse",
+  "delay",
+  "lose-response",
+  "error-after-effect",
+  "rate-limit",
+] as const;
 export type MockFault = (typeof MOCK_FAULTS)[number];
 
 const noteSchema = z.discriminatedUnion("note", [

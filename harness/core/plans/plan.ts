@@ -2,6 +2,7 @@ import { z } from "zod";
 import { FAULT_NAMES, faultAimSchema } from "../faults/faults.ts";
 import { scheduleSchema } from "../faults/schedule.ts";
 import { logPatternSchema } from "../history/log-lines.ts";
+import { MOCK_FAULTS } from "../history/notes.ts";
 import { CONSISTENCY_MODELS, TRANSACTION_MODELS } from "../verdicts/consistency.ts";
 import { overloadSchema } from "./overload.ts";
 import { thresholdsSchema } from "./thresholds.ts";
@@ -104,6 +105,11 @@ export const planSchema = z
     nodes: z.array(z.string()).readonly(),
     /** The nodes of each role, in dependency order. Absent if the system has no named roles. */
     roles: z.record(z.string(), z.array(z.string()).readonly()).readonly().exactOptional(),
+    /** The faults that each mock injects, by role. Absent if there is no mock, and in plans of earlier releases. */
+    mockFaults: z
+      .record(z.string(), z.array(z.enum(MOCK_FAULTS)).readonly())
+      .readonly()
+      .exactOptional(),
     latency: latencySchema,
     lossPpm: z.number().int().nonnegative(),
     duplicatePpm: z.number().int().nonnegative(),

@@ -4,6 +4,7 @@ import { WORKLOADS } from "../../../workloads/registry.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { claimedModelsNamed } from "../../checkers/transactions/transaction-models.ts";
 import type { Capabilities } from "../../cluster/cluster.ts";
+import { plannedMockFaults } from "../../cluster/server/mocks.ts";
 import { rolesOf } from "../../cluster/server/roles.ts";
 import { requestsOf } from "../../cluster/server/server-requests.ts";
 import { UsageError } from "../../core/errors.ts";
@@ -93,6 +94,7 @@ export function planOf(
     driver: driverOf(flags, system),
     nodes,
     ...(roles && { roles }),
+    ...plannedMockFaults(traitsOf(system).server),
     latency: { kind: flags.latency === 0 ? "none" : flags.latencyDist, meanMs: flags.latency },
     lossPpm: ppmOf(flags.loss),
     duplicatePpm: ppmOf(flags.duplicate),
