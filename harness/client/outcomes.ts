@@ -1,5 +1,5 @@
 import { type Completion, errorName } from "../core/history/op.ts";
-import { REJECTED, UNAVAILABLE } from "../core/history/served.ts";
+import { type Outcome, REJECTED, UNAVAILABLE } from "../core/history/served.ts";
 import type { Json } from "../core/values/json.ts";
 import type { Body } from "../node/message.ts";
 import { CallTimeout, NodeUnreachable } from "./client.ts";
@@ -91,9 +91,6 @@ const BACK_OFF_AFTER: ReadonlySet<unknown> = new Set([
 ]);
 
 /** Whether an operation failed in a way that an immediate retry would probably repeat. */
-export function needsBackOff(event: {
-  readonly type: string;
-  readonly error?: Json | undefined;
-}): boolean {
+export function needsBackOff(event: Outcome): boolean {
   return event.type === "fail" && BACK_OFF_AFTER.has(errorName(event));
 }

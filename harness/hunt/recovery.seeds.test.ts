@@ -17,6 +17,14 @@ const folder = writeProject({
     if (!fs.existsSync(file)) fs.writeFileSync(file, String(Date.now()));
     else if (Date.now() - fs.readFileSync(file, "utf8") < 1000 * process.env.LOCK_S) throw new RangeError("locked");
     require("node:http").createServer((_, response) => response.end()).listen(3000);`,
+  // Serves one request in each minute after a restart.
+  "limited.cjs": `
+    let left = 0;
+    setInterval(() => (left = 1), 60_000);
+    const fs = require("node:fs");
+    if (!fs.existsSync("started")) left = Infinity;
+    fs.writeFileSync("started", "");
+    require("node:http").createServer((_, response) => response.writeHead(left-- > 0 ? 200 : 429).end()).listen(3000);`,
   "db.cjs": `require("node:net").createServer((socket) => socket.on("error", () => {}).pipe(socket)).listen(3000);`,
   // After GIVE_UP_S without its database, it waits BACK_OFF_S before it connects again. The routes in NEEDS_DB then fail.
   "api.cjs": `
@@ -33,7 +41,7 @@ const folder = writeProject({
     require("node:http").createServer(({ url }, response) => {
       if (url === "/put" && ++sold > process.env.STOCK) return response.writeHead(500).end("sold out");
       const isBroken = process.env.BROKEN === url || ++count > process.env.LAST || (!isUp && NEEDS_DB.includes(url));
-      response.writeHead(isBroken ? 500 : 200).end(isBroken ? "no database" : "0");
+      response.writeHead(isBroken ? Number(process.env.STATUS ?? 500) : 200).end(isBroken ? "no database" : "0");
     }).listen(3000);`,
 });
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -77,18 +85,20 @@ const PLAN = {
 };
 
 /** Kills the first node once, while the workload runs. */
-function afterKill(system, changes = {}) {
+function afterKill(system, changes = {}, used = workload) {
   const roles = system.nodes.roles && { roles: { db: ["db1"], api: ["api1", "api2"] } };
   const nodes = roles ? ["db1", "api1", "api2"] : ["n1"];
   const kill = { fault: "kill", startAtMs: 500, stopAtMs: 700, value: { nodes: [nodes[0]] } };
   const schedule = { operations: [], faults: [kill], generatesOperations: true };
   const plan = { ...PLAN, ...roles, nodes, faults: ["kill"], schedule, ...changes };
-  return simulate(plan, { subject: { system, workload } });
+  return simulate(plan, { subject: { system, workload: used } });
 }
 
 test.each([
   ["a node that cannot start", locked(NEVER), "no-restart", /n1 .* RangeError: locked/],
   ["a system that stops serving", app({}), "no-recovery", /'put' operation .* no database/],
+  ["429 forever", app({ STATUS: 429, NEEDS_DB: "/put" }), "no-recovery", /'put' .* 429/],
+  ["a rejected final request", app({ STATUS: 404, NEEDS_DB: "/total" }), "no-recovery", /'total'/],
   ["one of two nodes", app({ ONLY: "api2" }), "no-recovery", /'put' on api2/],
   ["a final request alone", app({ NEEDS_DB: "/total" }), "no-recovery", /'total'/],
   [
@@ -141,6 +151,44 @@ test("a request that the system stops serving by design is no failure", SLOW, as
   expect(history.ops.some(({ f }) => f === "unrecovered")).toBe(true);
   expect(verdict.valid, verdict.reason).toBe(true);
 });
+
+const withoutFinalReads = defineWorkload({
+  name: "puts",
+  requests: { put: () => null, total: () => null },
+  checkers: [{ name: "anything", check: async () => ({ valid: true }) }],
+});
+
+test("a system that rejects every request because of the data has recovered", SLOW, async () => {
+  const { verdict, virtualMs } = await afterKill(app({ STATUS: 409 }), {}, withoutFinalReads);
+  expect(verdict.valid, verdict.reason).toBe(true);
+  expect(virtualMs).toBeLessThan(3_000);
+});
+
+test("the probes do not use up a rate limit for each other", SLOW, async () => {
+  const system = locked(0, { ...role("limited.cjs"), recoveryTimeout: 3_600 });
+  const { verdict, virtualMs } = await afterKill(system, {}, withoutFinalReads);
+  expect(verdict.valid, verdict.reason).toBe(true);
+  expect(virtualMs).toBeGreaterThan(120_000);
+});
+
+test.each([
+  [60, true],
+  [NEVER, false],
+])(
+  "waits although nothing has succeeded yet: a back-off of %d s",
+  SLOW,
+  async (BACK_OFF_S, valid) => {
+    const kill = { fault: "kill", startAtMs: 0, stopAtMs: 700, value: { nodes: ["db1"] } };
+    const schedule = { operations: [], faults: [kill], generatesOperations: true };
+    const { history, verdict } = await afterKill(
+      app({ BACK_OFF_S }),
+      { schedule },
+      withoutFinalReads,
+    );
+    expect(history.ops.filter(({ time, type }) => type === "ok" && time < 2e9)).toEqual([]);
+    expect(verdict.valid, verdict.reason).toBe(valid);
+  },
+);
 
 const hunted = (system, options) =>
   hunt({ system, workload, faults: "kill:target=db", out: join(folder, "out"), ...options });

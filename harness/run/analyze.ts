@@ -159,6 +159,7 @@ export function checkersOf(testCase: Case, hasFailedAssertion = false): readonly
     availability({
       failsWithoutFaults,
       byType: !isOneOfMany,
+      hasOwnClient: plan.service !== undefined,
       nodes: plan.nodes,
       roles: plan.roles,
     }),

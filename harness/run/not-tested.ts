@@ -5,7 +5,7 @@ import { faultRecords } from "../core/faults/faults.ts";
 import { finalPhaseIndex } from "../core/history/final-phase.ts";
 import type { History } from "../core/history/history.ts";
 import { harnessNotes, notedLines } from "../core/history/notes.ts";
-import { wasExecuted, wasExecutedAt } from "../core/history/operation-types.ts";
+import { wasExecuted } from "../core/history/served.ts";
 import { NS_PER_S } from "../core/ids.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import { plural } from "../core/values/plural.ts";
@@ -58,7 +58,8 @@ const SAMPLED_ERRORS = 1_000;
 function fewSuccesses(history: History, hasFaults: boolean): readonly NotTested[] {
   const { columns, lines } = history;
   const isExecuted = (row: number): boolean =>
-    columns.outcome(row) !== "open" && wasExecutedAt(lines, columns.completion(row));
+    columns.outcome(row) !== "open" &&
+    wasExecuted({ type: columns.outcome(row), error: lines.error(columns.completion(row)) });
   let executed = 0;
   for (let row = 0; row < columns.count; row++) executed += Number(isExecuted(row));
   if (columns.count < MIN_OPERATIONS || executed >= MIN_EXECUTED_SHARE * columns.count) return [];

@@ -4,6 +4,7 @@ import type { Cluster } from "../cluster/cluster.ts";
 import { isFaultRecord } from "../core/faults/faults.ts";
 import type { Schedule } from "../core/faults/schedule.ts";
 import type { LogFeed } from "../core/history/log-lines.ts";
+import { RECOVERY_WAIT_MS } from "../core/history/recovery-status.ts";
 import { NS_PER_MS, type TimeNs } from "../core/ids.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import { deriveSeed } from "../core/random.ts";
@@ -30,9 +31,6 @@ import { shapeOf } from "./scenario-shape.ts";
 import { scheduledOperations } from "./scheduled-operations.ts";
 import { votersOf } from "./voters.ts";
 import { wantsAllNodes } from "./wants-all-nodes.ts";
-
-/** A system that does not serve every operation type by this long after the time limit did not recover. */
-const RECOVERY_WAIT_MS = 15_000;
 
 /**
  * Clients switch to reads after a fault heals, because new writes would overwrite lost or stale values. For power loss

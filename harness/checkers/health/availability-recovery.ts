@@ -1,19 +1,11 @@
-import { faultRecords } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
 import type { LineColumns } from "../../core/history/line-columns.ts";
 import { clientLines } from "../../core/history/operation-types.ts";
+import { type Heal, heals } from "../../core/history/recovery-status.ts";
 import type { TimeNs } from "../../core/ids.ts";
 
 /** Nodes without a quorum may still serve reads, so only other operations show a full recovery. */
 const READ = "read";
-
-/** A heal after which no fault was active. */
-export interface Heal {
-  /** The history index of the heal. */
-  readonly index: number;
-  readonly timeNs: TimeNs;
-  readonly description: string;
-}
 
 /**
  * What followed a heal. `served`: an operation other than a read succeeded (or a read, if clients sent only reads).
@@ -73,13 +65,5 @@ function recoveryFrom(heal: Heal, after: Readonly<Suffix>): Recovery {
 }
 
 function completeHeals(history: History): readonly Heal[] {
-  const active = new Set<string>();
-  const heals: Heal[] = [];
-  for (const { op, record } of faultRecords(history)) {
-    if (record.outcome === "installed") active.add(record.fault);
-    if (record.outcome !== "healed" || !active.delete(record.fault)) continue;
-    const { description } = record;
-    if (active.size === 0) heals.push({ index: op.index, timeNs: op.time, description });
-  }
-  return heals;
+  return heals(history).filter(({ isComplete }) => isComplete);
 }

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { History } from "../../core/history/history.ts";
 import { noteOp } from "../../core/history/notes.ts";
+import { historyIn } from "../../history/reading/read-history.ts";
 import { BUDGET, type Happening, historyOf } from "../testing/histories.ts";
 import { availability } from "./availability.ts";
 
@@ -213,12 +214,31 @@ describe("a system that never recovered", () => {
     op("read", 500, 600, "info"),
   ];
 
+  test("is not reported before clients have tried for the full wait", async () => {
+    const { details, valid } = await check(dead);
+    expect([valid, details.didNotRecover]).toEqual(["unknown", undefined]);
+  });
+
+  test.each([
+    ["precondition-failed", true],
+    [["rejected", "sold out"], true],
+    [["unavailable", "sold out"], "unknown"],
+    // As earlier releases wrote them.
+    [["temporarily-unavailable", "POST /buy: 409 sold out"], true],
+    [["temporarily-unavailable", "POST /buy: 429 slow down"], "unknown"],
+    [["temporarily-unavailable", "POST /buy: connect ECONNREFUSED"], "unknown"],
+  ])("with %j as its only response, the result is %s", async (error, valid) => {
+    const { ops } = historyOf([...dead.slice(0, 3), { ...op("write", 300, 400, "fail"), error }]);
+    const history = historyIn(ops.map((it) => JSON.stringify(it)).join("\n"), "history.jsonl");
+    expect((await availability().check(history, BUDGET)).valid).toBe(valid);
+  });
+
   test("makes the run unknown", async () => {
-    const result = await check(dead);
+    const result = await check([...dead, op("write", 16_000, 16_200, "fail")]);
     expect(result).toMatchObject({
       valid: "unknown",
       reason:
-        "The system did not recover: no operation succeeded in the 0.4 s after the last heal (line 4: {n1} | {n2 n3}).",
+        "The system did not recover: no operation succeeded in the 16.0 s after the last heal (line 4: {n1} | {n2 n3}).",
       details: { didNotRecover: ["write", "read"] },
     });
     expect(result.findings).toBeUndefined();

@@ -2,12 +2,10 @@ import { faultRecords } from "../../core/faults/faults.ts";
 import { beforeFinalReads } from "../../core/history/final-phase.ts";
 import type { History } from "../../core/history/history.ts";
 import { harnessNotes, notedLines } from "../../core/history/notes.ts";
-import { linesByType, operationTypeAt } from "../../core/history/operation-types.ts";
+import { linesByType } from "../../core/history/operation-types.ts";
 import { NS_PER_MS, NS_PER_S, type TimeNs } from "../../core/ids.ts";
 import type { JsonObject } from "../../core/values/json.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
-import { type DraftResult, renderResult } from "../../core/verdicts/render.ts";
-import { opRef, text } from "../../core/verdicts/text.ts";
 import type { CheckerResult } from "../../core/verdicts/verdict.ts";
 import type { NamedChecker } from "../named-checker.ts";
 import {
@@ -18,10 +16,9 @@ import {
   worstOutage,
 } from "./availability-outage.ts";
 import { type Recovery, recoveries } from "./availability-recovery.ts";
-import { type FinalRecovery, finalRecovery } from "./did-not-recover.ts";
+import { checkRecovery, type RecoveryRules } from "./did-not-recover.ts";
 import { neverRecovered } from "./never-recovered.ts";
 import { countOutcomes } from "./stats.ts";
-import { usualError } from "./usual-error.ts";
 
 export const AVAILABILITY: NamedChecker = {
   name: "availability",
@@ -32,11 +29,7 @@ export const AVAILABILITY: NamedChecker = {
 /** A history of more seconds than this is reported in intervals of several seconds. */
 const MAX_INTERVALS = 3_600;
 
-export interface AvailabilityOptions {
-  /** If true, it is a violation if nothing succeeds after the last heal. Default: the result is unknown. */
-  readonly requireRecovery?: boolean;
-  /** Whether to measure each operation type, and to require that each recovers. Default: true. */
-  readonly byType?: boolean;
+export interface AvailabilityOptions extends RecoveryRules {
   /** All nodes, so that a time in which all were stopped counts as an outage. Default: only operations show outages. */
   readonly nodes?: readonly string[];
   /** If true, requests that the simulator awaited in vain are no violation. Default: false. */
@@ -53,7 +46,7 @@ export interface AvailabilityOptions {
  * corruption keeps too many nodes down permanently.
  */
 export function availability(options: AvailabilityOptions = {}): Checker {
-  const { byType = true, requireRecovery = false } = options;
+  const { byType = true } = options;
   return {
     name: "availability",
     anomalies: {
@@ -68,14 +61,8 @@ export function availability(options: AvailabilityOptions = {}): Checker {
       if (stall) return { ...stall, details };
       const excuse = excuseOf(history);
       if (excuse) return { valid: true, details: { ...details, progressNotOwed: excuse } };
-      const recovery = finalRecovery(history, byType);
-      if (recovery.state === "recovered") return { valid: true, details };
-      if (recovery.state === "not-tested")
-        return { valid: true, notTested: [recovery.notTested], details };
-      return {
-        ...renderResult(notRecovered(recovery, history, requireRecovery), history),
-        details: { ...details, didNotRecover: recovery.types },
-      };
+      const recovery = checkRecovery(history, options);
+      return { ...recovery, details: { ...details, ...recovery.details } };
     },
   };
 }
@@ -179,31 +166,6 @@ function servedOverTime({ columns }: History): JsonObject {
     if (type === "ok") ok[interval] = (ok[interval] ?? 0) + 1;
   }
   return { served: { fromMs: toMs(beginNs), intervalSeconds: seconds, ok, ended } };
-}
-
-function notRecovered(
-  { heal, isTotal, types }: Extract<FinalRecovery, { state: "did-not-recover" }>,
-  history: History,
-  isViolation: boolean,
-): DraftResult {
-  const { description, index, timeNs } = heal;
-  const { columns, lines } = history;
-  const failed = types.flatMap((type) =>
-    history.operationsWhere((row) => {
-      const at = columns.invoke(row);
-      return history.indexAt(at) > index && operationTypeAt(lines, at) === type;
-    }),
-  );
-  const endNs = failed.reduce(
-    (end, it) => Math.max(end, (it.completion ?? it.invoke).time),
-    timeNs,
-  );
-  const which = isTotal ? "" : `${types.map((type) => `'${type}'`).join(" or ")} `;
-  const seconds = (toMs(endNs - timeNs) / 1_000).toFixed(1);
-  const reason = text`The system did not recover: no ${which}operation succeeded in the ${seconds} s after the last heal (${opRef(index)}: ${description}).${usualError(failed)}`;
-  if (!isViolation) return { valid: "unknown", reason };
-  const finding = { anomaly: "no-recovery", message: reason, ops: [index] };
-  return { valid: false, reason, findings: [finding] };
 }
 
 function toMs(timeNs: TimeNs): number {

@@ -1,58 +1,82 @@
 import { faultWindows } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
-import { linesByType } from "../../core/history/operation-types.ts";
-import { NS_PER_S } from "../../core/ids.ts";
-import type { NotTested } from "../../core/verdicts/not-tested.ts";
-import { type Heal, recoveries } from "./availability-recovery.ts";
+import {
+  heals,
+  isUnserved,
+  RECOVERY_WAIT_MS,
+  recoveryStatus,
+  servesNothing,
+  type TypeStatus,
+} from "../../core/history/recovery-status.ts";
+import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
+import { renderResult } from "../../core/verdicts/render.ts";
+import { opRef, text } from "../../core/verdicts/text.ts";
+import type { CheckerResult } from "../../core/verdicts/verdict.ts";
+import { usualError } from "./usual-error.ts";
 
-/** While other types succeed, an operation type must fail for this long after the last heal to count as lost. */
-const MIN_EVIDENCE_NS = 5 * NS_PER_S;
+/** While other types are served, a type that fails for less than this after the last heal leaves the run valid. */
+const MIN_EVIDENCE_MS = 5_000;
 
-/** Whether the system served its clients again after the last heal. */
-export type FinalRecovery =
-  | { readonly state: "recovered" }
-  | { readonly state: "not-tested"; readonly notTested: NotTested }
-  | {
-      readonly state: "did-not-recover";
-      readonly heal: Heal;
-      /** The operation types that were invoked after the heal and never succeeded again. */
-      readonly types: readonly string[];
-      /** Whether no operation of any type succeeded. */
-      readonly isTotal: boolean;
-    };
+const REFUSAL_HINT =
+  " If the system rejects these requests by design, throw new DefiniteFailure(message, { served: true }).";
 
-/** @param byType whether each operation type must recover, so that reads cannot hide an outage of writes. */
-export function finalRecovery(history: History, byType: boolean): FinalRecovery {
-  const last = recoveries(history).at(-1);
-  if (last === undefined) return { state: "recovered" };
-  const { heal } = last;
-  if (last.state === "none") {
-    const types = failingTypes(history).map(({ type }) => type);
-    return { state: "did-not-recover", heal, types, isTotal: true };
+export interface RecoveryRules {
+  /** If true, it is a violation if nothing succeeds after the last heal. Default: the result is unknown. */
+  readonly requireRecovery?: boolean;
+  /** Whether to measure each operation type, and to require that each recovers. Default: true. */
+  readonly byType?: boolean;
+  /** Whether the user wrote the client, and so can act on a hint about its errors. Default: false. */
+  readonly hasOwnClient?: boolean;
+}
+
+/** Checks whether the system served its clients again after the last heal. */
+export function checkRecovery(history: History, options: RecoveryRules): CheckerResult {
+  const { byType = true, hasOwnClient = false, requireRecovery = false } = options;
+  const heal = heals(history).findLast(({ isComplete }) => isComplete);
+  if (heal === undefined) return { valid: true };
+  const types = recoveryStatus(history, { since: heal.index });
+  const isDown = servesNothing(types);
+  const isFaultActive = faultWindows(history).some(({ toNs }) => toNs === null);
+  if (!isDown && (!byType || isFaultActive)) return { valid: true };
+  if (types.every(({ state }) => state === "unsent"))
+    return notTested("No operation was invoked after the last heal.");
+
+  const unserved = types.filter((it) => isUnserved(it) && (isDown || it.firstServed !== null));
+  if (unserved.length === 0) return { valid: true };
+  const triedMs = (type: TypeStatus) => (lastTryNs(history, type) - heal.timeNs) / NS_PER_MS;
+  const lost = unserved.filter((type) => isDown || triedMs(type) >= MIN_EVIDENCE_MS);
+  if (lost.length === 0)
+    return notTested(
+      `No ${namesOf(unserved)} operation succeeded in the short time after the last heal.`,
+    );
+
+  const longestMs = Math.max(...lost.map(triedMs));
+  const which = isDown ? "" : `${namesOf(lost)} `;
+  const hint = hasOwnClient && lost.every(({ state }) => state === "refused") ? REFUSAL_HINT : "";
+  const error = usualError(
+    lost.flatMap((it) => it.failedRows.map((row) => history.operationAt(row))),
+  );
+  const seen = text`no ${which}operation succeeded in the ${(longestMs / 1_000).toFixed(1)} s after the last heal (${opRef(heal.index)}: ${heal.description}).${hint}`;
+  if (longestMs < RECOVERY_WAIT_MS && !requireRecovery) {
+    const reason = text`The history ends too soon to show recovery: ${seen} Let the clients try for ${RECOVERY_WAIT_MS / 1_000} s, as faultline run does.${error}`;
+    return renderResult({ valid: "unknown", reason }, history);
   }
-  if (!byType || faultWindows(history).some(({ toNs }) => toNs === null))
-    return { state: "recovered" };
-  if (last.state === "unasked") return notTested("No operation was invoked after the last heal.");
-  const failing = failingTypes(history).filter(({ hasSucceeded }) => hasSucceeded);
-  const lost = failing.filter(({ untilNs }) => untilNs - heal.timeNs >= MIN_EVIDENCE_NS);
-  if (lost.length > 0)
-    return { state: "did-not-recover", heal, types: lost.map(({ type }) => type), isTotal: false };
-  if (failing.length === 0) return { state: "recovered" };
-  const names = failing.map(({ type }) => `'${type}'`).join(" or ");
-  return notTested(`No ${names} operation succeeded in the short time after the last heal.`);
+  const reason = text`The system did not recover: ${seen}${error}`;
+  const details = { didNotRecover: lost.map(({ type }) => type) };
+  if (!requireRecovery) return renderResult({ valid: "unknown", reason, details }, history);
+  const findings = [{ anomaly: "no-recovery", message: reason, ops: [heal.index] }];
+  return renderResult({ valid: false, reason, findings, details }, history);
 }
 
-function failingTypes(history: History) {
-  const { columns, lines } = history;
-  return [...linesByType(history)].flatMap(([type, own]) => {
-    if (recoveries(history, own).at(-1)?.state !== "none") return [];
-    const last = columns.rowOf(own.positions.findLast((at) => lines.type(at) === "invoke") ?? 0);
-    const untilNs = columns.outcome(last) === "open" ? columns.startNs(last) : columns.endNs(last);
-    const hasSucceeded = own.positions.some(own.isServed);
-    return [{ type, untilNs, hasSucceeded }];
-  });
+function lastTryNs({ columns }: History, { failedRows }: TypeStatus): TimeNs {
+  const row = failedRows.at(-1) ?? 0;
+  return columns.outcome(row) === "open" ? columns.startNs(row) : columns.endNs(row);
 }
 
-function notTested(message: string): FinalRecovery {
-  return { state: "not-tested", notTested: { kind: "recovery", message: `Recovery: ${message}` } };
+function namesOf(types: readonly TypeStatus[]): string {
+  return types.map(({ type }) => `'${type}'`).join(" or ");
+}
+
+function notTested(message: string): CheckerResult {
+  return { valid: true, notTested: [{ kind: "recovery", message: `Recovery: ${message}` }] };
 }

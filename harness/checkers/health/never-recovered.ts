@@ -1,4 +1,5 @@
 import { faultRecords, faultWindows } from "../../core/faults/faults.ts";
+import { startProblems } from "../../core/faults/node-evidence.ts";
 import type { History } from "../../core/history/history.ts";
 import { hasCrashed, notedLines } from "../../core/history/notes.ts";
 import type { NodeId } from "../../core/ids.ts";
@@ -48,11 +49,8 @@ export function neverRecovered(history: History): Omit<CheckerResult, "details">
 
 /** How the node's latest start failed, with the error in its output, or else the last line. */
 function startErrorOf(node: NodeId, history: History): string {
-  const problems = faultRecords(history).flatMap(({ record }): string[] => {
-    const { error, notYet } = Object(Object(record.evidence)[node]);
-    return error ?? notYet ?? [];
-  });
-  const problem = problems.at(-1) ?? "it is down";
+  const problem =
+    startProblems(history).findLast((it) => it.node === node)?.problem ?? "it is down";
   const [how = "", ...output] = problem.replace(`${node} did not start: `, "").split("\n");
   return `${how} ${(problem.match(ERROR_LINE)?.[0] ?? output.at(-1) ?? "").trim()}`.trim();
 }

@@ -2,7 +2,7 @@ import { UsageError } from "../../core/errors.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import { overloadIn } from "../../core/history/notes.ts";
-import { wasExecuted } from "../../core/history/operation-types.ts";
+import { wasServed } from "../../core/history/served.ts";
 import { NS_PER_MS, NS_PER_S } from "../../core/ids.ts";
 import { OVERLOAD_DEFAULTS } from "../../core/plans/overload.ts";
 import { plural } from "../../core/values/plural.ts";
@@ -159,7 +159,7 @@ function loadOf({ fromNs, operations, toNs }: LoadPhase): Load {
 }
 
 function isServed(operation: Operation): boolean {
-  return operation.completion !== null && wasExecuted(operation.completion);
+  return operation.completion !== null && wasServed(operation.completion);
 }
 
 /** The largest number of operations that were in progress together, which is at most the number of clients. */

@@ -1,3 +1,4 @@
+import { processEvidence } from "../../core/faults/node-evidence.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { sleep } from "../../core/time/waiting.ts";
@@ -183,7 +184,7 @@ export class Supervisor {
       if (processes.state(node) !== "down") return;
       const { evidence, holds } = await processes.restart(node).catch(() => FAILED);
       if (holds) return;
-      this.#countExit({ node, kind: "exited", message: String(Object(evidence).error ?? "") });
+      this.#countExit({ node, kind: "exited", message: processEvidence(evidence).error ?? "" });
     }
   }
 

@@ -1,36 +1,14 @@
-import type { Json } from "../values/json.ts";
 import type { History } from "./history.ts";
 import type { LineColumns } from "./line-columns.ts";
-import { errorName, type Op } from "./op.ts";
+import type { Op } from "./op.ts";
 import { OPEN } from "./operation-columns.ts";
-
-/** Rejections that depend on the data. A node that responds with one of them has executed the request. */
-const REJECTIONS: ReadonlySet<unknown> = new Set([
-  "key-does-not-exist",
-  "key-already-exists",
-  "precondition-failed",
-  "not-a-member",
-]);
+import { wasServed } from "./served.ts";
 
 /** An operation's `f`. Read-only transactions are a type of their own, because they can hide an outage of writes. */
 export function operationType({ f, value }: Pick<Op, "f" | "value">): string {
   const readsOnly =
     f === "txn" && Array.isArray(value) && value.every((it) => Array.isArray(it) && it[0] === "r");
   return readsOnly ? "read-only txn" : f;
-}
-
-/** Whether the system executed the operation: it succeeded, or it was rejected because of the data. */
-export function wasExecuted(completion: {
-  readonly type: string;
-  readonly error?: Json | undefined;
-}): boolean {
-  if (completion.type === "ok") return true;
-  return completion.type === "fail" && REJECTIONS.has(errorName(completion));
-}
-
-/** {@link wasExecuted} for the completion at a position. */
-export function wasExecutedAt(lines: LineColumns, at: number): boolean {
-  return wasExecuted({ type: lines.type(at), error: lines.error(at) });
 }
 
 /** {@link operationType} for the invocation at a position. */
@@ -47,12 +25,12 @@ export interface ClientLines {
   isServed(at: number): boolean;
 }
 
-/** The lines of all client operations. Only `ok` counts as served. */
+/** The lines of all client operations. */
 export function clientLines(history: History): ClientLines {
   return history.view(allClientLines);
 }
 
-/** The lines of each operation type, in order of first use. Executed operations count as served. */
+/** The lines of each operation type, in order of first use. */
 export function linesByType(history: History): ReadonlyMap<string, ClientLines> {
   return history.view(splitByType);
 }
@@ -61,7 +39,7 @@ function allClientLines({ lineCount, lines }: History): ClientLines {
   const positions = new Int32Array(lineCount);
   let count = 0;
   for (let at = 0; at < lineCount; at++) if (!lines.isNemesis(at)) positions[count++] = at;
-  return { positions: positions.subarray(0, count), isServed: (at) => lines.type(at) === "ok" };
+  return { positions: positions.subarray(0, count), isServed: (at) => wasServedAt(lines, at) };
 }
 
 function splitByType({ columns, lineCount, lines }: History): ReadonlyMap<string, ClientLines> {
@@ -89,11 +67,15 @@ function splitByType({ columns, lineCount, lines }: History): ReadonlyMap<string
     counts[code] = place;
     (positions[code] as Int32Array)[place] = at;
   }
-  const isServed = (at: number): boolean => wasExecutedAt(lines, at);
+  const isServed = (at: number): boolean => wasServedAt(lines, at);
   return new Map(
     [...codes].map(([type, code]) => [
       type,
       { positions: positions[code] as Int32Array, isServed },
     ]),
   );
+}
+
+function wasServedAt(lines: LineColumns, at: number): boolean {
+  return wasServed({ type: lines.type(at), error: lines.error(at) });
 }

@@ -1,7 +1,50 @@
+import type { Json } from "../values/json.ts";
+import { errorName } from "./op.ts";
+
 /** The error of a request that a working system rejected because of its data, such as an item that is sold out. */
 export const REJECTED = "rejected";
 /** The error of a request that the system definitely could not serve. */
 export const UNAVAILABLE = "unavailable";
+
+/** Errors that are results: they give the checkers a fact about the data. */
+const RESULTS: ReadonlySet<unknown> = new Set([
+  "key-does-not-exist",
+  "key-already-exists",
+  "precondition-failed",
+  "not-a-member",
+]);
+
+/** Definite errors that a working system and a broken one can both return. A plain `DefiniteFailure` is the first. */
+const REFUSALS: ReadonlySet<unknown> = new Set([
+  "temporarily-unavailable",
+  "node-not-found",
+  "not-supported",
+  "malformed-request",
+  "abort",
+  "txn-conflict",
+  REJECTED,
+]);
+
+/** How an operation completed. */
+export interface Outcome {
+  readonly type: string;
+  readonly error?: Json | undefined;
+}
+
+/** Whether the operation has a result: it succeeded, or failed as a compare-and-set does. */
+export function wasExecuted(outcome: Outcome): boolean {
+  return outcome.type === "ok" || (outcome.type === "fail" && RESULTS.has(errorName(outcome)));
+}
+
+/** Whether the outcome shows that the system works: it executed the operation, or rejected it because of the data. */
+export function wasServed(outcome: Outcome): boolean {
+  return wasExecuted(outcome) || (outcome.type === "fail" && errorName(outcome) === REJECTED);
+}
+
+/** Whether a failure may be the system's intended response. */
+export function mayBeByDesign(outcome: Outcome): boolean {
+  return REFUSALS.has(errorName(outcome));
+}
 
 /** Timeout, Misdirected Request, Locked, Failed Dependency, Too Early, Too Many Requests, and nginx's timeout. */
 const TRY_LATER_STATUSES = [408, 421, 423, 424, 425, 429, 499];

@@ -6,6 +6,7 @@ import type { Process, TimeNs } from "../../core/ids.ts";
 import type { Entry, EntrySink, Names, SkipReason } from "./format.ts";
 import { findKeys, type KeyIn } from "./keys.ts";
 import { withMissingInvocations } from "./missing-invocations.ts";
+import { translateOldError } from "./old-errors.ts";
 import { inOrderOfTime, isInOrderOfTime } from "./order.ts";
 import { PlainLines } from "./plain-lines.ts";
 import { type NamedEntry, nameProcesses } from "./processes.ts";
@@ -39,7 +40,9 @@ export class HistoryBuilder implements EntrySink {
     this.#plain = new PlainLines(options.keyIn);
   }
 
-  entry(entry: Entry): void {
+  entry(read: Entry): void {
+    const error = read.error && translateOldError(read.error);
+    const entry = error === read.error ? read : { ...read, error };
     if (++this.#count % HEAP_CHECK_INTERVAL === 0) this.#requireHeap();
     if (this.#plain?.take(entry)) return;
     this.#leaveColumns();

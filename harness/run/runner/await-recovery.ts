@@ -1,13 +1,13 @@
 import type { Cluster } from "../../cluster/cluster.ts";
-import { faultRecords } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
-import { OPEN } from "../../core/history/operation-columns.ts";
+import { operationType } from "../../core/history/operation-types.ts";
 import {
-  operationType,
-  operationTypeAt,
-  wasExecuted,
-  wasExecutedAt,
-} from "../../core/history/operation-types.ts";
+  heals,
+  isUnserved,
+  recoveryStatus,
+  servesNothing,
+} from "../../core/history/recovery-status.ts";
+import { wasServed } from "../../core/history/served.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { sleep } from "../../core/time/waiting.ts";
@@ -23,7 +23,7 @@ const FEW_FAILURES = 5;
 /** Longer than the longest wait for a retransmission. */
 const MAX_SETTLING_MS = 130_000;
 
-/** The operation types that the system has not executed since the last heal, although it probably can. */
+/** The operation types that the system has not served since the last heal, although it probably can. */
 export interface Outstanding {
   /** Clients have sent these since the heal. */
   readonly failing: ReadonlySet<string>;
@@ -31,47 +31,21 @@ export interface Outstanding {
 }
 
 /** Null if the history has no heal, or shows that the system recovered from the last one. */
-export function outstandingTypes(history: History): Outstanding | null {
-  const heal = lastHealIndex(history);
-  if (heal === null) return null;
-  const known = new Set<string>();
-  const sent = new Set<string>();
-  const executed = new Set<string>();
-  const tries = new Map<string, number>();
-  const { columns, lines } = history;
-  for (let row = 0; row < columns.count; row++) {
-    const invoke = columns.invoke(row);
-    const completion = columns.completion(row);
-    const type = operationTypeAt(lines, invoke);
-    tries.set(type, (tries.get(type) ?? 0) + 1);
-    if (history.indexAt(invoke) > heal) sent.add(type);
-    if (completion !== OPEN && wasExecutedAt(lines, completion))
-      (history.indexAt(completion) > heal ? executed : known).add(type);
+export function typesToAwait(history: History): Outstanding | null {
+  if (heals(history).length === 0) return null;
+  const types = recoveryStatus(history);
+  const failing = new Set<string>();
+  const unsent = new Set<string>();
+  for (const status of types.filter(({ state }) => state !== "served")) {
+    const hasWorked = status.firstServed !== null;
+    if (isUnserved(status) && (hasWorked || servesNothing(types))) failing.add(status.type);
+    else if (hasWorked || status.sentInAll <= FEW_FAILURES) unsent.add(status.type);
   }
-  const left = [...known].filter((type) => !executed.has(type));
-  const unlucky = [...tries].flatMap(([type, count]) =>
-    count <= FEW_FAILURES && !known.has(type) && !executed.has(type) ? [type] : [],
-  );
-  if (left.length + unlucky.length === 0) return null;
-  return {
-    failing: new Set(left.filter((type) => sent.has(type))),
-    unsent: new Set([...left.filter((type) => !sent.has(type)), ...unlucky]),
-  };
-}
-
-/** Every run ends by healing all fault types, so only the heal of an active fault counts. */
-export function lastHealIndex(history: History): number | null {
-  const active = new Set<string>();
-  let last: number | null = null;
-  for (const { op, record } of faultRecords(history)) {
-    if (record.outcome === "installed") active.add(record.fault);
-    if (record.outcome === "healed" && active.delete(record.fault)) last = op.index;
-  }
-  return last;
+  return failing.size + unsent.size === 0 ? null : { failing, unsent };
 }
 
 /**
- * Keeps the clients working until the system has executed each outstanding type, for at most `limitMs`. A system that
+ * Keeps the clients working until the system has served each outstanding type, for at most `limitMs`. A system that
  * is merely slow to recover is then not reported as one that did not recover.
  */
 export function untilRecovered(
@@ -101,7 +75,7 @@ function after(event: GeneratorEvent, left: Outstanding): Outstanding {
   if (!left.failing.has(type) && !left.unsent.has(type)) return left;
   const without = (types: ReadonlySet<string>) => [...types].filter((it) => it !== type);
   return {
-    failing: new Set(wasExecuted(event) ? without(left.failing) : [...left.failing, type]),
+    failing: new Set(wasServed(event) ? without(left.failing) : [...left.failing, type]),
     unsent: new Set(without(left.unsent)),
   };
 }

@@ -1,4 +1,4 @@
-import { wasExecuted } from "../../core/history/operation-types.ts";
+import { wasExecuted } from "../../core/history/served.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import { followedBy } from "../../generator/followed-by.ts";
 import type { Generator, GeneratorEvent } from "../../generator/generator.ts";

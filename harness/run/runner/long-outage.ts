@@ -5,7 +5,7 @@ import { sleep } from "../../core/time/waiting.ts";
 import { followedBy } from "../../generator/followed-by.ts";
 import type { Generator } from "../../generator/generator.ts";
 import { any, nothing, onLane, pendingUntilEvent, timeLimit } from "../../generator/index.ts";
-import type { WaitingPhase } from "./require-recovery.ts";
+import type { WaitingPhase } from "./recovery-wait.ts";
 
 /** Clients work at their usual rate for this long around the injection, and after the heal. */
 const BUSY_MS = 1_500;

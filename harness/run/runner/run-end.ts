@@ -1,13 +1,15 @@
 import { largerHeapHint } from "../../core/heap.ts";
+import { recoveryStatus, servesNothing } from "../../core/history/recovery-status.ts";
 import type { Generator } from "../../generator/generator.ts";
 import { any, limit, nothing, onLane, onThreads, timeLimit } from "../../generator/index.ts";
-import { outstandingTypes, untilRecovered } from "./await-recovery.ts";
+import { typesToAwait, untilRecovered } from "./await-recovery.ts";
 import { patiently } from "./final-reads.ts";
 import type { Interpreter } from "./interpreter.ts";
 import type { Journal } from "./journal.ts";
 import { requireProgress } from "./liveness.ts";
-import { hasServedSinceFaults, type resumable } from "./operator-recovery.ts";
-import { requireRecovery, type WaitingPhase } from "./require-recovery.ts";
+import type { WaitingPhase } from "./recovery-wait.ts";
+import { requireRecovery } from "./require-recovery.ts";
+import type { resumable } from "./resumable.ts";
 import { homeOf, type RunOptions } from "./run-options.ts";
 
 const HEAL_TIMEOUT_MS = 45_000;
@@ -43,7 +45,7 @@ export async function recoverIfNeeded(
   clients: ReturnType<typeof resumable>,
 ): Promise<void> {
   if (!recover || liveness || interpreter.isHalted || interrupt.aborted) return;
-  const why = await recover(hasServedSinceFaults(journal.history()));
+  const why = await recover(!servesNothing(recoveryStatus(journal.history())));
   if (why === null) return;
   journal.note({ note: "recover-hook", why });
   // The clients' requests show whether the hook helped.
@@ -60,7 +62,7 @@ export async function awaitRecovery(
   clients: Generator,
 ): Promise<void> {
   if (limitMs === 0 || interpreter.isHalted || interrupt.aborted) return;
-  const outstanding = outstandingTypes(journal.history());
+  const outstanding = typesToAwait(journal.history());
   if (outstanding === null) return;
   if (outstanding.failing.size > 0)
     log(`Waiting up to ${limitMs / 1_000} s for the system to recover.`);

@@ -10,7 +10,7 @@ import type { Generator } from "../../generator/generator.ts";
 import type { NemesisPackage } from "../../nemesis/package.ts";
 import type { Journal } from "./journal.ts";
 import type { LivenessOptions } from "./liveness.ts";
-import type { RecoveryOptions } from "./require-recovery.ts";
+import type { RecoveryOptions } from "./recovery-wait.ts";
 import type { LogObserver, Watch } from "./watch.ts";
 import type { OpenClient } from "./workers.ts";
 

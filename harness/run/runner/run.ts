@@ -11,7 +11,7 @@ import { awaitConnections } from "./await-recovery.ts";
 import { Interpreter } from "./interpreter.ts";
 import { Journal } from "./journal.ts";
 import { holdOutage } from "./long-outage.ts";
-import { resumable } from "./operator-recovery.ts";
+import { resumable } from "./resumable.ts";
 import { RunClock } from "./run-clock.ts";
 import { awaitRecovery, end, endEarly, phaseOf, recoverIfNeeded } from "./run-end.ts";
 import { homeOf, type RunOptions } from "./run-options.ts";

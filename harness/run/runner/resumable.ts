@@ -1,5 +1,3 @@
-import { isFaultRecord } from "../../core/faults/faults.ts";
-import type { History } from "../../core/history/history.ts";
 import type {
   Context,
   GeneratedOp,
@@ -8,16 +6,6 @@ import type {
   Next,
 } from "../../generator/generator.ts";
 import { WrappingGenerator } from "../../generator/wrapping-generator.ts";
-
-/** Whether a request that started after the last fault or heal succeeded. True if no request started after it. */
-export function hasServedSinceFaults(history: History): boolean {
-  const { columns, nemesisOps } = history;
-  const last = nemesisOps.findLast(({ value }) => isFaultRecord(value))?.index ?? -1;
-  const isLater = (row: number): boolean => history.indexAt(columns.invoke(row)) > last;
-  return (
-    !columns.some(isLater) || columns.some((row) => isLater(row) && columns.outcome(row) === "ok")
-  );
-}
 
 /** A generator that can resume after its latest event. Starting it anew would repeat values that must be unique. */
 export function resumable(generator: Generator): { resume(): Generator } {
