@@ -2,8 +2,8 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { execa } from "execa";
-import { isProgramHere } from "../harness/cluster/server/program-in-path.ts";
 import { compiledEntry } from "../harness/node/compiled-entry.ts";
+import { isProgramHere } from "../harness/software/software.ts";
 import { DEMOS, type Demo } from "./maelstrom/demos.ts";
 
 /**

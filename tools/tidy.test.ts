@@ -15,7 +15,7 @@ const BANNED = [
     pattern: /\bDate\.now\b|\bperformance\.now\b|\bset(?:Timeout|Interval|Immediate)\b/,
     instead: "the Clock of core/time/clock.ts",
     allowed:
-      /^harness\/(cli|api|setup|suite|hunt|run|cluster|drivers|checkers\/file|simulator|node|history|porcupine-ts|report\/(?:html|app))\/|^harness\/core\/time\/real-clock\.ts$|^systems-under-test\/services\/|^bench\//,
+      /^harness\/(cli|api|setup|software|suite|hunt|run|cluster|drivers|checkers\/file|simulator|node|history|porcupine-ts|report\/(?:html|app))\/|^harness\/core\/time\/real-clock\.ts$|^systems-under-test\/services\/|^bench\//,
   },
   {
     pattern: /\blocaleCompare\b|\btoLocaleString\b|\bIntl\./,

@@ -4,6 +4,7 @@ import { UsageError } from "../core/errors.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import { serverNameOf } from "../simulator/engines.ts";
 import { SERVER_ENGINES } from "../simulator/servers/registry.ts";
+import { isPackaged } from "../software/software.ts";
 import { isBuiltIn } from "../system/registry.ts";
 import type { System } from "../system/system.ts";
 
@@ -19,7 +20,7 @@ export function assertStartable({ config, name, nodes }: System, on: Plan["drive
     });
   }
   if (nodes.existing && on !== "sim") return;
-  const isInContainers = (nodes.image ?? nodes.packages ?? nodes.versionedPackage) !== undefined;
+  const isInContainers = nodes.image !== undefined || isPackaged(nodes);
   if (on === "sim") {
     // Of the built-in systems, only the Node.js services have a folder.
     if (isBuiltIn(nodes) && nodes.folder !== undefined) return;

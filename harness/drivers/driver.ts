@@ -9,11 +9,14 @@ import type { RunFolder } from "../run/folder/run-folder.ts";
 import type { RunOptions } from "../run/runner/run-options.ts";
 import type { Watch } from "../run/runner/watch.ts";
 import type { MessageObserver } from "./local/message-observer.ts";
+import type { RoleVersions } from "./server-version.ts";
 
 /** A driver that is ready to create clusters on this machine. */
 export interface Driver {
   /** The faults that the driver can inject on this machine. */
   readonly capabilities: Capabilities;
+  /** The versions of real servers. Once a cluster has started, these are the versions that its nodes state. */
+  readonly versions?: () => RoleVersions;
   /**
    * Sets up a cluster for one run.
    * @param messageObserver observes messages. Only the local driver routes messages through this process.

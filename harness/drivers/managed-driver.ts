@@ -16,6 +16,7 @@ import { faultableNodes } from "../core/plans/plan.ts";
 import { sleep } from "../core/time/waiting.ts";
 import type { System } from "../system/system.ts";
 import type { ClusterSetup, Driver } from "./driver.ts";
+import { expectedVersions, type RoleVersions, runningVersions } from "./server-version.ts";
 
 const PROGRESS_EVERY_MS = 3_000;
 
@@ -43,13 +44,18 @@ export async function managedDriver(
   let mocks: Mocks;
   const managed = { ...system, nodes: Mocks.serving(nodes, () => mocks) };
   const driver = await open(managed);
+  let versions: RoleVersions = {};
   return {
     ...driver,
+    versions: () => versions,
     stage(testCase, ...others) {
       endpoints.clear();
       const stage = driver.stage({ ...testCase, system: managed }, ...others);
       const { clock, cluster: inner } = stage;
-      mocks = new Mocks(server, testCase.plan, clock, inner.driver === "sim");
+      const { plan } = testCase;
+      versions =
+        driver.versions?.() ?? expectedVersions(system, plan.settings, plan.driver, plan.engines);
+      mocks = new Mocks(server, plan, clock, inner.driver === "sim");
       const supervisor = new Supervisor(inner, server, clock, printStatus);
       const healed = <T>(healing: Promise<T>) => healing.finally(() => supervisor.onHealed());
       const cluster = overridden(inner, {
@@ -63,10 +69,18 @@ export async function managedDriver(
         onIncident: (listener) => supervisor.onIncident(listener),
         async start() {
           await withProgress(stage, server, printStatus, inner.start());
-          await hooks.setUp().catch(async (thrown) => {
+          try {
+            // The plan has a simulated server's version, and a request would change the schedule.
+            if (inner.driver !== "sim")
+              versions = {
+                ...versions,
+                ...(await runningVersions(inner, server, plan, printStatus)),
+              };
+            await hooks.setUp();
+          } catch (thrown) {
             await cluster.stop();
             throw thrown;
-          });
+          }
         },
         async stop() {
           hooks.close();

@@ -1,11 +1,12 @@
 import { UsageError } from "../core/errors.ts";
 import type { Driver } from "../drivers/driver.ts";
 import { openDriver } from "../drivers/drivers.ts";
+import { planVersionsOf, withVersions } from "../drivers/server-version.ts";
 import type { RunData } from "../report/run-data.ts";
 import type { Case } from "../run/case.ts";
 import { execute } from "../run/execute.ts";
 import { finish } from "../run/finish.ts";
-import { createRunFolder, type RunFolder } from "../run/folder/run-folder.ts";
+import { createRunFolder, type RunFolder, writePlan } from "../run/folder/run-folder.ts";
 import { assertCanLogMessages, logMessages } from "../run/log-messages.ts";
 import { followStderr } from "../run/logs/follow-files.ts";
 import { openTelemetry } from "../run/open-telemetry.ts";
@@ -67,26 +68,40 @@ export interface RunObservers
 
 /** Executes a planned run on its driver, checks the history, and writes the run folder. */
 export async function runCase(
-  testCase: Case,
+  planned: Case,
   driver: Driver,
   flags: Pick<RunFlags, "out"> & Partial<RunFlags>,
   observers: RunObservers,
 ): Promise<{ readonly data: RunData; readonly folder: RunFolder }> {
   const { interrupt, log, onOp = () => {}, onPhase = () => {}, show = log } = observers;
-  const { plan } = testCase;
-  for (const note of serverNotes(testCase)) log(note);
+  const { plan, system } = planned;
+  if (system.experimental) log(`${system.name} is experimental: ${system.experimental}.`);
   const telemetry = flags.telemetry ? await openTelemetry(plan) : null;
   if (telemetry) log(`Trace ${telemetry.traceId}`);
   const folder = createRunFolder(flags.out, plan);
   const unfollow = flags.logStderr ? followStderr(folder.nodesPath, plan.nodes, show) : null;
   const messageLog = logMessages(flags, process.stderr, show);
+  let testCase = planned;
+  const onReady = (): void => {
+    if (driver.versions) {
+      testCase = {
+        ...planned,
+        plan: withVersions(plan, planVersionsOf(system, driver.versions())),
+      };
+      writePlan(folder, testCase.plan);
+    }
+    for (const note of serverNotes(testCase)) log(note);
+  };
   const { history, messages, problems } = await execute({
     testCase,
     driver,
     folder,
     interrupt,
     onOp,
-    onPhase,
+    onPhase(phase) {
+      if (phase === "faults") onReady();
+      onPhase(phase);
+    },
     log,
     messageObserver: messageLog?.messageObserver,
     telemetry,

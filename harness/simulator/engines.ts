@@ -1,9 +1,15 @@
-import { rolesOf, settingsOf } from "../cluster/server/roles.ts";
+import {
+  installationOf,
+  requestedVersionOf,
+  rolesOf,
+  settingsOf,
+} from "../cluster/server/roles.ts";
 import type { Role, Server } from "../cluster/server/server.ts";
-import { folderOf } from "../cluster/server/versions.ts";
 import { UsageError } from "../core/errors.ts";
 import type { Plan } from "../core/plans/plan.ts";
+import { matchesVersion } from "../core/values/version-order.ts";
 import type { NotTested } from "../core/verdicts/not-tested.ts";
+import { isPackaged, versionNotInstalled } from "../software/software.ts";
 import type { Settings, System } from "../system/system.ts";
 import type { RoleEngine } from "./cluster/service-processes.ts";
 import { SERVER_ENGINES } from "./servers/registry.ts";
@@ -50,11 +56,24 @@ export function enginesOf(
     const pinned = settings.engine === AUTOMATIC ? undefined : settings.engine;
     const wanted = planned?.name ?? (recorded ? all.at(-1)?.name : pinned);
     const allowed = all.filter((engine) => wanted === undefined || engine.name === wanted);
+    const folder = installationOf(role, given)?.folder ?? null;
+    // A plan of an earlier release can have run another version than it requested.
+    const requested = recorded ? undefined : requestedVersionOf(role, given);
     for (const engine of allowed) {
-      const found = engine.installations(folderOf(role, settings));
+      const found = engine
+        .installations(folder)
+        .filter(({ version }) => !requested || matchesVersion(version, requested));
       const installation = found.find(({ version }) => version === planned?.version) ?? found[0];
       if (installation) return [[role, { engine, options: { installation, settings } }]];
     }
+    if (requested && folder === null) throw versionNotInstalled(name ?? key, role, requested);
+    if (requested)
+      throw new UsageError(
+        `The simulator cannot run ${name} ${requested}${pinned ? ` with engine=${pinned}` : ""}`,
+        {
+          hint: `Run that version with --on local. For the simulator: ${all[0]?.installHint}`,
+        },
+      );
     const names = wanted ?? all.map((engine) => engine.name).join(" or ");
     const problem = recorded
       ? `This plan ran ${key} on ${names}${planned ? ` ${planned.version}` : ""}, which is not installed`
@@ -81,9 +100,9 @@ export function hasEngines(server: Server, role: Role, system: string): boolean 
 
 /** The name of the packaged server that a role runs. Null if it runs the user's own program. */
 export function serverNameOf(server: Server, role: Role, system: string): string | null {
-  const isPackaged = (role.packages ?? role.versionedPackage) !== undefined;
-  if (role.origin) return isPackaged || role.command === undefined ? role.origin.system : null;
-  return isPackaged && role === server ? system : null;
+  if (role.origin)
+    return isPackaged(role) || role.command === undefined ? role.origin.system : null;
+  return isPackaged(role) && role === server ? system : null;
 }
 
 function keyOf({ roles = {} }: Server, role: Role, system: string): string {

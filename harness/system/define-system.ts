@@ -8,6 +8,7 @@ import { UsageError } from "../core/errors.ts";
 import { FAULT_NAMES } from "../core/faults/faults.ts";
 import { installedVersion, versionProblem } from "../core/optional-packages.ts";
 import { unknownName } from "../core/unknown-name.ts";
+import { isPackaged } from "../software/software.ts";
 import { callingFile } from "./calling-file.ts";
 import type { SettingNames } from "./checked-names.ts";
 import type {
@@ -82,7 +83,6 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
     knownFailures,
     settings: declared,
     summary,
-    versionCommand,
     workloads,
   } = definition;
   const defaults = Object.fromEntries(declared?.map((it) => [it.name, it.initial]) ?? []);
@@ -95,7 +95,7 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
   const listed = typeof workloads === "object" ? workloads : undefined;
   const [first] = listed ?? [];
   const rate = typeof first === "object" ? first.rate : undefined;
-  const hasVersions = rolesOf(nodes).some((it) => it.image ?? it.packages ?? it.versionedPackage);
+  const hasVersions = rolesOf(nodes).some((it) => it.image ?? isPackaged(it));
   const implied = hasVersions ? ["version", "upgrade"] : [];
   const table =
     declared &&
@@ -129,7 +129,6 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
       overload,
       runDefaults: { concurrency: OVERLOAD_CLIENTS, ...runDefaults },
     }),
-    ...(versionCommand && { versionCommand }),
     ...(failOnLog && { failOnLog }),
     ...(ignoreLog && { ignoreLog }),
     ...(knownFailures && { knownFailures }),
@@ -154,9 +153,10 @@ function serverOf(definition: ParsedDefinition, defaults: Settings): Server {
     });
   const onceRoles = all?.filter(([name]) => named?.[name]?.once) ?? [];
   const roles = all?.filter(([name]) => !named?.[name]?.once);
-  const main = roles
-    ? (roles.find(([, { client }]) => client) ?? roles[0])?.[1]
-    : roleFrom(nodeFieldsOf(definition), true, defaults);
+  const first = roles?.find(([, { client }]) => client) ?? roles?.[0];
+  // The system's version is that of its main role.
+  if (first) first[1] = { versionCommand: definition.versionCommand, ...first[1] };
+  const main = roles ? first?.[1] : roleFrom(nodeFieldsOf(definition), true, defaults);
   assert(main !== undefined, "the schema requires a role");
   const services = roles?.map(([name, { service = name }]) => service) ?? [];
   const existing =

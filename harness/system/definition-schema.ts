@@ -82,7 +82,6 @@ const fieldsSchema = strictOptions({
     (settings: Settings, workload?: string, version?: string) => unknown
   >(modelsSchema).optional(),
   tolerates: faultsSchema.optional(),
-  versionCommand: z.array(nameSchema).min(1).optional(),
   toleratedOutage: secondsSchema.optional(),
   recoveryTimeout: msSchema.optional(),
   needsOperator: z.boolean().optional(),
@@ -103,7 +102,7 @@ export const definitionSchema = fieldsSchema.superRefine((definition, context) =
 type Problem = readonly [path: string[], message: string];
 
 /** With roles, these fields of a node still apply to the whole system. */
-const SYSTEM_WIDE = ["setup", "recover", "failoverTime", "rejoinTime"];
+const SYSTEM_WIDE = ["setup", "recover", "failoverTime", "rejoinTime", "versionCommand"];
 const ROLE_NAME = /^[A-Za-z]([\w.-]*[A-Za-z0-9])?$/;
 
 function* problemsOf(definition: ParsedDefinition): Generator<Problem> {

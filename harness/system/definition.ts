@@ -45,6 +45,20 @@ export interface NodeDefinition<
    * when the `version` or `upgrade` setting selects one.
    */
   readonly condaPackage?: string;
+  /**
+   * Artifacts of Maven Central, as `group:artifact:version`. The first is the server, and the `version` setting replaces
+   * its version. The command gets their jars and runtime dependencies in CLASSPATH.
+   */
+  readonly mavenArtifacts?: readonly string[];
+  /**
+   * The main package of a Go module, such as `github.com/nats-io/nats-server/v2@2.10.1`. The command finds it in PATH,
+   * under the name that Go gives it, or as `program`.
+   */
+  readonly goModule?: string;
+  /** A command that prints the program's version before it starts. `claims` and `checkSettings` receive the version. */
+  readonly versionCommand?: readonly string[];
+  /** Requests the version from a ready node. The run reports the first version number in the result. */
+  readonly runningVersion?: (endpoint: ServerEndpoint<Name, Key>) => Awaitable<string | undefined>;
   /** A program or file whose presence shows that the packages are installed. Default: the first word of `command`. */
   readonly program?: string;
   /** The npm packages that the client and the probes import. A run checks that they are installed. */
@@ -223,8 +237,6 @@ export interface SystemDefinition<
         workload?: string,
         version?: string,
       ) => readonly ClaimedModel[] | ClaimDefinition);
-  /** A command that prints the installed version, which `claims` and `checkSettings` then receive. */
-  readonly versionCommand?: readonly string[];
   /** The faults under which those guarantees hold. Default: all faults. */
   readonly tolerates?: readonly AcceptedFaultName[];
   /** The longest fault under which they hold, in seconds. It limits the long outages of a hunt. Default: any. */

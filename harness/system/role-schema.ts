@@ -72,7 +72,26 @@ export const NODE_FIELDS = {
     .string()
     .regex(/^[\w.-]+(=[\w.]+)?$/, "expected a package such as valkey-server=9.1.0")
     .optional(),
+  mavenArtifacts: z
+    .array(z.string().regex(/^[\w.-]+(:[\w.-]+){1,2}$/, "expected group:artifact:version"))
+    .min(1)
+    .refine(
+      ([, ...others]) => others.every((it) => it.split(":").length === 3),
+      "expected a version for each artifact after the first, as in org.slf4j:slf4j-simple:2.0.13",
+    )
+    .optional(),
+  goModule: z
+    .string()
+    .regex(
+      /^\w[\w./~-]+(@v?\d[\w.+-]*)?$/,
+      "expected a main package such as github.com/nats-io/nats-server/v2@2.10.1",
+    )
+    .optional(),
   program: nameSchema.optional(),
+  versionCommand: namesSchema.min(1).optional(),
+  runningVersion: func<NonNullable<Role["runningVersion"]>>(
+    'async ({ url }) => "1.2.3"',
+  ).optional(),
   clientPackages: namesSchema.optional(),
   port: ofIndex(portSchema),
   ports: ofIndex(portsSchema),
@@ -119,8 +138,7 @@ export type ParsedRole = z.output<typeof roleSchema>;
  * @param needsPort whether a role without ports gets the default port.
  */
 export function roleFrom(options: ParsedRole, needsPort: boolean, defaultSettings: Settings): Role {
-  const { command, commandInImage, condaPackage, count, env, files, leads, readyTimeout, ...rest } =
-    options;
+  const { command, commandInImage, count, env, files, leads, readyTimeout, ...rest } = options;
   const { failoverTime: _, rejoinTime: __, once: ___, port, ports, ...same } = rest;
   const portsAt = (index: number): Role["ports"] => {
     const named = typeof ports === "function" ? ports(index) : ports;
@@ -128,7 +146,6 @@ export function roleFrom(options: ParsedRole, needsPort: boolean, defaultSetting
     if (!named && client === undefined) return needsPort ? { client: DEFAULT_PORT } : {};
     return checked("ports", `node ${index}`, portsSchema, named ?? { client });
   };
-  const [versionedPackage, defaultVersion] = condaPackage?.split("=") ?? [];
   const hasPort = Object.keys(portsAt(0)).length > 0;
   return {
     ...same,
@@ -143,8 +160,6 @@ export function roleFrom(options: ParsedRole, needsPort: boolean, defaultSetting
         ? resultOf("env", stringsSchema, env)
         : ({ name, port }) => ({ ...(hasPort && { PORT: String(port) }), NODE: name, ...env }),
     isImageWhole: options.image !== undefined && !commandInImage,
-    versionedPackage,
-    defaultVersion,
     ready: options.ready ?? (hasPort ? listens : () => true),
     readyTimeoutMs: readyTimeout && Math.ceil(1_000 * readyTimeout),
     isLeader: options.isLeader ?? leads,

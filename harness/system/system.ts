@@ -158,8 +158,6 @@ export interface System {
    * @param version the server's version. Default: unknown.
    */
   readonly claimOf: (settings: Settings, workload?: string, version?: string) => Claim;
-  /** A command that prints the version of the installed server, such as `["etcd", "--version"]`. */
-  readonly versionCommand?: readonly string[] | undefined;
   /** Why the definition may be wrong. `list` and each run show it. Default: the definition is not experimental. */
   readonly experimental?: string | undefined;
   /** The configurations that `hunt --every-configuration` compares. Default: none. */

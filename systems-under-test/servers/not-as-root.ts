@@ -9,10 +9,12 @@ export function notAsRoot(user: string): string {
   return `
 as=
 if [ "$(id -u)" = 0 ]; then
-  as="unshare --user --map-user=${user} --pid --fork --kill-child --mount-proc --propagation slave"
+  # Only Debian's package creates the user.
+  user=$(id -un ${user} 2>/dev/null || echo nobody)
+  as="unshare --user --map-user=$user --pid --fork --kill-child --mount-proc --propagation slave"
   if ! $as true 2>/dev/null; then
-    as="setpriv --reuid ${user} --regid $(id -g ${user}) --init-groups env HOME=/"
-    chown ${user} .
+    as="setpriv --reuid $user --regid $(id -g $user) --init-groups env HOME=/"
+    chown $user .
   fi
 fi
 `;

@@ -18,11 +18,12 @@ const VERSION = {
   read: (text: string) => text,
 } satisfies Omit<SettingType<string>, "summary">;
 
-/** Settings for servers that have a `condaPackage` or a public image. */
+/** Settings for servers of which several versions can be installed. */
 export const VERSION_SETTINGS = {
   version: {
     ...VERSION,
-    summary: "the server version: installed, a conda-forge version, or a tag of the public image",
+    summary:
+      "the server version: installed, a version that `doctor` has installed, or an image tag",
   },
   upgrade: { ...VERSION, summary: "the version that the `upgrade` fault installs" },
 };

@@ -1,7 +1,5 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { isProgramHere } from "../../harness/cluster/server/program-in-path.ts";
-import { condaFolderOf } from "../../harness/cluster/server/versions.ts";
 import { messageOf } from "../../harness/core/errors.ts";
 import { connectDaemon } from "../../harness/drivers/docker/daemon.ts";
 import { localBase } from "../../harness/drivers/docker/images/base-image.ts";
@@ -10,6 +8,7 @@ import {
   whyNoKubernetes,
 } from "../../harness/drivers/kubernetes/testing/programs.ts";
 import { whyNoDisks } from "../../harness/history/testing/small-disk.ts";
+import { cacheFolderOf, isProgramHere } from "../../harness/software/software.ts";
 
 /** A prerequisite of some tests, beyond Node.js and the npm packages. */
 interface TestKind {
@@ -89,7 +88,7 @@ export const TEST_KINDS: Readonly<Record<string, TestKind>> = {
     needs: "Valkey from conda-forge",
     programs: {},
     whyNot: () =>
-      existsSync(condaFolderOf("valkey-server", "9.1.0"))
+      existsSync(cacheFolderOf("valkey-server", "9.1.0"))
         ? null
         : "no Valkey: install it with `npx faultline doctor valkey-cluster --fix`",
     mayBeMissing: MAY_LACK_CONDA,

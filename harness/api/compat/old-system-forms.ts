@@ -44,7 +44,7 @@ function fromFullForm({ claimOf, nodes, settings, ...system }: Options): Options
     settings: Array.isArray(settings) && settings.length === 0 ? undefined : settings,
     claims: claimOf,
     commandInImage: Boolean(same.image && same.command && !isImageWhole),
-    condaPackage: versionedPackage,
+    condaPackage: versionedPackage ?? same.condaPackage,
     readyTimeout: typeof readyTimeoutMs === "number" ? readyTimeoutMs / 1_000 : readyTimeoutMs,
     ...system,
     ...same,

@@ -1,8 +1,9 @@
-import { delimiter, join, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { assert } from "../../core/assert.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import type { Message } from "../../node/message.ts";
-import { launchOf, roleOf } from "./roles.ts";
+import { environmentOf } from "../../software/software.ts";
+import { installationOf, launchOf, roleOf } from "./roles.ts";
 import {
   type PlacedEndpoint,
   type PlacedNode,
@@ -12,7 +13,6 @@ import {
   type ServerAddress,
 } from "./server.ts";
 import { READY_TIMEOUT_MS, ServerAdapter } from "./server-adapter.ts";
-import { folderOf } from "./versions.ts";
 
 /** Describes how to start a node's server process. */
 export interface ServerLaunch {
@@ -64,7 +64,7 @@ export class InProcessDefinition implements Definition {
       folder: role.origin
         ? node.dataFolder
         : (this.#server.folder ?? this.#folder ?? node.dataFolder),
-      env: { ...pathTo(folderOf(role, node.settings)), ...env },
+      env: { ...environmentOf(installationOf(role, node.settings)), ...env },
       files,
       logs: logFilesOf(role, node.dataFolder),
       readyTimeoutMs: role.readyTimeoutMs ?? READY_TIMEOUT_MS,
@@ -105,11 +105,6 @@ export function logFilesOf({ dataFolder, logs = [] }: Role, data: string): reado
       ? join(data, path.slice(dataFolder.length))
       : resolve(data, path),
   );
-}
-
-/** Puts the folder's `bin` directory first in PATH. */
-function pathTo(folder: string | null): Readonly<Record<string, string>> {
-  return folder === null ? {} : { PATH: `${folder}/bin${delimiter}${process.env.PATH}` };
 }
 
 /** The error reply for requests that arrive before `init`, from clients of the node's previous incarnation. */

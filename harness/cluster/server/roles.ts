@@ -1,6 +1,12 @@
 import { assert } from "../../core/assert.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
+import {
+  findInstallation,
+  type Installation,
+  isPackaged,
+  isProgramHere,
+} from "../../software/software.ts";
 import type {
   ByRole,
   PlacedEndpoint,
@@ -10,6 +16,7 @@ import type {
   ServerEndpoint,
   ServerNode,
 } from "./server.ts";
+import { addressOf } from "./server.ts";
 
 type Settings = ServerNode["settings"];
 type WithRoles = Pick<Server, "onceRoles" | "roles">;
@@ -74,6 +81,42 @@ export function settingsOf({ defaultSettings, origin }: WithSettings, given: Set
   return origin?.settings ?? { ...defaultSettings, ...given };
 }
 
+/** The value of the `version` and `upgrade` settings that selects the definition's default. */
+export const INSTALLED = "installed";
+
+/** The version that the settings ask of a role. Undefined for its default. */
+export function requestedVersionOf(role: WithSettings, given: Settings): string | undefined {
+  const { version } = settingsOf(role, given);
+  return version && version !== INSTALLED ? version : undefined;
+}
+
+/** The folder that a role runs from. Null if it has none, or if its version is not in the cache. */
+export function installationOf(role: Role, given: Settings): Installation | null {
+  return findInstallation(role, requestedVersionOf(role, given));
+}
+
+/** The program that a role needs and this machine lacks. Null if there is none, or if it is the user's own. */
+export function missingProgram(role: Role, installation: Installation | null): string | null {
+  const program = installation
+    ? installation.runtime?.program
+    : (role.program ?? (isPackaged(role) && firstWordOf(role)));
+  if (!program || !role.command || !(role.image ?? isPackaged(role))) return null;
+  return isProgramHere(program) ? null : program;
+}
+
+function firstWordOf(role: Role): string | undefined {
+  const node = addressOf("n1", "127.0.0.1", role.ports);
+  // The command can use the address of any role.
+  const roles = new Proxy({}, { get: () => [node] });
+  const placed = { ...node, nodes: [node], roles, dataFolder: "/data", bugs: [] };
+  return role.command?.({ ...placed, settings: settingsOf(role, {}) })[0];
+}
+
+/** The settings of a node after the `upgrade` fault. */
+export function upgraded({ upgrade = INSTALLED, ...others }: Settings): Settings {
+  return { ...others, version: upgrade };
+}
+
 /** The ports of a node that has its own network. */
 export function portsOf(server: Server, node: NodeId): Role["ports"] {
   const { ports, portsAt } = roleOf(server, node);
@@ -89,8 +132,10 @@ export function launchOf(
   readonly env: Readonly<Record<string, string>>;
   readonly files: Readonly<Record<string, string>>;
 } {
-  const { command, env, files } = roleOf(server, placed.name);
-  const node: ServerNode = { ...placed, ...viewOf(server, placed) };
+  const role = roleOf(server, placed.name);
+  const { command, env, files } = role;
+  const installFolder = installationOf(role, placed.settings)?.folder;
+  const node: ServerNode = { ...placed, ...viewOf(server, placed), installFolder };
   return { command: command?.(node) ?? null, env: env?.(node) ?? {}, files: files?.(node) ?? {} };
 }
 

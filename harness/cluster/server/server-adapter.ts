@@ -19,6 +19,7 @@ import { callClient, errorReply } from "./server-requests.ts";
 const PROBE_TIMEOUT_MS = 1_000;
 const PROBE_EVERY_MS = 50;
 export const READY_TIMEOUT_MS = 10_000;
+export const VERSION_REQUEST = "faultline.version";
 const NOT_SUPPORTED = 10;
 const CRASH = 13;
 
@@ -33,6 +34,7 @@ export type AdaptedServer = Pick<
   | "ready"
   | "readyTimeoutMs"
   | "roles"
+  | "runningVersion"
 >;
 
 /** Speaks the Maelstrom protocol on behalf of one incarnation of a server node. `init` runs the readiness probe. */
@@ -68,6 +70,11 @@ export class ServerAdapter {
         return this.#init();
       case "faultline.inspect":
         return this.#inspect();
+      case VERSION_REQUEST:
+        return {
+          type: `${VERSION_REQUEST}_ok`,
+          version: (await this.#server.runningVersion?.(this.#endpoint)) ?? null,
+        };
       case CLIENT_CLOSED:
         this.#clients.dismiss(src);
         return { type: `${CLIENT_CLOSED}_ok` };

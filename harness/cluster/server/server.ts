@@ -2,6 +2,7 @@ import type { MockRequest } from "../../core/history/mock-calls.ts";
 import type { MockFault } from "../../core/history/notes.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Json } from "../../core/values/json.ts";
+import type { Software } from "../../software/software.ts";
 
 /** Where one node of a server listens. */
 export interface ServerAddress {
@@ -26,6 +27,8 @@ export interface ServerNode<RoleName extends string = string, Setting extends st
   readonly roles: ByRole<RoleName, ServerAddress>;
   /** A folder whose contents survive a restart. */
   readonly dataFolder: string;
+  /** The folder of the version that `doctor` installed, with `bin` or `lib`. It has the same path in containers. */
+  readonly installFolder?: string | undefined;
   /** The settings from `--set key=value`, and the defaults of the others. */
   readonly settings: Readonly<Record<Setting, string>>;
   /** The names of the planted bugs that `--bug` enabled. */
@@ -195,7 +198,7 @@ export interface Server extends Role {
 }
 
 /** One kind of node: how to start it, how to detect that it is ready, and how clients talk to it. */
-export interface Role {
+export interface Role extends Software {
   /** The number of nodes of a named role. Default: 1. */
   readonly count?: ((settings: ServerNode["settings"]) => number) | undefined;
   /** The roles whose nodes must be ready before a node of this role starts. */
@@ -214,21 +217,8 @@ export interface Role {
   /** Set if `mockService` made this role. */
   readonly mock?: Mock | undefined;
   readonly defaultSettings?: ServerNode["settings"] | undefined;
-  /** The server's Debian packages. `faultline doctor --fix` installs them, and Docker images are built from them. */
-  readonly packages?: readonly string[] | undefined;
-  /**
-   * The conda-forge package that provides other versions of the server. The `version` setting then selects the version
-   * to run, and the `upgrade` setting the version for the upgrade fault. Default: only one version is available.
-   */
-  readonly versionedPackage?: string | undefined;
-  /** The version of `versionedPackage` that runs unless a setting selects another. Default: the installed program. */
-  readonly defaultVersion?: string | undefined;
-  /** A program or file whose presence shows that the packages are installed. Default: the first word of `command`. */
-  readonly program?: string | undefined;
   /** The npm packages that a bundled server's client needs. They are not installed with Faultline by default. */
   readonly clientPackages?: readonly string[] | undefined;
-  /** A Docker image to use with `--on docker` instead of building one from `packages`. */
-  readonly image?: string | undefined;
   /** The program and its arguments. If omitted, the server runs only `--on docker`, with the image's command. */
   readonly command?: ((node: ServerNode) => readonly string[]) | undefined;
   /** True if the image has its own command, so that `command` applies only to `--on local`. */
@@ -253,6 +243,10 @@ export interface Role {
   readonly readyTimeoutMs?: number | undefined;
   /** Whether the node is the leader, so that faults can target leaders. Default: the leader is unknown. */
   readonly isLeader?: ((endpoint: ServerEndpoint) => boolean | Promise<boolean>) | undefined;
+  /** Returns a text with the version that a ready node states. */
+  readonly runningVersion?:
+    | ((endpoint: ServerEndpoint) => Promise<string | undefined> | string | undefined)
+    | undefined;
   /** Admin operations. Default: none, and membership is fixed for the whole run. */
   readonly administration?: ServerAdministration | undefined;
   /** Default: no client connects to these nodes. */

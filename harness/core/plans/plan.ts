@@ -58,6 +58,8 @@ export const planSchema = z
     settings: z.record(z.string(), z.string()).readonly(),
     /** The version of the third-party server, on which its claims can depend. Absent if it is unknown. */
     serverVersion: z.string().exactOptional(),
+    /** The version of each role for which it is known. */
+    roleVersions: z.record(z.string(), z.string()).readonly().exactOptional(),
     /** What ran each third-party server in the simulator, by role. Plans of earlier releases have none, and use PGlite. */
     engines: z
       .record(z.string(), z.object({ name: z.string(), version: z.string() }).readonly())

@@ -25,14 +25,14 @@ import { inTrialRun } from "./trial-run.ts";
  * @throws HarnessError if there is no usable Docker daemon or the images cannot be built.
  */
 export async function openDockerDriver(
-  { nodes }: Pick<System, "nodes">,
+  { name, nodes }: Pick<System, "name" | "nodes">,
   settings: Plan["settings"],
   printStatus: (message: string) => void,
 ): Promise<Driver> {
   const { base, daemon, image } = await prepareDaemon(printStatus);
   const servers =
     nodes.kind === "server"
-      ? await inImages({ daemon, onProgress: printStatus }, base, nodes, settings)
+      ? await inImages({ base, daemon, onProgress: printStatus, system: name }, nodes, settings)
       : null;
   const [unmet, clock, strace] = await Promise.all([
     probeDocker(daemon, image),
@@ -43,8 +43,12 @@ export async function openDockerDriver(
     ? { clock, strace, dataFolder: whyNoDisk(servers.server) }
     : { server: SERVERS_ONLY };
   const capabilities = capabilitiesOf(DOCKER_FAULTS, { ...unmet, ...ofNodes });
+  const roles = servers && Object.entries(servers.server.roles ?? { [name]: servers.server });
   return {
     capabilities,
+    ...(roles && {
+      versions: () => Object.fromEntries(roles.map(([key, { version }]) => [key, version])),
+    }),
     stage({ plan }, folder) {
       const common = { ...clusterOptionsOf(plan, folder), capabilities, daemon, image };
       const cluster = createDockerCluster(

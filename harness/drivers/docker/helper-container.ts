@@ -52,7 +52,7 @@ export async function startAttached(
   });
   const container = await dockerRequest(`create container ${name}`, request);
   const remove = (): Promise<void> =>
-    dockerRequest(`remove ${name}`, container.remove({ force: true })).catch(() => {});
+    dockerRequest(`remove ${name}`, container.remove({ force: true, v: true })).catch(() => {});
   try {
     // Attach before starting, or the first output is lost.
     const streams = await dockerRequest(`attach to ${name}`, attachedStreams(container));

@@ -1,90 +1,141 @@
-import { rolesOf } from "../../cluster/server/roles.ts";
+import { installationOf, requestedVersionOf, upgraded } from "../../cluster/server/roles.ts";
 import type { Role, Server, ServerNode } from "../../cluster/server/server.ts";
-import { folderOf, inVersion, upgraded } from "../../cluster/server/versions.ts";
 import { UsageError } from "../../core/errors.ts";
-import type { Daemon } from "./daemon.ts";
+import { matchesVersion, versionIn } from "../../core/values/version-order.ts";
+import {
+  defaultVersionOf,
+  hasAnyVersion,
+  type Installation,
+  imageAt,
+  installCommand,
+  isPackaged,
+  pinnedPackages,
+  tagOf,
+  versionNotInstalled,
+} from "../../software/software.ts";
+import { assertStates } from "../server-version.ts";
 import { type ImageOptions, imageId } from "./images/build-image.ts";
-import { ensureImageWithFolder, ensureServerImage } from "./images/server-image.ts";
+import { ensureImageWithFolder, ensureServerImage, versionInImage } from "./images/server-image.ts";
 import type { RoleInImage, ServerInImage, ServersInImages } from "./options.ts";
 
 type Settings = ServerNode["settings"];
+type RoleImage = Pick<RoleInImage, "image" | "isImageWhole" | "source" | "version">;
+
+export interface ServerImageOptions extends ImageOptions {
+  /** The image on which packages are installed. */
+  readonly base: string;
+  /** The system's name, for messages. */
+  readonly system: string;
+}
 
 /**
  * Resolves each role's image for the server's version and, if `upgrade` is set, for the version that the `upgrade` fault
  * installs. Builds the images where possible.
- * @param base The base image on which packages are installed.
  * @throws UsageError if an image or version is unavailable, or HarnessError if a build fails.
  */
 export async function inImages(
-  building: ImageOptions,
-  base: string,
+  options: ServerImageOptions,
   server: Server,
   settings: Settings,
 ): Promise<ServersInImages> {
-  const next = settings.upgrade === undefined ? null : upgraded(settings);
-  // Report a missing version before building anything.
-  for (const role of rolesOf(server).filter(({ image }) => image === undefined))
-    for (const wanted of next ? [settings, next] : [settings]) folderOf(role, wanted);
-  const first = { server: await withImages(building, base, server, settings) };
-  if (next === null) return first;
+  const first = { server: await withImages(options, server, settings) };
+  if (settings.upgrade === undefined) return first;
+  const next = upgraded(settings);
   return {
     ...first,
-    upgraded: { server: await withImages(building, base, server, next), settings: next },
+    upgraded: { server: await withImages(options, server, next), settings: next },
   };
 }
 
-async function withImages(
-  building: ImageOptions,
-  base: string,
-  server: Server,
-  settings: Settings,
-): Promise<ServerInImage> {
-  const inImage = async (role: Role): Promise<RoleInImage> => ({
-    ...role,
-    image: await imageOf(building, base, role, settings),
-    source: role.image
-      ? "image"
-      : (role.packages ?? role.versionedPackage)
-        ? "packages"
-        : "project",
-  });
-  const roles: Record<string, RoleInImage> = {};
-  // One at a time, because roles often share an image.
-  for (const [name, role] of Object.entries(server.roles ?? {})) roles[name] = await inImage(role);
-  const { image, source } = await inImage(server);
-  return { ...server, image, source, roles: server.roles && roles };
-}
-
-async function imageOf(
-  building: ImageOptions,
-  base: string,
-  role: Role,
-  settings: Settings,
+/** The image of a role's Debian packages, with an installed version on top. It is built if it is missing. */
+export async function ensurePackagedImage(
+  options: Omit<ServerImageOptions, "system">,
+  packages: readonly string[] = [],
+  installation: Installation | null = null,
 ): Promise<string> {
-  const { image, packages, versionedPackage } = inVersion(role, settings);
-  if (image !== undefined) {
-    await assertImage(building.daemon, image);
-    return image;
-  }
-  const folder = folderOf(role, settings);
-  if (versionedPackage !== undefined && packages === undefined && folder === null)
-    throw new UsageError(`No version of the conda-forge package ${versionedPackage} is selected`, {
-      hint: `Pass --set version=VERSION, or write condaPackage: "${versionedPackage}=VERSION".`,
-    });
-  if (folder !== null && process.platform !== "linux")
+  if (installation && !installation.runtime && process.platform !== "linux")
     throw new UsageError(
-      `${folder} holds programs for ${process.platform}, which cannot run in a Linux container`,
+      `${installation.folder} holds programs for ${process.platform}, which cannot run in a Linux container`,
       {
         hint: "Use --on local, or give the role an `image`.",
       },
     );
-  const installed = packages ? await ensureServerImage(building, base, packages) : base;
-  return folder === null ? installed : ensureImageWithFolder(building, installed, folder);
+  const all = installation?.runtime ? [...packages, installation.runtime.debianPackage] : packages;
+  const image = all.length > 0 ? await ensureServerImage(options, options.base, all) : options.base;
+  return installation
+    ? ensureImageWithFolder(options, image, installation.folder, installation.env)
+    : image;
 }
 
-async function assertImage({ docker }: Daemon, image: string): Promise<void> {
-  if ((await imageId(docker, image)) !== null) return;
-  throw new UsageError(`Docker has no image '${image}'.`, {
-    hint: `Run \`docker build -t ${image} .\` or \`docker pull ${image}\`.`,
-  });
+async function withImages(
+  options: ServerImageOptions,
+  server: Server,
+  settings: Settings,
+): Promise<ServerInImage> {
+  const roles: Record<string, RoleInImage> = {};
+  // One at a time, because roles often share an image.
+  for (const [name, role] of Object.entries(server.roles ?? {}))
+    roles[name] = { ...role, ...(await imageOf(options, role, settings)) };
+  return { ...server, ...(await imageOf(options, server, settings)), roles: server.roles && roles };
+}
+
+/** Prefers the role's own image, then a version in the cache, and then Debian's packages. */
+async function imageOf(
+  options: ServerImageOptions,
+  role: Role,
+  settings: Settings,
+): Promise<RoleImage> {
+  const name = role.origin?.system ?? options.system;
+  const requested = requestedVersionOf(role, settings);
+  const installation = installationOf(role, settings);
+  const verified = async (image: string, expected: string | undefined) => {
+    const stated = await versionInImage(options, image, role.versionCommand);
+    assertStates(`The image ${image}`, stated, requested);
+    return { image, version: stated ?? versionIn(expected) };
+  };
+  const own = role.image && imageAt(role.image, requested);
+  if (own && (await imageId(options.daemon.docker, own)) !== null)
+    return { ...(await verified(own, tagOf(own))), source: "image" };
+  if (installation && role.command) {
+    const image = await ensurePackagedImage(options, role.packages, installation);
+    return {
+      ...(await verified(image, installation.version)),
+      source: "packages",
+      isImageWhole: false,
+    };
+  }
+  if (own) {
+    const install = ` Without a registry, run \`${installCommand(name, requested)}\`, and select that version.`;
+    throw new UsageError(`Docker has no image '${own}'.`, {
+      hint: `Run \`docker build -t ${own} .\` or \`docker pull ${own}\`.${hasAnyVersion(role) ? install : ""}`,
+    });
+  }
+  if (!isPackaged(role)) return { image: options.base, source: "project" };
+  return {
+    ...(await fromDebian(options, name, role, requested ?? defaultVersionOf(role))),
+    source: "packages",
+  };
+}
+
+async function fromDebian(
+  options: ServerImageOptions,
+  name: string,
+  role: Role,
+  selected: string | undefined,
+): Promise<Omit<RoleImage, "source">> {
+  const { packages, versionCommand } = role;
+  if (packages === undefined) throw versionNotInstalled(name, role, selected);
+  const image = await ensurePackagedImage(options, packages);
+  const version = await versionInImage(options, image, versionCommand);
+  if (selected === undefined || matchesVersion(version, selected)) return { image, version };
+  const missing = versionNotInstalled(name, role, selected, version);
+  if (hasAnyVersion(role)) throw missing;
+  // Debian can also have the version before a security update.
+  const pinned = await ensurePackagedImage(options, pinnedPackages(packages, selected)).catch(() =>
+    Promise.reject(missing),
+  );
+  return {
+    image: pinned,
+    version: (await versionInImage(options, pinned, versionCommand)) ?? versionIn(selected),
+  };
 }

@@ -17,12 +17,14 @@ export interface RoleInImage extends Role {
   readonly image: string;
   /** Where the role's program comes from. `project`: the user's folder, which is mounted in the base image. */
   readonly source: "image" | "packages" | "project";
+  /** The version of the program in the image, if it is known. */
+  readonly version?: string | undefined;
 }
 
 /** A server whose roles all have an image. */
 export interface ServerInImage
   extends Omit<Server, "image" | "roles">,
-    Pick<RoleInImage, "image" | "source"> {
+    Pick<RoleInImage, "image" | "source" | "version"> {
   readonly roles?: Readonly<Record<string, RoleInImage>> | undefined;
 }
 

@@ -40,7 +40,8 @@ export function serverContainer(
   });
   const usesProject =
     role.source === "project" ||
-    (role.source === "packages" && namesScript(command ?? [], projectFolder));
+    (role.source === "packages" &&
+      namesProjectFile([...(command ?? []), ...Object.values(env)], projectFolder));
   return {
     image: role.image,
     program: null,
@@ -84,10 +85,14 @@ function projectMounts(project: string): readonly Dockerode.MountSettings[] {
   );
 }
 
-/** Whether the command runs a file of the project, as in `python3 app.py`. */
-function namesScript(command: readonly string[], folder: string): boolean {
-  return command.some((word) => {
-    const file = path.resolve(folder, word);
-    return /[./]/.test(word) && file.startsWith(folder + path.sep) && existsSync(file);
+/** Whether a word has a path in the project, as in `app.py`, `--config=app.conf` or the class path `lib/*:classes`. */
+function namesProjectFile(words: readonly string[], folder: string): boolean {
+  return words.some((word, at) => {
+    const isClassPath = /^-(cp|classpath|-class-path)$/.test(words[at - 1] ?? "");
+    return [word, ...word.split(/[\s:=,;"']+/)].some((part) => {
+      const file = path.resolve(folder, part.replace(/[^/]*\*.*$/, ""));
+      const isInside = `${file}${path.sep}`.startsWith(folder + path.sep);
+      return (isClassPath || /[./]/.test(part)) && isInside && existsSync(file);
+    });
   });
 }

@@ -1,9 +1,9 @@
 import { z } from "zod";
-import { roleOf, rolesOf } from "../../cluster/server/roles.ts";
+import { requestedVersionOf, roleOf, rolesOf } from "../../cluster/server/roles.ts";
 import type { Role, Server, ServerNode } from "../../cluster/server/server.ts";
-import { inVersion } from "../../cluster/server/versions.ts";
 import { HarnessError, messageOf, UsageError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
+import { imageAt, isPackaged } from "../../software/software.ts";
 import { connectDaemon } from "../docker/daemon.ts";
 import { ensureImages } from "../docker/images/images.ts";
 import { inImages } from "../docker/in-images.ts";
@@ -68,13 +68,14 @@ export class RunImages {
 
   /** A role's own image is used as it is. Others are built from packages. @throws UsageError if a role has neither. */
   async ofServer(
+    system: string,
     server: Server,
     { upgrade: _, ...settings }: ServerNode["settings"],
   ): Promise<(node: NodeId) => Image> {
     const images = new Map<Role, Image>();
     for (const role of rolesOf(server)) {
-      const { image } = inVersion(role, settings);
-      images.set(role, image ? pulled(image) : await this.#fromPackages(role, settings));
+      const image = role.image && imageAt(role.image, requestedVersionOf(role, settings));
+      images.set(role, image ? pulled(image) : await this.#fromPackages(system, role, settings));
     }
     return (node) => images.get(roleOf(server, node)) as Image;
   }
@@ -107,13 +108,21 @@ export class RunImages {
       }
   }
 
-  async #fromPackages(role: Role, settings: ServerNode["settings"]): Promise<Image> {
-    if ((role.packages ?? role.versionedPackage) === undefined)
+  async #fromPackages(
+    system: string,
+    role: Role,
+    settings: ServerNode["settings"],
+  ): Promise<Image> {
+    if (!isPackaged(role))
       throw new UsageError("--on kubernetes needs an image or packages for every role", {
         hint: "A pod cannot mount your project's folder. Build an image, push it, and name it in `image`.",
       });
     const { base, building } = await this.#build();
-    const { server } = await inImages(building, base, { ...role, kind: "server" }, settings);
+    const { server } = await inImages(
+      { ...building, base, system },
+      { ...role, kind: "server" },
+      settings,
+    );
     return this.#inCluster(server.image);
   }
 

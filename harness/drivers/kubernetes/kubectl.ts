@@ -1,7 +1,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
-import { isProgramHere } from "../../cluster/server/program-in-path.ts";
 import { HarnessError, UsageError } from "../../core/errors.ts";
 import { unknownName } from "../../core/unknown-name.ts";
+import { isProgramHere } from "../../software/software.ts";
 
 /** One context of the user's kubeconfig. Every request goes through `kubectl`, which handles the credentials. */
 export interface Kubectl {

@@ -49,7 +49,7 @@ export interface KubernetesOptions {
  * @throws UsageError if the context or a permission is missing; HarnessError if the cluster is unreachable.
  */
 export async function openKubernetesDriver(
-  { nodes }: Pick<System, "nodes">,
+  { name, nodes }: Pick<System, "name" | "nodes">,
   { context, registry, printStatus, settings }: KubernetesOptions,
 ): Promise<KubernetesDriver> {
   const kubectl = await connectKubectl(context);
@@ -59,7 +59,7 @@ export async function openKubernetesDriver(
   assert(nodes.kind === "program" || nodes.kind === "server", "assertStartable checks the kind");
   const runs: Runs =
     nodes.kind === "server"
-      ? { server: nodes, imageOf: await images.ofServer(nodes, settings) }
+      ? { server: nodes, imageOf: await images.ofServer(name, nodes, settings) }
       : { entry: nodes.entry };
   const image = await images.faultline();
   const { architecture } = images;

@@ -3,18 +3,26 @@ import { basename, resolve } from "node:path";
 import type { UnmetNeeds } from "../../cluster/fault-table.ts";
 import { logFilesOf } from "../../cluster/server/definition.ts";
 import { freePorts } from "../../cluster/server/free-ports.ts";
-import { missingProgram } from "../../cluster/server/missing-program.ts";
-import { portsOf, roleOf, rolesOf, startInOrder } from "../../cluster/server/roles.ts";
+import {
+  installationOf,
+  missingProgram,
+  portsOf,
+  roleOf,
+  rolesOf,
+  startInOrder,
+  upgraded,
+} from "../../cluster/server/roles.ts";
 import { addressOf, initTimeoutMsOf, type Role, type Server } from "../../cluster/server/server.ts";
-import { assertVersions, folderOf } from "../../cluster/server/versions.ts";
 import { messageOf, UsageError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
-import { isBuiltIn, isOnlyHere } from "../../system/registry.ts";
+import { installCommand, isPackaged, versionNotInstalled } from "../../software/software.ts";
+import { isOnlyHere } from "../../system/registry.ts";
 import type { System } from "../../system/system.ts";
 import { addressAt } from "../network/namespaces.ts";
 import type { TrafficNeed } from "../network/traffic-faults.ts";
+import { assertLocalVersion } from "../server-version.ts";
 import type { LocalClusterOptions } from "./options.ts";
 import { probeNetworks } from "./probe-networks.ts";
 import { SERVER_VARIABLE, type ServerNodeSpec } from "./server/server-node-spec.ts";
@@ -42,8 +50,8 @@ export async function localServer(
   nodeCount: number,
 ): Promise<LocalServer> {
   for (const role of rolesOf(server)) {
-    assertVersions(role, settings);
     assertInstalled(system, role, settings);
+    if (settings.upgrade !== undefined) assertInstalled(system, role, upgraded(settings));
   }
   const network = server.sharesNetwork ? { filter: WHY_SHARED } : await probeNetworks();
   const mostPorts = Math.max(...rolesOf(server).map((role) => Object.keys(role.ports).length));
@@ -58,14 +66,18 @@ export async function localServer(
 }
 
 function assertInstalled(system: System, role: Role, settings: Plan["settings"]): void {
-  const missing = folderOf(role, settings) === null ? missingProgram(role) : null;
+  assertLocalVersion(system.name, role, settings);
+  const installation = installationOf(role, settings);
+  const missing = missingProgram(role, installation);
   if (missing === null) return;
   const name = role.origin?.system ?? system.name;
-  const command = isBuiltIn(name)
-    ? `faultline doctor --fix ${name}`
-    : `apt-get install ${role.packages?.join(" ")}`;
+  if (isPackaged(role) && !installation && !role.packages)
+    throw versionNotInstalled(name, role, undefined);
+  const command = installation
+    ? installCommand(name, installation.version)
+    : `faultline doctor --fix ${name}`;
   throw new UsageError(`${name} is not installed: program '${missing}' not found`, {
-    hint: `Install it with \`${command}\`, or run with --on docker.`,
+    hint: `Install it${isPackaged(role) ? ` with \`${command}\`` : ""}, or run with --on docker.`,
   });
 }
 
@@ -143,7 +155,6 @@ export function tidyUpNodes(
         printStatus(`Could not collect a log file of ${node}: ${messageOf(thrown)}`);
       }
     const isBundled = role.origin !== undefined || server.folder === undefined;
-    if (isBundled && (role.packages ?? role.versionedPackage))
-      rmSync(data, { recursive: true, force: true });
+    if (isBundled && isPackaged(role)) rmSync(data, { recursive: true, force: true });
   }
 }

@@ -1,6 +1,6 @@
 import type { UnmetNeeds } from "../../cluster/fault-table.ts";
-import { isProgramHere } from "../../cluster/server/program-in-path.ts";
 import { messageOf } from "../../core/errors.ts";
+import { isProgramHere } from "../../software/software.ts";
 import { openNamespaces } from "../network/namespaces.ts";
 import { type TrafficNeed, unmetTrafficNeeds } from "../network/traffic-faults.ts";
 

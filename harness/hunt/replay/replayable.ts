@@ -1,5 +1,6 @@
 import type { Capabilities } from "../../cluster/cluster.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { expectedVersions, planVersionsOf, withVersions } from "../../drivers/server-version.ts";
 import { plannedEngines } from "../../simulator/engines.ts";
 import type { System } from "../../system/system.ts";
 import type { Recording } from "./recording.ts";
@@ -26,10 +27,13 @@ export function replayable(
   const { engines = {}, ...others } = recorded;
   const isExact = driver === "sim" && recorded.driver === "sim";
   const hasServers = driver === "sim" && system !== undefined;
-  const plan: Plan = {
-    ...others,
-    ...(hasServers && plannedEngines(system, recorded.settings, isExact ? engines : null)),
-  };
+  const now = hasServers ? plannedEngines(system, recorded.settings, isExact ? engines : null) : {};
+  // On a real driver, the run stores its versions when the nodes are ready.
+  const versions =
+    system && now.engines && expectedVersions(system, recorded.settings, driver, now.engines);
+  const plan = versions
+    ? withVersions({ ...others, ...now }, planVersionsOf(system, versions))
+    : others;
   // The faults that the recorded run skipped say nothing about its replay.
   if (isExact)
     return { plan: { ...plan, leftOutFaults: [] }, remarks: versionChanges(recorded, plan) };

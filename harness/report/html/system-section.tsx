@@ -14,6 +14,12 @@ export function SystemSection({ data: { plan, system } }: { readonly data: RunDa
   const facts: readonly (readonly [string, string])[] = [
     ["Version", plan.serverVersion ?? ""],
     [
+      "Versions of roles",
+      Object.entries(plan.roleVersions ?? {})
+        .map((entry) => entry.join(" "))
+        .join(", "),
+    ],
+    [
       "Settings",
       Object.entries(settings)
         .map((pair) => pair.join("="))

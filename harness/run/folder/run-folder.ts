@@ -57,7 +57,7 @@ export function createRunFolder(results: string, plan: Plan): NewRunFolder {
   makeFolder(join(path, "nodes"));
   pointLatestAt(resolve(results), path);
   const folder = openRunFolder(path);
-  writeWhole(folder.file("plan.json"), `${JSON.stringify(plan, null, 2)}\n`);
+  writePlan(folder, plan);
   const discard = (): void => {
     const history = folder.file("history.jsonl");
     if (existsSync(history) && statSync(history).size > 0) return;
@@ -76,6 +76,10 @@ export function openRunFolder(path: string): RunFolder {
 
 export function isRunFolder(path: string): boolean {
   return existsSync(join(path, "history.jsonl")) && statSync(path).isDirectory();
+}
+
+export function writePlan(folder: RunFolder, plan: Plan): void {
+  writeWhole(folder.file("plan.json"), `${JSON.stringify(plan, null, 2)}\n`);
 }
 
 /** @throws UsageError if the plan is missing or invalid. */

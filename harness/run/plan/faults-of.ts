@@ -1,5 +1,5 @@
 import type { Capabilities } from "../../cluster/cluster.ts";
-import { INSTALLED } from "../../cluster/server/versions.ts";
+import { INSTALLED } from "../../cluster/server/roles.ts";
 import { UsageError } from "../../core/errors.ts";
 import {
   ADMINISTRATIVE_FAULTS,

@@ -15,7 +15,12 @@ import type { Plan, TransactionShape } from "../../core/plans/plan.ts";
 import { faultableNodes } from "../../core/plans/plan.ts";
 import { durationMs } from "../../core/plans/thresholds.ts";
 import { unknownName } from "../../core/unknown-name.ts";
-import { serverVersionOf } from "../../drivers/server-version.ts";
+import {
+  assertVersionApplies,
+  expectedVersions,
+  planVersionsOf,
+  serverVersionOf,
+} from "../../drivers/server-version.ts";
 import { packageVersion } from "../../node/compiled-entry.ts";
 import { faultlineCommand } from "../../options/command-line.ts";
 import { plannedEngines } from "../../simulator/engines.ts";
@@ -53,8 +58,10 @@ export function planOf(
   ownWorkload: Workload | null = null,
 ): Plan {
   const { settings } = flags;
-  const serverVersion = serverVersionOf(system, settings, flags.on);
-  system.checkSettings(settings, serverVersion);
+  system.checkSettings(settings, serverVersionOf(system, settings, flags.on));
+  const { engines } = flags.on === "sim" ? plannedEngines(system, settings) : {};
+  assertVersionApplies(system, settings, flags.on, engines);
+  const versions = planVersionsOf(system, expectedVersions(system, settings, flags.on, engines));
   const { nodes, roles } = layoutOf(flags, system, settings);
   const faults = faultsOf(flags, system, {
     capabilities,
@@ -73,8 +80,8 @@ export function planOf(
     ...(system.config === undefined ? {} : { service: { config: system.config } }),
     bugs: checkedBugs(flags.bugs, system),
     settings,
-    ...(serverVersion === undefined ? {} : { serverVersion }),
-    ...(flags.on === "sim" && plannedEngines(system, settings)),
+    ...versions,
+    ...(engines && { engines }),
     workload,
     ...(system.ownWorkloads?.some(({ name }) => name === workload) && { hasOwnWorkload: true }),
     keyCount: flags.keyCount,
@@ -86,7 +93,7 @@ export function planOf(
     ...logPatternsOf(flags, system),
     ...(knownFailures.length > 0 && { knownFailures }),
     ...(flags.topology === undefined ? {} : { topology: flags.topology }),
-    ...modelsToStore(flags, system, settings, workload, serverVersion),
+    ...modelsToStore(flags, system, settings, workload, versions.serverVersion),
     rate: flags.rate,
     concurrency: concurrencyOf(flags, traitsOf(system).clientNodes(nodes).length),
     callTimeoutMs: callTimeoutMsOf(flags, system, workload),

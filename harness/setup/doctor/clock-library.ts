@@ -1,6 +1,6 @@
-import { isProgramHere } from "../../cluster/server/program-in-path.ts";
 import { whyNoLockstep } from "../../simulator/servers/lockstep/native-libraries.ts";
 import { SERVER_ENGINES } from "../../simulator/servers/registry.ts";
+import { isProgramHere } from "../../software/software.ts";
 import type { System } from "../../system/system.ts";
 import type { Finding } from "./finding.ts";
 

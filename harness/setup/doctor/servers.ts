@@ -1,48 +1,100 @@
-import { missingProgram } from "../../cluster/server/missing-program.ts";
-import type { Server } from "../../cluster/server/server.ts";
-import { traitsOf } from "../../system/node-traits.ts";
+import { missingProgram, requestedVersionOf, rolesOf } from "../../cluster/server/roles.ts";
+import type { Role } from "../../cluster/server/server.ts";
+import { UsageError } from "../../core/errors.ts";
+import {
+  defaultVersionOf,
+  findInstallation,
+  hasVersion,
+  installCommand,
+  isPackaged,
+  lacksConda,
+} from "../../software/software.ts";
 import type { System } from "../../system/system.ts";
 import type { Finding } from "./finding.ts";
 
-/** A third-party server that Faultline can run from Debian packages. */
-export interface PackagedServer {
+/** One version of a third-party server that a system needs. */
+export interface WantedServer {
+  /** The name that `doctor` accepts. */
   readonly name: string;
-  readonly server: Server;
-  readonly packages: readonly string[];
+  readonly role: Role;
+  /** Undefined for the program in PATH, which Debian's packages provide. */
+  readonly version: string | undefined;
 }
 
-export function packagedServers(systems: readonly System[]): readonly PackagedServer[] {
-  return systems.flatMap((system) => {
-    const { name } = system;
-    const { server } = traitsOf(system);
-    return server?.packages ? { name, server, packages: server.packages } : [];
+/** The servers of the systems and of their roles, in their default versions. */
+export function defaultServers(systems: readonly System[]): readonly WantedServer[] {
+  return systems.flatMap(serversOf).filter(({ role }) => isPackaged(role));
+}
+
+/** @throws UsageError unless `systems` is one system with one server. */
+export function serversInVersions(
+  systems: readonly System[],
+  versions: readonly string[],
+): readonly WantedServer[] {
+  const hint = "For example: faultline doctor etcd --fix --server-version 3.5.0";
+  const all = systems.flatMap(serversOf).filter(({ role }) => role.image ?? isPackaged(role));
+  // The `version` setting does not reach a role that has its own settings.
+  const servers = all.filter(({ role }) => !role.origin);
+  return versions.flatMap((version) => {
+    if (systems.length !== 1 || servers.length === 0)
+      throw new UsageError(
+        `--server-version ${version} needs the name of one server whose definition names a package or an image`,
+        { hint },
+      );
+    const pattern = servers.some(({ role }) => isPackaged(role)) ? /^v?\d[\w.+-]*$/ : /^\w[\w.-]*$/;
+    if (!pattern.test(version))
+      throw new UsageError(`--server-version ${version}: expected a version number`, { hint });
+    return servers.map((it) => ({ ...it, version }));
   });
 }
 
 /** Reports which of the servers are installed. */
-export function examineServers(servers: readonly PackagedServer[]): Finding {
+export function examineServers(servers: readonly WantedServer[]): Finding {
   const missing = servers.filter(isMissing);
   const here = servers.filter((it) => !missing.includes(it));
   if (missing.length === 0)
-    return { name: "servers", state: "ok", message: `installed: ${namesOf(here)}` };
-  const others = here.length === 0 ? "" : `; installed: ${namesOf(here)}`;
+    return { name: "servers", state: "ok", message: `installed: ${titlesOf(here)}` };
+  const others = here.length === 0 ? "" : `; installed: ${titlesOf(here)}`;
+  const commands = missing.map(({ name, role, version }) =>
+    version === undefined && role.packages
+      ? `\`faultline doctor ${name} --fix\``
+      : `\`${installCommand(name, version)}\``,
+  );
+  const first = missing.some(({ role, version }) => version && lacksConda(role))
+    ? "Install micromamba or conda, and run"
+    : "Run";
   return {
     name: "servers",
     state: "limited",
-    message: `not installed: ${namesOf(missing)}; --on local and the simulator need them${others}`,
-    fix: `On Debian-based systems, \`faultline doctor --fix\` installs ${missingPackages(servers).join(", ")}.`,
+    message: `not installed: ${titlesOf(missing)}${others}`,
+    fix: `${first} ${commands[0]}${new Set(commands).size > 1 ? ", and likewise for the others" : ""}.`,
   };
 }
 
-/** The packages of the servers that are not installed. */
-export function missingPackages(servers: readonly PackagedServer[]): readonly string[] {
-  return [...new Set(servers.filter(isMissing).flatMap(({ packages }) => packages))];
+/** The Debian packages of the servers that run from PATH, and are not installed. */
+export function missingPackages(servers: readonly WantedServer[]): readonly string[] {
+  const missing = servers.filter((it) => it.version === undefined && isMissing(it));
+  return [...new Set(missing.flatMap(({ role }) => role.packages ?? []))];
 }
 
-function isMissing({ server }: PackagedServer): boolean {
-  return missingProgram(server) !== null;
+function serversOf({ name, nodes }: System): readonly WantedServer[] {
+  if (nodes.kind !== "server") return [];
+  return rolesOf(nodes).map((role) => ({
+    name: role.origin?.system ?? name,
+    role,
+    version: requestedVersionOf(role, {}) ?? defaultVersionOf(role),
+  }));
 }
 
-function namesOf(servers: readonly PackagedServer[]): string {
-  return servers.length === 0 ? "none" : servers.map(({ name }) => name).join(", ");
+function isMissing({ role, version }: WantedServer): boolean {
+  const installation = findInstallation(role, version);
+  if (installation === null && version !== undefined) return !hasVersion(role, version);
+  return missingProgram(role, installation) !== null;
+}
+
+function titlesOf(servers: readonly WantedServer[]): string {
+  const titles = servers.map(({ name, role, version }) =>
+    version === undefined ? name : `${name} ${findInstallation(role, version)?.version ?? version}`,
+  );
+  return [...new Set(titles)].join(", ") || "none";
 }

@@ -23,12 +23,12 @@ const FAILED_PRECONDITION = 9;
 const UNHEALTHY = "etcdserver: unhealthy cluster";
 
 function refusal(text: string): Error {
-  const { code, error = text } = parsed(text);
-  const isCertain = code === FAILED_PRECONDITION || error === UNHEALTHY;
-  return isCertain ? new DefiniteFailure(error) : new Error(error);
+  const { code, message = text } = parsed(text);
+  const isCertain = code === FAILED_PRECONDITION || message === UNHEALTHY;
+  return isCertain ? new DefiniteFailure(message) : new Error(message);
 }
 
-function parsed(text: string): { readonly code?: number; readonly error?: string } {
+function parsed(text: string): { readonly code?: number; readonly message?: string } {
   try {
     return JSON.parse(text);
   } catch {

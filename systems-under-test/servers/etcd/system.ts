@@ -19,13 +19,14 @@ const SETTINGS = defineServerSettings("etcd", {
   ...VERSION_SETTINGS,
 });
 
-/** Uses Debian's packages, and runs `etcd` without arguments. */
+/** Debian's version is the default. The Go module starts at 3.5, and conda-forge has older versions. */
 export const etcd: DefinedSystem = defineSystem({
   name: "etcd",
   summary: "etcd: a Raft-based key-value store",
   count: 3,
   packages: ["etcd-server", "etcd-client"],
   program: "etcd",
+  goModule: "go.etcd.io/etcd/server/v3",
   condaPackage: "etcd",
   command: ({ dataFolder }) => ["sh", `${dataFolder}/start`],
   files: () => ({ start: START_SCRIPT }),
@@ -51,6 +52,7 @@ export const etcd: DefinedSystem = defineSystem({
   administration: ETCD_ADMINISTRATION,
   client: EtcdClient,
   versionCommand: ["etcd", "--version"],
+  runningVersion: async ({ url }) => (await fetch(`${url}/version`)).text(),
   settings: SETTINGS.list,
   checkSettings: SETTINGS.read,
   workloads: [

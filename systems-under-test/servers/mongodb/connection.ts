@@ -39,9 +39,10 @@ export interface Role {
 }
 
 export async function roleOf(client: MongoClient): Promise<Role> {
-  const hello = await client.db("admin").command({ hello: 1 });
-  const { isWritablePrimary = false, primary = null, secondary = false } = hello;
-  return { isWritablePrimary, primary, secondary };
+  // `hello` replaces this command, but early releases of 4.2 lack it.
+  const reply = await client.db("admin").command({ isMaster: 1 });
+  const { ismaster = false, primary = null, secondary = false } = reply;
+  return { isWritablePrimary: ismaster, primary, secondary };
 }
 
 /**

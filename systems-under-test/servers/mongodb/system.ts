@@ -35,6 +35,8 @@ export const mongodb: DefinedSystem = defineSystem({
   isLeader: async (node) => (await withClient(node, roleOf)).isWritablePrimary,
   client: MongodbClient,
   versionCommand: ["mongod", "--version"],
+  runningVersion: (node) =>
+    withClient(node, async (client) => (await client.db().admin().buildInfo()).version),
   settings: SETTINGS.list,
   checkSettings: SETTINGS.read,
   workloads: ["register", "set", "queue", "sessions"],

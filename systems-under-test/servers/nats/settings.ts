@@ -1,5 +1,5 @@
 import { choice, countOrAll } from "../../../harness/system/settings.ts";
-import { defineServerSettings } from "../server-settings.ts";
+import { defineServerSettings, VERSION_SETTINGS } from "../server-settings.ts";
 
 export const SETTINGS = defineServerSettings("nats", {
   reads: choice(
@@ -8,4 +8,5 @@ export const SETTINGS = defineServerSettings("nats", {
     "leader: the bucket's leader serves reads; direct: any replica serves them",
   ),
   replicas: countOrAll("number of nodes that store the bucket"),
+  ...VERSION_SETTINGS,
 });

@@ -10,12 +10,13 @@ import { SETTINGS } from "./settings.ts";
 
 const WORKLOADS = ["set", "register", "queue", "sessions", "messages"];
 
-/** Uses Debian's package. A JetStream key-value bucket is a stream that a Raft group replicates. */
+/** Debian's version is the default. A JetStream key-value bucket is a stream that a Raft group replicates. */
 export const nats: DefinedSystem = defineSystem({
   name: "nats",
   summary: "NATS JetStream: a replicated key-value bucket and message streams",
   count: 3,
   packages: ["nats-server"],
+  goModule: "github.com/nats-io/nats-server/v2",
   clientPackages: ["nats"],
   command: ({ dataFolder }) => ["nats-server", "--config", `${dataFolder}/nats.conf`],
   files: ({ dataFolder, host, name, nodes, ports }) => {
@@ -40,6 +41,7 @@ export const nats: DefinedSystem = defineSystem({
   failoverTime: 10,
   runDefaults: { timeLimit: 40 },
   versionCommand: ["nats-server", "--version"],
+  runningVersion: async (node) => /"version":"(.*?)"/.exec(await firstResponse(node, ""))?.[1],
   settings: SETTINGS.list,
   checkSettings: SETTINGS.read,
   workloads: (given) => (isStale(given) ? ["sessions"] : WORKLOADS),
@@ -106,7 +108,6 @@ async function isLeader(endpoint: ServerEndpoint): Promise<boolean> {
   }
 }
 
-/** The bucket opens once a majority of the nodes has it. */
 /** JetStream responds without an error once the cluster has elected a leader. */
 async function hasJetStream(endpoint: ServerEndpoint): Promise<boolean> {
   const request = "CONNECT {}\r\nSUB info 1\r\nPUB $JS.API.INFO info 0\r\n\r\n";
@@ -114,6 +115,7 @@ async function hasJetStream(endpoint: ServerEndpoint): Promise<boolean> {
   return !(await firstResponse(endpoint, request, isComplete)).includes('"error"');
 }
 
+/** The bucket opens once a majority of the nodes has it. */
 async function ready(endpoint: ServerEndpoint): Promise<boolean> {
   const connection = await connectTo(endpoint);
   try {

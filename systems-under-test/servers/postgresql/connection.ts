@@ -45,11 +45,20 @@ export async function acceptsConnections(node: ReachedNode, user = "postgres"): 
   return (await firstResponse(node, startupMessage(user))).startsWith("R");
 }
 
-/** PostgreSQL 14 and newer report this to each new connection, before the ReadyForQuery message. */
+/** Only PostgreSQL 14 and newer report this. */
 export async function acceptsWrites(node: ReachedNode): Promise<boolean> {
+  return (await parameterOf(node, "in_hot_standby")) === "off";
+}
+
+export function runningVersion(node: ReachedNode): Promise<string | undefined> {
+  return parameterOf(node, "server_version");
+}
+
+/** A parameter that the server reports to each new connection, before the ReadyForQuery message. */
+async function parameterOf(node: ReachedNode, name: string): Promise<string | undefined> {
   const isComplete = (received: string) => received.endsWith("Z\0\0\0\x05I");
   const response = await firstResponse(node, startupMessage("postgres"), isComplete);
-  return response.includes("in_hot_standby\0off");
+  return response.split(`${name}\0`)[1]?.split("\0")[0];
 }
 
 function startupMessage(user: string): string {

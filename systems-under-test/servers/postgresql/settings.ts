@@ -1,6 +1,6 @@
 import type { ClaimedModel } from "../../../harness/core/verdicts/consistency.ts";
 import { choice } from "../../../harness/system/settings.ts";
-import { defineServerSettings } from "../server-settings.ts";
+import { defineServerSettings, VERSION_SETTINGS } from "../server-settings.ts";
 
 export const SETTINGS = defineServerSettings("postgresql", {
   isolation: choice(
@@ -13,6 +13,7 @@ export const SETTINGS = defineServerSettings("postgresql", {
     "auto",
     "what the simulator runs: postgres (the real server), pglite, or auto for the first that is installed",
   ),
+  ...VERSION_SETTINGS,
 });
 
 type Isolation = ReturnType<typeof SETTINGS.read>["isolation"];

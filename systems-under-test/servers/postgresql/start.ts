@@ -24,6 +24,7 @@ if [ ! -e whole ]; then
   # initdb has synced its files. The marker must not reach the disk before this change.
   sync database/pg_hba.conf && touch whole && sync whole .
 fi
-exec $as "$bin/postgres" -D "$PWD/database" -c unix_socket_directories= -c max_wal_size=64MB \\
-  -c recovery_init_sync_method=syncfs -c client_connection_check_interval=200 "$@"
+since14="-c recovery_init_sync_method=syncfs -c client_connection_check_interval=200"
+[ "$(cut -d . -f 1 database/PG_VERSION)" -ge 14 ] || since14=
+exec $as "$bin/postgres" -D "$PWD/database" -c unix_socket_directories= -c max_wal_size=64MB $since14 "$@"
 `;

@@ -4,16 +4,17 @@ import type { Settings } from "../../../harness/system/system.ts";
 import { sqlClient, withSqlConnection } from "../sql/client.ts";
 import { SQL_WORKLOADS } from "../sql/workloads.ts";
 import { DIALECT } from "./client.ts";
-import { acceptsConnections, connectTo, createTable } from "./connection.ts";
+import { acceptsConnections, connectTo, createTable, runningVersion } from "./connection.ts";
 import { ISOLATION_MODELS, SETTINGS } from "./settings.ts";
 import { START_SCRIPT, VERSION_COMMAND } from "./start.ts";
 
-/** Uses Debian's package: a single node with a configurable isolation level. */
+/** A single node with a configurable isolation level. Debian's version is the default. */
 export const postgresql: DefinedSystem = defineSystem({
   name: "postgresql",
   summary: "PostgreSQL: a single-node SQL database with a choice of isolation levels",
   count: 1,
   packages: ["postgresql"],
+  condaPackage: "postgresql",
   program: "/usr/lib/postgresql",
   clientPackages: ["pg"],
   command: ({ dataFolder, host, port, settings }) => [
@@ -31,6 +32,7 @@ export const postgresql: DefinedSystem = defineSystem({
   client: sqlClient(DIALECT),
   runDefaults: { concurrency: "8n" },
   versionCommand: VERSION_COMMAND,
+  runningVersion,
   settings: SETTINGS.list,
   checkSettings: SETTINGS.read,
   workloads: SQL_WORKLOADS,

@@ -1,5 +1,5 @@
 import { choice } from "../../../harness/system/settings.ts";
-import { defineServerSettings } from "../server-settings.ts";
+import { defineServerSettings, VERSION_SETTINGS } from "../server-settings.ts";
 
 export const SETTINGS = defineServerSettings("zookeeper", {
   reads: choice(
@@ -7,4 +7,5 @@ export const SETTINGS = defineServerSettings("zookeeper", {
     "local",
     "local: reads use the node's local state; synced: the node first catches up with the leader",
   ),
+  ...VERSION_SETTINGS,
 });

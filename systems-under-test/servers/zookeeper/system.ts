@@ -11,7 +11,12 @@ import { SETTINGS } from "./settings.ts";
 const TIMEOUT_MS = 900;
 
 /** Returns the mode that a node reports (`leader` or `follower`), or null if it is not serving requests. */
-async function modeOf({ host, port }: ReachedNode): Promise<string | null> {
+async function modeOf(node: ReachedNode): Promise<string | null> {
+  return /^Mode: (\w+)$/m.exec(await statusOf(node))?.[1] ?? null;
+}
+
+/** The first line has the version. */
+async function statusOf({ host, port }: ReachedNode): Promise<string> {
   const socket = createConnection({ host, port, signal: AbortSignal.timeout(TIMEOUT_MS) });
   socket.end("srvr");
   let text = "";
@@ -19,7 +24,7 @@ async function modeOf({ host, port }: ReachedNode): Promise<string | null> {
     text += bytes;
   });
   await once(socket, "close");
-  return /^Mode: (\w+)$/m.exec(text)?.[1] ?? null;
+  return text;
 }
 
 const JAR = "/usr/share/java/zookeeper.jar";
@@ -30,16 +35,28 @@ const MAIN_CLASS = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
 /** Excludes `kill`, under which a 3.8.0 node occasionally loses committed writes (see README.md). */
 const SAFE_FAULTS: readonly FaultName[] = ["partition", "pause"];
 
-/** Uses Debian's package. */
+/** Debian's version is the default. */
 export const zookeeper: DefinedSystem = defineSystem({
   name: "zookeeper",
   summary: "ZooKeeper: a coordination service replicated with Zab",
   count: 3,
   packages: ["zookeeper"],
+  mavenArtifacts: [
+    "org.apache.zookeeper:zookeeper",
+    // The server needs these two, but its POM marks them as provided.
+    "io.dropwizard.metrics:metrics-core:4.2.40",
+    "org.xerial.snappy:snappy-java:1.1.10.8",
+    // Some versions bring Logback, and others no logger.
+    "org.slf4j:slf4j-api:2.0.13",
+    "org.slf4j:slf4j-simple:2.0.13",
+  ],
   program: JAR,
-  command: ({ dataFolder }) => [
+  command: ({ dataFolder, installFolder }) => [
     ...["java", "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"],
-    ...["-cp", `${JAR}:${LOGGER}`, MAIN_CLASS, `${dataFolder}/zoo.cfg`],
+    ...(installFolder
+      ? ["-Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider"]
+      : ["-cp", `${JAR}:${LOGGER}`]),
+    ...[MAIN_CLASS, `${dataFolder}/zoo.cfg`],
   ],
   files: (node) => ({
     "zoo.cfg": configurationOf(node),
@@ -54,7 +71,12 @@ export const zookeeper: DefinedSystem = defineSystem({
   // Followers detect a failed leader after 2 s, and an election can block on connecting to the failed node.
   failoverTime: 8,
   runDefaults: { timeLimit: 40 },
-  versionCommand: ["sh", "-c", "ls /usr/share/java/zookeeper-[0-9]*.jar"],
+  versionCommand: [
+    "sh",
+    "-c",
+    `java -cp "$CLASSPATH:${JAR}" org.apache.zookeeper.version.VersionInfoMain`,
+  ],
+  runningVersion: statusOf,
   settings: SETTINGS.list,
   checkSettings: SETTINGS.read,
   workloads: ["register", "set", "queue", "sessions"],

@@ -1,9 +1,15 @@
-import { dirname } from "node:path";
-import { buffer } from "node:stream/consumers";
-import { type ContextFile, hashOf } from "./build-context.ts";
+import { lstatSync, readdirSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { buffer, text } from "node:stream/consumers";
+import { versionIn } from "../../../core/values/version-order.ts";
+import { startAttached } from "../helper-container.ts";
+import { labelsOf } from "../labels.ts";
+import { inTrialRun } from "../trial-run.ts";
+import { hashOf } from "./build-context.ts";
 import { buildImage, type ImageOptions, imageId } from "./build-image.ts";
 
 const SERVER = "faultline-server";
+const VERSION_TIMEOUT_MS = 30_000;
 const LABEL = "LABEL faultline.image=server";
 
 /**
@@ -31,22 +37,49 @@ export function ensureServerImage(
  * folder has changed. The folder keeps its absolute path, because its programs may depend on that path.
  * @throws HarnessError if the build fails.
  */
-export async function ensureImageWithFolder(
+export function ensureImageWithFolder(
   options: ImageOptions,
   base: string,
   folder: string,
+  env: Readonly<Record<string, string>> = {},
 ): Promise<string> {
-  const { execa } = await import("execa");
-  // If execa buffered the archive, it would quote all of it in an error message.
-  const tar = execa({ buffer: { stdout: false }, cleanup: false })`tar -c -C / ${folder.slice(1)}`;
-  const [content] = await Promise.all([buffer(tar.stdout), tar]);
   const lines = [
     "ADD folder.tar /",
     // Otherwise only root could access a folder under root's home.
     `RUN ${JSON.stringify(["chmod", "a+x", ...foldersAbove(folder)])}`,
     `ENV PATH="${folder}/bin:$PATH"`,
+    ...Object.entries(env).map(([name, value]) => `ENV ${name}="${value}"`),
   ];
-  return ensure(options, base, lines, [{ path: "folder.tar", content }]);
+  return ensure(options, base, lines, folder);
+}
+
+/** The version that a command prints in a container of the image. Undefined if the command fails there. */
+export async function versionInImage(
+  { daemon }: ImageOptions,
+  image: string,
+  command: readonly string[] | undefined,
+): Promise<string | undefined> {
+  if (command === undefined) return undefined;
+  return inTrialRun(async (runId) => {
+    const { container, remove, streams } = await startAttached(
+      daemon.docker,
+      `faultline-${runId}-version`,
+      {
+        Entrypoint: [...command],
+        Image: image,
+        Labels: labelsOf(runId),
+        HostConfig: { NetworkMode: "none" },
+      },
+    );
+    const timer = setTimeout(remove, VERSION_TIMEOUT_MS);
+    try {
+      const printed = await Promise.all([text(streams.output), text(streams.errors)]);
+      return (await container.wait()).StatusCode === 0 ? versionIn(printed.join("\n")) : undefined;
+    } finally {
+      clearTimeout(timer);
+      await remove();
+    }
+  }).catch(() => undefined);
 }
 
 export function foldersAbove(folder: string): readonly string[] {
@@ -58,18 +91,34 @@ async function ensure(
   { daemon, onProgress, signal }: ImageOptions,
   base: string,
   lines: readonly string[],
-  others: readonly ContextFile[] = [],
+  folder?: string,
 ): Promise<string> {
   const dockerfile = ["ARG BASE_IMAGE", "FROM $BASE_IMAGE", LABEL, ...lines].join("\n");
-  const files = [{ path: "Dockerfile", content: Buffer.from(dockerfile) }, ...others];
-  const tag = `${SERVER}:${hashOf(files, base)}`;
+  const files = [{ path: "Dockerfile", content: Buffer.from(dockerfile) }];
+  const tag = `${SERVER}:${hashOf(files, base, ...(folder ? [listingOf(folder)] : []))}`;
   if ((await imageId(daemon.docker, tag)) === null)
     await buildImage(daemon.docker, {
       tag,
-      files,
+      files: folder ? [...files, { path: "folder.tar", content: await archiveOf(folder) }] : files,
       onProgress,
       signal,
       args: { BASE_IMAGE: base },
     });
   return tag;
+}
+
+/** Shows that a folder has changed, without reading hundreds of megabytes before each run. */
+function listingOf(folder: string): string {
+  const lines = readdirSync(folder).map((name) => {
+    const stats = lstatSync(join(folder, name));
+    return `${name} ${stats.isDirectory() ? listingOf(join(folder, name)) : [stats.size, stats.mtimeMs]}`;
+  });
+  return lines.join("\n");
+}
+
+async function archiveOf(folder: string): Promise<Buffer> {
+  const { execa } = await import("execa");
+  // If execa buffered the archive, it would quote all of it in an error message.
+  const tar = execa({ buffer: { stdout: false }, cleanup: false })`tar -c -C / ${folder.slice(1)}`;
+  return (await Promise.all([buffer(tar.stdout), tar]))[0];
 }

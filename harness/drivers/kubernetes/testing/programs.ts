@@ -1,10 +1,9 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { isProgramHere } from "../../../cluster/server/program-in-path.ts";
-import { condaFolderOf } from "../../../cluster/server/versions.ts";
+import { cacheFolderOf, isProgramHere } from "../../../software/software.ts";
 
 const VERSION = "1.34";
-const FOLDER = condaFolderOf("kubernetes", VERSION);
+const FOLDER = cacheFolderOf("kubernetes", VERSION);
 const PACKAGES = ["server", "node", "client"].map((part) => `kubernetes-${part}=${VERSION}`);
 const INSTALL = ["create", "-y", "-p", FOLDER, "--override-channels", "-c", "conda-forge"];
 

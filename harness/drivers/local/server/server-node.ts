@@ -12,9 +12,9 @@ import {
   type ServerLaunch,
 } from "../../../cluster/server/definition.ts";
 import { listens } from "../../../cluster/server/listens.ts";
+import { upgraded } from "../../../cluster/server/roles.ts";
 import { addressOf, type PlacedNode, type ServerAddress } from "../../../cluster/server/server.ts";
 import { errorReply } from "../../../cluster/server/server-requests.ts";
-import { upgraded } from "../../../cluster/server/versions.ts";
 import { messageOf } from "../../../core/errors.ts";
 import { eachLine } from "../../../node/line-splitter.ts";
 import type { Message } from "../../../node/message.ts";

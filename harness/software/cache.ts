@@ -1,0 +1,109 @@
+// Each install works in a new folder of its own, and ends by creating a link, NAME-VERSION. A link is created
+// atomically, so a version is either complete or absent. Renaming the folder would not work: conda writes its path
+// into the programs.
+
+import { createHash } from "node:crypto";
+import { existsSync, mkdirSync, readdirSync, realpathSync, rmSync, symlinkSync } from "node:fs";
+import { homedir } from "node:os";
+import { basename, dirname, join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { isAtLeast, matchesVersion, versionIn } from "../core/values/version-order.ts";
+import type { CachedPackage, Installation, Progress } from "./source.ts";
+
+const INSTALLS = "installs";
+const POLL_MS = 200;
+/** After this time, the process id of an unfinished install probably belongs to another program. */
+const LONGEST_INSTALL_MS = 3_600_000;
+
+/** The path of a version in the cache. */
+export function cacheFolderOf(name: string, version: string): string {
+  return inCache(`${name}-${version}`);
+}
+
+/** A name for the cache that changes with `inputs`, so that two definitions never share different builds. */
+export function cacheNameOf(name: string, inputs: readonly string[]): string {
+  return `${name}.${createHash("sha256").update(inputs.join()).digest("hex").slice(0, 6)}`;
+}
+
+/** The newest installed version that matches. */
+export function findInCache(cached: CachedPackage, wanted: string): Installation | null {
+  const { env, name, runtime } = cached;
+  const matches = namesIn(inCache())
+    .filter((it) => it.startsWith(`${name}-`) && hasPrograms(inCache(it)))
+    .map((it) => it.slice(name.length + 1))
+    .filter((it) => matchesVersion(it, wanted))
+    .sort((a, b) => (isAtLeast(versionIn(a), versionIn(b) ?? "0") ? -1 : 1));
+  const version = matches.includes(wanted) ? wanted : matches[0];
+  if (version === undefined) return null;
+  const folder = realpathSync(cacheFolderOf(name, version));
+  return { version, folder, runtime, env: env?.(folder) ?? {} };
+}
+
+/**
+ * Adds a version, unless another process does so first.
+ * @param fill creates the folder, and returns the exact version. It can use the parent folder for scratch files.
+ */
+export async function addToCache(
+  cached: CachedPackage,
+  wanted: string,
+  progress: Progress,
+  fill: (folder: string) => Promise<string>,
+): Promise<void> {
+  const own = `${Date.now()}-${process.pid}-${cached.tool.program}`;
+  const target = join(INSTALLS, own, cached.name);
+  mkdirSync(inCache(INSTALLS, own), { recursive: true });
+  try {
+    await waitForTurn(own, cached.tool.program, progress);
+    if (findInCache(cached, wanted) !== null) return;
+    const link = cacheFolderOf(cached.name, await fill(inCache(target)));
+    if (hasPrograms(link)) return;
+    remove(link);
+    symlinkSync(target, link);
+  } finally {
+    // List the dead installs first: one that finishes in between is then seen with its link.
+    const ended = namesIn(inCache(INSTALLS)).filter((it) => it === own || !isRunning(it));
+    for (const install of withoutLink(ended)) remove(inCache(INSTALLS, install));
+  }
+}
+
+/** Installs with the same tool take turns, because they share its downloads. */
+async function waitForTurn(own: string, tool: string, progress: Progress): Promise<void> {
+  const earlier = namesIn(inCache(INSTALLS)).filter((it) => it < own && it.endsWith(`-${tool}`));
+  const isActive = (it: string) => existsSync(inCache(INSTALLS, it)) && isRunning(it);
+  const [first] = withoutLink(earlier).filter(isActive);
+  if (first) progress.onProgress(`Waiting for another install, in process ${first.split("-")[1]}.`);
+  while (withoutLink(earlier).some(isActive))
+    await sleep(POLL_MS, null, { signal: progress.signal });
+}
+
+function withoutLink(installs: readonly string[]): readonly string[] {
+  const versions = namesIn(inCache()).filter((it) => hasPrograms(inCache(it)));
+  const linked = versions.map((it) => basename(dirname(realpathSync(inCache(it)))));
+  return installs.filter((it) => !linked.includes(it));
+}
+
+function isRunning(install: string): boolean {
+  const [startMs = 0, pid = 0] = install.split("-").map(Number);
+  try {
+    return Date.now() - startMs < LONGEST_INSTALL_MS && process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+}
+
+/** Earlier releases installed in place, and left a folder without programs when they were interrupted. */
+function hasPrograms(folder: string): boolean {
+  return existsSync(join(folder, "bin")) || existsSync(join(folder, "lib"));
+}
+
+function inCache(...path: readonly string[]): string {
+  return join(homedir(), ".cache", "faultline", ...path);
+}
+
+function namesIn(folder: string): readonly string[] {
+  return existsSync(folder) ? readdirSync(folder) : [];
+}
+
+function remove(path: string): void {
+  rmSync(path, { recursive: true, force: true, maxRetries: 3 });
+}

@@ -1,0 +1,72 @@
+import { HarnessError } from "../core/errors.ts";
+import { matchesVersion } from "../core/values/version-order.ts";
+import { isProgramHere, outputOf, versionPrintedBy } from "./programs.ts";
+import type { Source } from "./source.ts";
+
+/** `["etcd-server", "etcd-client"]`: the one version that the machine's distribution has. The first is the server. */
+export const debian: Source = ({ packages, versionCommand }) => {
+  if (packages === undefined) return null;
+  const installed = () =>
+    versionCommand ? versionPrintedBy(versionCommand) : debianVersionOf(packages);
+  return {
+    kind: "system",
+    source: "Debian",
+    has: (version) => matchesVersion(installed(), version),
+    async install(version) {
+      const offered = installed() ?? debianVersionOf(packages, "Candidate");
+      if (!matchesVersion(offered, version))
+        throw new Error(
+          offered ? `only ${offered} is available` : `apt does not know ${packages[0]}`,
+        );
+      await installPackages(packages);
+    },
+  };
+};
+
+/** The upstream version of the first package. */
+export function debianVersionOf(
+  [first = ""]: readonly string[],
+  state: "Installed" | "Candidate" = "Installed",
+): string | undefined {
+  const policy = outputOf(["apt-cache", "policy", first], { LC_ALL: "C" }) ?? "";
+  return new RegExp(`${state}: (?:\\d+:)?(\\d+(?:\\.\\d+)*)`).exec(policy)?.[1];
+}
+
+/** The arguments with which apt installs this version of the first package, or fails. */
+export function pinnedPackages(
+  [first, ...others]: readonly string[],
+  version: string,
+): readonly string[] {
+  return [`${first}=${version}*`, ...others];
+}
+
+/**
+ * Installs Debian packages as root or through sudo. The output of apt goes to stderr.
+ * @throws HarnessError if the packages do not exist or cannot be installed.
+ */
+export async function installPackages(packages: readonly string[]): Promise<void> {
+  if (packages.length === 0) return;
+  if (!isProgramHere("apt-get"))
+    throw new HarnessError(`Cannot install ${packages.join(", ")}: this machine has no apt-get`, {
+      hint: "Install the packages with your system's package manager.",
+    });
+  await apt("update");
+  await apt("install", "-y", "--no-install-recommends", ...packages);
+}
+
+/** RUNLEVEL=1 stops Debian from starting the package's service, which it does when there is no init system. */
+const VARIABLES = ["DEBIAN_FRONTEND=noninteractive", "RUNLEVEL=1"];
+/** Waits for other installations, such as the automatic updates of a new machine. */
+const LOCK_TIMEOUT = ["-o", "DPkg::Lock::Timeout=300"];
+
+async function apt(...args: readonly string[]): Promise<void> {
+  const command = ["env", ...VARIABLES, "apt-get", ...LOCK_TIMEOUT, ...args];
+  const [file = "", ...rest] = process.getuid?.() === 0 ? command : ["sudo", ...command];
+  const { execa } = await import("execa");
+  const end = await execa(file, rest, { stdio: ["inherit", 2, 2], reject: false, cleanup: false });
+  if (!end.failed) return;
+  const ending = `exited with status ${end.exitCode ?? end.signal ?? end.code}`;
+  throw new HarnessError(`'${[file, ...rest].join(" ")}' ${ending}`, {
+    hint: "See the output above.",
+  });
+}

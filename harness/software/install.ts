@@ -1,0 +1,127 @@
+import { dirname } from "node:path";
+import { HarnessError, messageOf, UsageError } from "../core/errors.ts";
+import { addToCache, findInCache } from "./cache.ts";
+import { condaPackageNamed } from "./conda.ts";
+import { installPackages } from "./debian.ts";
+import { isProgramHere, runWithProgress } from "./programs.ts";
+import type { CachedPackage, Installation, Progress, Software, Tool } from "./source.ts";
+import {
+  environmentOf,
+  findInstallation,
+  hasAnyVersion,
+  isPackaged,
+  packagesOf,
+} from "./sources.ts";
+
+/**
+ * Installs a version from the first source that has it, and any tool that is missing.
+ * @param name the server's name, for messages.
+ * @throws HarnessError with each source's reason. The cache is then unchanged.
+ */
+export async function installVersion(
+  name: string,
+  software: Software,
+  version: string,
+  progress: Progress,
+): Promise<void> {
+  // A package serves every driver, so an image is pulled only if it is the one source.
+  const preferred = isPackaged(software) ? { ...software, image: undefined } : software;
+  if (findInstallation(software, version) === null)
+    await installFromAnySource(`${name} ${version}`, preferred, version, progress);
+  const runtime = findInstallation(software, version)?.runtime;
+  if (runtime && !isProgramHere(runtime.program)) await installPackages([runtime.debianPackage]);
+}
+
+export function installCommand(name: string, version = "VERSION"): string {
+  return `faultline doctor ${name} --fix --server-version ${version}`;
+}
+
+/**
+ * The error for a run that cannot get its version.
+ * @param found the version that would have run instead.
+ */
+export function versionNotInstalled(
+  name: string,
+  software: Software,
+  version: string | undefined,
+  found?: string,
+): UsageError {
+  const install = `Run \`${installCommand(name, version)}\``;
+  if (version === undefined)
+    return new UsageError(`${name} is not installed, and no version is selected`, {
+      hint: `${install}, and pass --set version=VERSION.${software.image ? " Or run its image with --on docker." : ""}`,
+    });
+  const otherwise = software.image
+    ? "Run that tag of its image with --on docker."
+    : "It comes only from Debian. For other versions, give its definition a condaPackage, mavenArtifacts, a goModule or an image.";
+  return new UsageError(
+    `${name} ${version} is not installed${found ? `; found ${found} instead` : ""}`,
+    {
+      hint: hasAnyVersion(software) ? `${install}.` : otherwise,
+    },
+  );
+}
+
+/** Whether the software needs conda, which is the one tool that Faultline cannot install. */
+export function lacksConda(software: Software): boolean {
+  const [first] = packagesOf(software);
+  return (
+    first?.kind === "cached" && !first.tool.debianPackage && !isProgramHere(first.tool.program)
+  );
+}
+
+async function installFromAnySource(
+  title: string,
+  software: Software,
+  version: string,
+  progress: Progress,
+): Promise<void> {
+  const reasons: string[] = [];
+  for (const it of packagesOf(software))
+    try {
+      if (it.kind === "system" && it.has(version)) return;
+      progress.onProgress(`Installing ${title} from ${it.source}.`);
+      if (it.kind === "cached") await installInCache(it, version.replace(/^v/, ""), progress);
+      else await it.install(version, progress);
+      return;
+    } catch (thrown) {
+      progress.signal.throwIfAborted();
+      progress.onProgress(`  Could not get it from ${it.source}.`);
+      reasons.push(`\n  From ${it.source}: ${messageOf(thrown).replaceAll("\n", "\n    ")}`);
+    }
+  throw new HarnessError(`Cannot install ${title}.${reasons.join("")}`, {
+    hint: "Check that this version exists. A prefix, such as 3.5, selects the newest version that starts with it.",
+  });
+}
+
+async function installInCache(
+  cached: CachedPackage,
+  version: string,
+  progress: Progress,
+): Promise<void> {
+  const toolEnv = environmentOf(await installTool(cached.tool, progress));
+  await addToCache(cached, version, progress, (folder) =>
+    cached.install(version, folder, (args, env) => {
+      const options = { cwd: dirname(folder), env: { ...toolEnv, ...env } };
+      return runWithProgress(cached.tool.program, args, options, progress);
+    }),
+  );
+}
+
+/** Prefers conda-forge, which needs no root and has a recent Go. @returns null if the tool is in PATH. */
+async function installTool(
+  { condaPackage, debianPackage, program }: Tool,
+  progress: Progress,
+): Promise<Installation | null> {
+  if (isProgramHere(program)) return null;
+  if (!condaPackage || !debianPackage)
+    throw new Error(`${program} is not installed. Install it, and run this command again.`);
+  const cached = condaPackageNamed(condaPackage.name);
+  if (findInCache(cached, condaPackage.version) === null) {
+    progress.onProgress(`Installing ${program} first.`);
+    if (isProgramHere(cached.tool.program))
+      await installInCache(cached, condaPackage.version, progress);
+    else await installPackages([debianPackage]);
+  }
+  return findInCache(cached, condaPackage.version);
+}
