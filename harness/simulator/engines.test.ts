@@ -71,3 +71,10 @@ test("any other server is refused by name", () => {
   for (const system of [etcd, systemWith(etcd.role())])
     expect(() => assertStartable(system, "sim")).toThrow(expect.objectContaining(refusal));
 });
+
+test("a requested version selects an installation, and nothing else runs in its place", () => {
+  install("18.1", "15.4");
+  const planned = (version) => plannedEngines(systemWith(postgresql.role({ version })), {});
+  expect(planned("15").engines.db.version).toBe("15.4");
+  expect(() => planned("16.99")).toThrow("postgresql 16.99 is not installed");
+});

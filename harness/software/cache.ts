@@ -15,6 +15,8 @@ const POLL_MS = 200;
 /** After this time, the process id of an unfinished install probably belongs to another program. */
 const LONGEST_INSTALL_MS = 3_600_000;
 
+let installCount = 0;
+
 /** The path of a version in the cache. */
 export function cacheFolderOf(name: string, version: string): string {
   return inCache(`${name}-${version}`);
@@ -49,7 +51,7 @@ export async function addToCache(
   progress: Progress,
   fill: (folder: string) => Promise<string>,
 ): Promise<void> {
-  const own = `${Date.now()}-${process.pid}-${cached.tool.program}`;
+  const own = `${Date.now()}-${process.pid}-${installCount++}-${cached.tool.program}`;
   const target = join(INSTALLS, own, cached.name);
   mkdirSync(inCache(INSTALLS, own), { recursive: true });
   try {

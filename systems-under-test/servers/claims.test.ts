@@ -3,7 +3,7 @@ import { serverNotes } from "../../harness/run/server-notes.ts";
 import { CATALOGUE } from "../registry.ts";
 
 const SERVERS = CATALOGUE["servers that people run"];
-const { cassandra, kafka, mariadb, nats, postgresql, rabbitmq } = Object.fromEntries(
+const { cassandra, mariadb, nats, postgresql, rabbitmq } = Object.fromEntries(
   SERVERS.map((system) => [system.name, system]),
 );
 
@@ -18,7 +18,6 @@ test("a run starts with the version, the claim and its source", () => {
     expect.stringMatching(/^mariadb 11\.8\.2 claims snapshot-isolation/),
     expect.stringContaining("Source: https://mariadb.com/"),
   ]);
-  expect(serverNotes({ system: kafka, plan })[0]).toMatch(/^kafka is experimental: /);
 });
 
 test("the servers that have never run are experimental", () => {

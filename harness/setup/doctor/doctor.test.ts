@@ -8,12 +8,11 @@ import { capabilitiesOf } from "../../cluster/fault-table.ts";
 import { FAULT_NAMES } from "../../core/faults/faults.ts";
 import { PROGRAM_FAULTS } from "../../drivers/local/local-faults.ts";
 import { examineClockLibrary } from "./clock-library.ts";
-import { condaServers, examineCondaServers } from "./conda-servers.ts";
 import { examineDocker } from "./docker.ts";
 import { examine } from "./examine.ts";
 import { faultsOn, localFaults } from "./faults.ts";
 import { asText } from "./finding.ts";
-import { examineServers, packagedServers } from "./servers.ts";
+import { defaultServers, examineServers, serversInVersions } from "./servers.ts";
 
 afterEach(() => vi.unstubAllEnvs());
 
@@ -69,26 +68,28 @@ it("works without a Docker daemon, and says how to start one", async () => {
 });
 
 it("checks only the named servers, or all if none is named", async () => {
-  expect(packagedServers(named("redis", "raft-kv")).map(({ name }) => name)).toEqual(["redis"]);
-  expect(packagedServers(SYSTEMS).length).toBeGreaterThan(5);
+  expect(defaultServers(named("redis", "raft-kv")).map(({ name }) => name)).toEqual(["redis"]);
+  expect(defaultServers(SYSTEMS).length).toBeGreaterThan(5);
   await expect(examine({ names: ["redsi"] }, SYSTEMS)).rejects.toThrow("Unknown system 'redsi'");
-  expect(examineServers(packagedServers(named("raft-kv")))).toMatchObject({ state: "ok" });
+  expect(examineServers(defaultServers(named("raft-kv")))).toMatchObject({ state: "ok" });
 });
 
-it("takes other versions of a conda-forge server, also of one that Debian has", () => {
-  expect(condaServers(named("seaweedfs"), ["4.09", "4.18"]).map(({ spec }) => spec)).toEqual([
-    "seaweedfs=4.09",
-    "seaweedfs=4.18",
+it("takes versions only for one server that has a source", () => {
+  expect(serversInVersions(named("etcd"), ["3.4.16", "3.5"])).toMatchObject([
+    { version: "3.4.16" },
+    { version: "3.5" },
   ]);
-  expect(condaServers(named("etcd"), ["3.4.16"])).toMatchObject([{ spec: "etcd=3.4.16" }]);
+  expect(() => serversInVersions(named("etcd"), ["../3"])).toThrow("expected a version number");
+  for (const systems of [named(), named("raft-kv"), named("etcd", "nats")])
+    expect(() => serversInVersions(systems, ["3.5"])).toThrow("needs the name of one server");
 });
 
-it("reports a missing conda-forge server, with the command that installs it", () => {
-  const servers = condaServers(named("seaweedfs", "redis"));
-  expect(servers).toMatchObject([{ name: "seaweedfs", spec: "seaweedfs=4.18" }]);
-  expect(examineCondaServers([{ ...servers[0], folder: "/no/such/folder" }])).toMatchObject([
-    { state: "limited", fix: expect.stringContaining("faultline doctor seaweedfs --fix") },
-  ]);
+it("reports a missing version, with the command that installs it", () => {
+  expect(defaultServers(named("seaweedfs"))).toMatchObject([{ version: "4.18" }]);
+  expect(examineServers(serversInVersions(named("seaweedfs"), ["0.0.1"]))).toMatchObject({
+    state: "limited",
+    fix: expect.stringContaining("faultline doctor seaweedfs --fix --server-version 0.0.1"),
+  });
 });
 
 it("checks the clock library only for servers that the simulator runs", () => {

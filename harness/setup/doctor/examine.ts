@@ -13,6 +13,7 @@ import {
 } from "../../software/software.ts";
 import { findSystem } from "../../system/find-system.ts";
 import type { Registry } from "../../system/registry.ts";
+import type { System } from "../../system/system.ts";
 import {
   examineClientPackages,
   installClientPackages,
@@ -51,7 +52,7 @@ export async function examine(
 ): Promise<readonly Finding[]> {
   const { config, fix, names, onProgress, out, versions } = request;
   const named = await Promise.all(
-    [...new Set(names)].map((system) => findSystem({ config, system }, registry)),
+    [...new Set(names)].map((name) => systemNamed(name, config, registry)),
   );
   const wanted = names.length === 0 ? registry : named;
   const servers =
@@ -82,6 +83,18 @@ export async function examine(
     localFaults(),
     ...(await examineDocker()),
   ];
+}
+
+/** The configuration may fail to load until a shipped server's client is installed, so that must not stop `--fix`. */
+function systemNamed(
+  name: string,
+  config: string | undefined,
+  registry: Registry,
+): Promise<System> {
+  const shipped = config === undefined ? registry.find((it) => it.name === name) : undefined;
+  return findSystem({ config, system: name }, registry).catch(
+    (thrown) => shipped ?? Promise.reject(thrown),
+  );
 }
 
 /** Does nothing without a Docker daemon; the findings report that afterwards. */

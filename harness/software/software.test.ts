@@ -1,0 +1,128 @@
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import {
+  cacheFolderOf,
+  environmentOf,
+  findInstallation,
+  imageAt,
+  installVersion,
+  tagOf,
+} from "./software.ts";
+
+/** Has 1.2.3 of every package, and hangs on version 7. */
+const MICROMAMBA = `mkdir -p "$4/bin" "$4/conda-meta"
+case "$8" in
+  *=1*) : >"$4/conda-meta/\${8%=*}-1.2.3-h0.json" ;;
+  *=7) : >"$HOME/started"; exec sleep 600 ;;
+  *) echo "nothing provides $8" >&2; exit 1 ;;
+esac`;
+const GO = `case "$1" in
+  get) [ "\${2#*@}" = v2.0 ] || { echo "no matching versions" >&2; exit 1; } ;;
+  list) echo main v2.0.5 ;;
+  build) mkdir -p "\${4%/*}"; : >"$4" ;;
+esac`;
+const STORE = { condaPackage: "store" };
+
+let home: string;
+beforeEach(() => {
+  home = mkdtempSync(join(tmpdir(), "faultline-software-"));
+  vi.stubEnv("HOME", home);
+  vi.stubEnv("PATH", home);
+  tool("micromamba", MICROMAMBA);
+});
+afterEach(() => {
+  vi.unstubAllEnvs();
+  rmSync(home, { recursive: true });
+});
+
+const scriptOf = (body) => `#!/bin/sh\nPATH=/usr/bin:/bin\necho "$*" >>"$HOME/calls"\n${body}\n`;
+const tool = (name, body) => writeFileSync(join(home, name), scriptOf(body), { mode: 0o755 });
+const calls = () => readFileSync(join(home, "calls"), "utf8").trim().split("\n");
+const installs = () => readdirSync(join(home, ".cache/faultline/installs"));
+const install = (software, version, signal = new AbortController().signal) =>
+  installVersion("store", software, version, { onProgress() {}, signal });
+
+test("tutorial: a prefix installs an exact version, which a command then finds in PATH", async () => {
+  expect(findInstallation(STORE, "1.2")).toBeNull();
+  await install(STORE, "1.2");
+  const found = findInstallation(STORE, "1.2");
+  expect(found.version).toBe("1.2.3");
+  expect(environmentOf(found, "/bin")).toEqual({ PATH: `${found.folder}/bin:/bin` });
+  expect(findInstallation({ condaPackage: "store=1.2.3" })).toEqual(found);
+  expect(findInstallation(STORE)).toBeNull();
+});
+
+test("a prefix selects the newest complete version, also among the folders of earlier releases", () => {
+  for (const version of ["3.4.9", "3.4.16", "3.40.0"])
+    mkdirSync(join(cacheFolderOf("store", version), "bin"), { recursive: true });
+  mkdirSync(cacheFolderOf("store", "3.4.20"));
+  expect(findInstallation(STORE, "3.4").version).toBe("3.4.16");
+  expect(findInstallation(STORE, "v3.4.9").version).toBe("3.4.9");
+  expect(findInstallation(STORE, "3.4.1")).toBeNull();
+});
+
+test("tries each source, and gives all reasons if none has the version", async () => {
+  tool("go", GO);
+  const both = { ...STORE, goModule: "example.com/store/v2" };
+  await expect(install(both, "9.9")).rejects.toThrow(
+    /no matching versions.*nothing provides store=9.9/s,
+  );
+  expect(installs()).toEqual([]);
+  await install(both, "1");
+  await install(both, "2.0");
+  expect(findInstallation(both, "1").version).toBe("1.2.3");
+  expect(readdirSync(join(findInstallation(both, "2.0.5").folder, "bin"))).toEqual(["store"]);
+});
+
+test("an unfinished install is never visible, and an interrupt removes it", async () => {
+  const interrupt = new AbortController();
+  const installing = install(STORE, "7", interrupt.signal);
+  await vi.waitUntil(() => readdirSync(home).includes("started"), 60_000);
+  expect(findInstallation(STORE, "7")).toBeNull();
+  interrupt.abort();
+  await expect(installing).rejects.toThrow();
+  expect(installs()).toEqual([]);
+});
+
+test("the next install removes what a killed one left", async () => {
+  const left = `${Date.now() - 1}-${spawnSync("/bin/sh").pid}-0-micromamba`;
+  mkdirSync(join(home, ".cache/faultline/installs", left), { recursive: true });
+  await install(STORE, "1");
+  expect(installs()).not.toContain(left);
+});
+
+test("concurrent installs of a version download it once", async () => {
+  await Promise.all([install(STORE, "1"), install(STORE, "1.2")]);
+  expect([calls().length, installs().length]).toEqual([1, 1]);
+});
+
+test("installs a missing tool first", async () => {
+  tool("packaged-go", GO);
+  tool("micromamba", `${MICROMAMBA}\ncp "$HOME/packaged-go" "$4/bin/go"`);
+  const software = { goModule: "example.com/store" };
+  await install(software, "2.0");
+  expect(findInstallation(software, "2").version).toBe("2.0.5");
+});
+
+test("Maven's jars are in CLASSPATH, and are not shared with other lists of artifacts", async () => {
+  tool("java", "");
+  tool("mvn", 'cd "$(dirname "$2")"; mkdir lib; touch lib/store-api-3.9.0.jar lib/store-3.9.6.jar');
+  const software = { mavenArtifacts: ["org.example:store:3.9", "org.example:log:1.0"] };
+  await install(software, "3.9");
+  const { env, folder, version } = findInstallation(software);
+  expect([version, env]).toEqual(["3.9.6", { CLASSPATH: `${folder}/lib/*` }]);
+  expect(findInstallation({ mavenArtifacts: ["org.example:store:3.9"] })).toBeNull();
+});
+
+test("a version of an image is a tag, which is pulled if there is no other source", async () => {
+  expect(imageAt("registry.example:5000/store", "7")).toBe("registry.example:5000/store:7");
+  expect(imageAt("store:1@sha256:ab", "7")).toBe("store:7");
+  expect(["host:5000/store", "host:5000/store:1.2"].map(tagOf)).toEqual([undefined, "1.2"]);
+  tool("docker", '[ "$1" = pull ]');
+  await expect(install({ ...STORE, image: "store:1" }, "2")).rejects.toThrow("nothing provides");
+  await install({ image: "store:1" }, "2");
+  expect(calls().at(-1)).toBe("pull store:2");
+});
