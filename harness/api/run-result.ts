@@ -2,8 +2,8 @@ import { relative } from "node:path";
 import type { History } from "../core/history/history.ts";
 import type { Validity } from "../core/verdicts/verdict.ts";
 import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
+import { renderTerminalSummary } from "../report/report.ts";
 import type { RunData } from "../report/run-data.ts";
-import { renderTerminalSummary } from "../report/terminal/terminal-summary.ts";
 import { SEED_VARIABLE } from "../run/case.ts";
 import type { RunFolder } from "../run/folder/run-folder.ts";
 

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { relative } from "node:path";
 import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
+import { renderTerminalSummary } from "../report/report.ts";
 import type { RunData } from "../report/run-data.ts";
-import { renderTerminalSummary } from "../report/terminal/terminal-summary.ts";
 import type { RunFolder } from "../run/folder/run-folder.ts";
 import { printStatus, printStyled } from "./output.ts";
 

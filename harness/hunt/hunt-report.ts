@@ -5,7 +5,7 @@ import { asJson } from "../core/text/as-json.ts";
 import { countOf, countText, durationText } from "../core/text/numbers.ts";
 import { spanText } from "../core/time/span-text.ts";
 import { isListedAs } from "../core/verdicts/failure-groups.ts";
-import { storyDocument, storyLines } from "../report/story/story-lines.ts";
+import { storyDocument, storyLines } from "../report/stories.ts";
 import { unmetGoals } from "../simulator/engine/sometimes.ts";
 import { isBuiltIn } from "../system/registry.ts";
 import type { Find, HuntResult } from "./hunt.ts";

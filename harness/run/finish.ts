@@ -5,9 +5,7 @@ import { appendTo, writeWhole } from "../core/files/files.ts";
 import type { History } from "../core/history/history.ts";
 import type { Trace } from "../core/history/trace.ts";
 import { asJson } from "../core/text/as-json.ts";
-import { renderGithubSummary } from "../report/github-summary.ts";
-import { renderHtmlReport } from "../report/html-report.tsx";
-import { renderJunit } from "../report/junit.ts";
+import { renderRun } from "../report/report.ts";
 import type { RunData } from "../report/run-data.ts";
 import { traitsOf } from "../system/node-traits.ts";
 import { isOnlyHere } from "../system/registry.ts";
@@ -103,7 +101,7 @@ function replayOf({
 
 function writeGithubSummary(data: RunData): void {
   const file = process.env.GITHUB_STEP_SUMMARY;
-  if (file) appendTo(file, renderGithubSummary(data));
+  if (file) appendTo(file, renderRun(data, "markdown"));
 }
 
 /** @returns the error for each file that could not be written. */
@@ -111,8 +109,8 @@ function writeFiles(folder: RunFolder, data: RunData): readonly string[] {
   const { messages } = data;
   const files: Partial<Record<RunFile, () => string | Buffer>> = {
     ...(messages && { "messages.json.gz": () => packMessages(messages) }),
-    "report.html": () => renderHtmlReport(data),
-    "junit.xml": () => renderJunit(data),
+    "report.html": () => renderRun(data, "html"),
+    "junit.xml": () => renderRun(data, "junit"),
     "verdict.json": () => asJson(data.verdict),
   };
   return Object.entries(files).flatMap(([name, render]) =>

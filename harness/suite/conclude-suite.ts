@@ -1,12 +1,11 @@
 import { join } from "node:path";
 import { writeWhole } from "../core/files/files.ts";
-import { renderRunsPage } from "../report/runs/runs-page.tsx";
+import { readResultsLog } from "../core/suites/results-log.ts";
+import type { Quarantine, SuiteRunResult } from "../core/suites/suite-run-result.ts";
+import { renderRunsPage } from "../report/report.ts";
+import { RUNS_PAGE } from "../report/suite-report.ts";
 import { listRunsAt } from "../run/folder/list-runs.ts";
-import type { Quarantine } from "../system/config.ts";
-import type { SuiteRunResult } from "./evaluate-suite-run.ts";
 import type { Shard } from "./order.ts";
-import { RUNS_PAGE } from "./page/suite-headline.tsx";
-import { readResultsLog } from "./results-log.ts";
 import type { SuiteFolder } from "./suite-folder.ts";
 
 /**

@@ -1,7 +1,7 @@
 import { assertNever } from "../core/assert.ts";
+import type { ResultLine } from "../core/suites/results-log.ts";
 import { median } from "../core/values/statistics.ts";
 import type { SuiteJob } from "./jobs.ts";
-import type { ResultLine } from "./results-log.ts";
 
 /** Number of recent results that an estimate is based on. */
 const LAST_RUNS = 7;

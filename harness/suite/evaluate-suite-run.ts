@@ -1,49 +1,15 @@
-import type { Quarantine } from "../system/config.ts";
-import type { Task } from "./order.ts";
-import type { ResultLine } from "./results-log.ts";
+import type { ResultLine } from "../core/suites/results-log.ts";
+import type {
+  Objection,
+  Quarantine,
+  RecordedTask,
+  SuiteRunResult,
+  TaskResult,
+  TrackRecord,
+  ViolationStatus,
+} from "../core/suites/suite-run-result.ts";
 import { compareRunNames, dayOf } from "./suite-run-names.ts";
-import { type TrackRecord, trackRecords } from "./track-record.ts";
-
-/** A task with its result. `line` is null if the task was not run. */
-export interface TaskResult {
-  readonly task: RecordedTask;
-  readonly line: ResultLine | null;
-  /** The status of the violation, if there is one. */
-  readonly standing: ViolationStatus | null;
-}
-
-/** The fields of a task that are needed to evaluate a suite run. */
-export type RecordedTask = Pick<Task, "id" | "why" | "seed" | "estimateMs"> & {
-  readonly cell: Pick<Task["cell"], "id" | "system" | "workload" | "nemesis" | "driver" | "bug">;
-};
-
-/** `new`: not seen in an earlier suite run. `quarantined`: reported, but does not fail the suite run. */
-export type ViolationStatus = "new" | "known" | "quarantined" | "quarantine-expired";
-
-export interface SuiteRunResult {
-  readonly suite: string;
-  readonly runName: string;
-  readonly cells: readonly TaskResult[];
-  readonly records: readonly TrackRecord[];
-  readonly quarantine: readonly (Quarantine & { readonly isExpired: boolean })[];
-  readonly counts: {
-    readonly violation: number;
-    readonly quarantined: number;
-    readonly unknown: number;
-    readonly infrastructure: number;
-    readonly notRun: number;
-    readonly passed: number;
-  };
-  readonly canaries: { readonly planned: number; readonly found: number };
-  /** The reasons why the suite run did not pass, most severe first. */
-  readonly objections: readonly Objection[];
-}
-
-export interface Objection {
-  readonly exitCode: 1 | 2 | 255;
-  readonly message: string;
-  readonly cell: string | null;
-}
+import { trackRecords } from "./track-record.ts";
 
 export interface SuiteRunFacts {
   readonly suite: string;

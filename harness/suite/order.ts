@@ -1,8 +1,8 @@
 import { deriveSeed, random } from "../core/random.ts";
+import type { ReasonToRun } from "../core/suites/job-result.ts";
+import type { ResultLine } from "../core/suites/results-log.ts";
 import { estimateMs } from "./estimate.ts";
-import type { ReasonToRun } from "./job-result.ts";
 import type { SuiteJob } from "./jobs.ts";
-import type { ResultLine } from "./results-log.ts";
 
 /** A job with a seed: one unit of work in a suite run. */
 export interface Task {

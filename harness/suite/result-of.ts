@@ -1,9 +1,9 @@
 import { z } from "zod";
+import type { JobAttempt, JobResult } from "../core/suites/job-result.ts";
 import type { JsonObject } from "../core/values/json.ts";
 import { transactionProofsIn } from "../core/verdicts/transaction-proof.ts";
 import { fingerprintOf } from "../hunt/fingerprint.ts";
 import { shellWord } from "../options/command-line.ts";
-import type { JobAttempt, JobResult } from "./job-result.ts";
 
 /** The exit status and output of a job's process. */
 export interface JobExit {

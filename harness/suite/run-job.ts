@@ -2,8 +2,8 @@ import { type ChildProcess, fork } from "node:child_process";
 import { realpathSync } from "node:fs";
 import { join, relative } from "node:path";
 import { makeFolder } from "../core/files/files.ts";
+import type { JobAttempt, JobRunner } from "../core/suites/job-result.ts";
 import { compiledEntry } from "../node/compiled-entry.ts";
-import type { JobAttempt, JobRunner } from "./job-result.ts";
 import { type JobExit, resultOf } from "./result-of.ts";
 
 /** Number of characters kept from the end of a job's stderr, to explain a failure. */

@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
+import type { JobAttempt, JobResult, JobRunner, Outcome } from "../core/suites/job-result.ts";
+import type { ResultLine } from "../core/suites/results-log.ts";
 import type { Clock } from "../core/time/clock.ts";
 import { plural } from "../core/values/plural.ts";
 import { jobCommand } from "./job-command.ts";
-import type { JobAttempt, JobResult, JobRunner, Outcome } from "./job-result.ts";
 import type { SuiteJob } from "./jobs.ts";
 import type { Task } from "./order.ts";
-import type { ResultLine } from "./results-log.ts";
 import { SuiteBudget } from "./suite-budget.ts";
 
 /** Hex digits. Among a million fingerprints, the chance of a collision is about 1 in 500. */

@@ -1,20 +1,19 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
-import { storedRunNameField, withRunName, withStoredKeys } from "../api/compat/old-suite-keys.ts";
 import { messageOf, UsageError } from "../core/errors.ts";
 import { makeFolder, writeWhole } from "../core/files/files.ts";
+import { REASONS_TO_RUN } from "../core/suites/job-result.ts";
+import { readResultsLog } from "../core/suites/results-log.ts";
+import { storedRunNameField, withRunName, withStoredKeys } from "../core/suites/stored-keys.ts";
+import type { Quarantine, SuiteRunResult } from "../core/suites/suite-run-result.ts";
 import { asJson } from "../core/text/as-json.ts";
-import type { Quarantine } from "../system/config.ts";
-import { evaluateSuiteRun, type SuiteRunResult } from "./evaluate-suite-run.ts";
-import { REASONS_TO_RUN } from "./job-result.ts";
+import { suiteReportFiles } from "../report/suite-report.ts";
+import { evaluateSuiteRun } from "./evaluate-suite-run.ts";
 import { jobSchema } from "./jobs.ts";
 import type { Shard, Task } from "./order.ts";
-import { renderSuiteJunit } from "./render-junit.ts";
-import { readResultsLog } from "./results-log.ts";
 import { compareRunNames } from "./suite-run-names.ts";
 import { trendOf } from "./trend.ts";
-import { renderTrendPage } from "./trend-page.tsx";
 
 const suiteRunPlanSchema = z
   .object({
@@ -116,8 +115,8 @@ export class SuiteFolder {
       join(this.runPath(runName), resultName(shard ?? all)),
       asJson(withStoredKeys(document)),
     );
-    writeWhole(join(this.path, "junit.xml"), renderSuiteJunit(suiteRun));
-    writeWhole(join(this.path, "index.html"), renderTrendPage(suiteRun, trendOf(suiteRun, log)));
+    for (const [name, text] of Object.entries(suiteReportFiles(suiteRun, trendOf(suiteRun, log))))
+      writeWhole(join(this.path, name), text);
     return suiteRun;
   }
 }

@@ -2,12 +2,12 @@ import { mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import type { Config, Quarantine } from "../system/config.ts";
-import type { SuiteRunResult } from "./evaluate-suite-run.ts";
-import type { JobAttempt, JobResult } from "./job-result.ts";
-import { renderSuiteJunit } from "./render-junit.ts";
-import { renderSuiteText } from "./render-text.ts";
-import { readResultsLog } from "./results-log.ts";
+import type { JobAttempt, JobResult } from "../core/suites/job-result.ts";
+import { readResultsLog } from "../core/suites/results-log.ts";
+import type { Quarantine, SuiteRunResult } from "../core/suites/suite-run-result.ts";
+import { renderSuiteJunit } from "../report/suite/render-junit.ts";
+import { renderSuiteText } from "../report/suite/render-text.ts";
+import type { Config } from "../system/config.ts";
 import { SuiteFolder } from "./suite-folder.ts";
 import { passing, violating } from "./testing/scripted.ts";
 import {

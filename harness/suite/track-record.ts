@@ -1,34 +1,7 @@
-import { type Interval, wilson } from "../core/values/statistics.ts";
-import type { ResultLine } from "./results-log.ts";
+import type { ResultLine } from "../core/suites/results-log.ts";
+import type { TrackRecord } from "../core/suites/suite-run-result.ts";
+import { wilson } from "../core/values/statistics.ts";
 import { compareRunNames } from "./suite-run-names.ts";
-
-/** The history of one fingerprint across suite runs. */
-export interface TrackRecord {
-  readonly fingerprint: string;
-  readonly anomaly: string;
-  readonly checker: string;
-  readonly system: string;
-  readonly workload: string;
-  readonly nemesis: string | null;
-  /** The jobs that found the violation. */
-  readonly cells: readonly string[];
-  readonly firstSeen: Sighting;
-  readonly lastSeen: Sighting;
-  /** The violation appeared in `hits` of the `tries` conclusive runs of those jobs since it was first seen. */
-  readonly hits: number;
-  readonly tries: number;
-  /** The 95% Wilson score interval. */
-  readonly hitRate: Interval;
-  /** Number of suite runs since the last sighting in which one of those jobs had a conclusive result. */
-  readonly runsSinceSeen: number;
-  /** The most recent result with this violation. */
-  readonly example: ResultLine;
-}
-
-export interface Sighting {
-  readonly runName: string;
-  readonly commit: string | null;
-}
 
 /** Returns one record per fingerprint, most recently seen first. */
 export function trackRecords(unsorted: readonly ResultLine[]): readonly TrackRecord[] {

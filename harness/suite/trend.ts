@@ -1,43 +1,16 @@
+import type { ResultLine } from "../core/suites/results-log.ts";
+import type {
+  SuiteRunResult,
+  Trend,
+  TrendEffort,
+  TrendMark,
+  TrendRow,
+} from "../core/suites/suite-run-result.ts";
 import { median } from "../core/values/statistics.ts";
-import type { SuiteRunResult } from "./evaluate-suite-run.ts";
-import type { ResultLine } from "./results-log.ts";
 import { compareRunNames } from "./suite-run-names.ts";
 
 /** Number of suite runs shown in each row. */
 export const SUITE_RUNS_SHOWN = 14;
-
-/** The results of one job over the recent suite runs. */
-export interface TrendRow {
-  readonly cell: string;
-  /** Oldest first. Null where the job was not run. */
-  readonly suiteRuns: readonly (TrendMark | null)[];
-  readonly violations: number;
-  readonly runs: number;
-}
-
-export interface TrendMark {
-  readonly outcome: ResultLine["outcome"] | "quarantined";
-  readonly runName: string;
-  readonly reason: string;
-  readonly fingerprint: string | null;
-}
-
-/** How much a suite run tested. A silent drop means that the test has become weaker. */
-export interface TrendEffort {
-  readonly runName: string;
-  readonly ops: number;
-  /** The fraction of operations with an unknown outcome, or null if there were no operations. */
-  readonly indeterminate: number | null;
-  readonly faultsVerified: number;
-}
-
-export interface Trend {
-  readonly suiteRuns: readonly string[];
-  readonly rows: readonly TrendRow[];
-  readonly effort: readonly TrendEffort[];
-  /** The median number of operations in the suite runs before the latest one. */
-  readonly medianOps: number | null;
-}
 
 /** Returns the recent suite runs up to the given one. Jobs with violations come first. */
 export function trendOf(suiteRun: SuiteRunResult, fullLog: readonly ResultLine[]): Trend {

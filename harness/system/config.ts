@@ -1,8 +1,7 @@
 import { dirname, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
-import type { OldOptions } from "../api/compat/old-names.ts";
-import { withStoredFaults } from "../api/compat/old-suite-keys.ts";
+import { type OldOptions, withStoredFaults } from "../api/compat/old-names.ts";
 import { currentForm, type OldSystemForm } from "../api/compat/old-system-forms.ts";
 import type { Server } from "../cluster/server/server.ts";
 import { UsageError } from "../core/errors.ts";
@@ -129,7 +128,6 @@ const quarantineSchema = strictOptions({
   /** The last day on which the entry applies. */
   until: z.iso.date(),
 });
-export type Quarantine = z.infer<typeof quarantineSchema>;
 
 const suiteSchema = strictOptions({
   /** The time budget, in wall-clock seconds. */

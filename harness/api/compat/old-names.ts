@@ -1,3 +1,4 @@
+import type { z } from "zod";
 import type { Json, JsonObject } from "../../core/values/json.ts";
 // Translates between the names of earlier releases and today's. It imports only core, so any layer can use it.
 
@@ -150,4 +151,15 @@ export function withCurrentNames<Options extends object>(options: Options, name:
   if (!(OLD_NAMES[name] in options)) return options;
   const others = Object.entries(options).filter(([key]) => key !== OLD_NAMES[name]);
   return { ...Object.fromEntries(others), [name]: optionNamed(options, name) } as Options;
+}
+
+/** A suite's `faults` was called `nemesis`, which is still accepted, and is the key of a stored job. */
+export function withStoredFaults<Given extends { faults?: unknown; nemesis?: unknown }>(
+  { faults, ...others }: Given,
+  context: z.RefinementCtx,
+): Omit<Given, "faults"> {
+  if (faults === undefined) return others;
+  if (others.nemesis !== undefined)
+    context.addIssue("faults and its earlier name nemesis are both set; remove nemesis");
+  return { ...others, nemesis: faults };
 }

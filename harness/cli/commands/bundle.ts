@@ -4,7 +4,7 @@ import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { UsageError } from "../../core/errors.ts";
 import { asJson } from "../../core/text/as-json.ts";
 import { countOf } from "../../core/text/numbers.ts";
-import { READ_BEFORE_SHARING } from "../../report/bug-report.ts";
+import { READ_BEFORE_SHARING } from "../../report/report.ts";
 import { writeBundle } from "../../run/bundle/bundle.ts";
 import { formsOf, type Secret } from "../../run/bundle/secrets.ts";
 import { isRunFolder, openRunFolder, readPlan } from "../../run/folder/run-folder.ts";

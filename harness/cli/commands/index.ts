@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { writeWhole } from "../../core/files/files.ts";
 import { asJson } from "../../core/text/as-json.ts";
 import { countOf } from "../../core/text/numbers.ts";
-import { renderRunsPage } from "../../report/runs/runs-page.tsx";
+import { renderRunsPage } from "../../report/report.ts";
 import { listRuns } from "../../run/folder/list-runs.ts";
 import type { Command } from "../command.ts";
 import { print, printStatus } from "../output.ts";

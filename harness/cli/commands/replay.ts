@@ -19,7 +19,7 @@ import { type SimulatedRun, simulate } from "../../hunt/simulate.ts";
 import { caseFor, type Subject, subjectOf } from "../../hunt/subject.ts";
 import { withWorkers } from "../../hunt/worker-pool.ts";
 import { shellWord } from "../../options/command-line.ts";
-import { storyDocument, storyLines } from "../../report/story/story-lines.ts";
+import { storyDocument, storyLines } from "../../report/stories.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import type { Command } from "../command.ts";
 import { type ExitCode, exitCodeOf, worstExitCode } from "../exit-code.ts";

@@ -1,10 +1,10 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
+import type { JobResult } from "../../core/suites/job-result.ts";
 import { counterexampleEndMs } from "../../hunt/detection/counterexample-end.ts";
 import type { TrialTask } from "../../hunt/detection/trial-queue.ts";
 import type { Trial } from "../../hunt/detection/trials.ts";
 import { startHuntWorker } from "../../hunt/hunt-worker.ts";
-import type { JobResult } from "../../suite/job-result.ts";
 import { childProcessRunner } from "../../suite/run-job.ts";
 
 export type TrialResult = Pick<Trial, "outcome" | "reason" | "fingerprint" | "foundAfterMs">;

@@ -7,7 +7,7 @@ import { asJson } from "../../core/text/as-json.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import { simulate } from "../../hunt/simulate.ts";
 import type { Subject } from "../../hunt/subject.ts";
-import { traceLine, traceRows } from "../../report/story/trace-rows.ts";
+import { traceLine, traceRows } from "../../report/stories.ts";
 import { prepareForDebugger } from "../../simulator/nodejs/debugger.ts";
 import { type ExitCode, exitCodeOf } from "../exit-code.ts";
 import { print, printStatus } from "../output.ts";

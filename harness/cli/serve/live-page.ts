@@ -4,7 +4,7 @@ import { History } from "../../core/history/history.ts";
 import { harnessNotes } from "../../core/history/notes.ts";
 import { momentText } from "../../core/text/numbers.ts";
 import { readHistoryFile } from "../../history/history-file.ts";
-import { renderHtmlReport } from "../../report/html-report.tsx";
+import { renderRun } from "../../report/report.ts";
 import type { UncheckedState } from "../../report/run-data.ts";
 import { uncheckedVerdict } from "../../run/analyze.ts";
 import { listRunsAt } from "../../run/folder/list-runs.ts";
@@ -57,7 +57,7 @@ function pageOf(folder: RunFolder, state: UncheckedState): string {
     verdict: { ...uncheckedVerdict(history, plan, reason), interrupted: false },
     runFolder: relative(process.cwd(), folder.path),
   };
-  return renderHtmlReport(data, { isLive: state === "running" });
+  return renderRun(data, "html");
 }
 
 /** Infers from the history why the run stopped. */

@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { messageOf, UsageError } from "../../core/errors.ts";
-import { renderRunsPage } from "../../report/runs/runs-page.tsx";
+import { renderRunsPage } from "../../report/report.ts";
 import { listRuns } from "../../run/folder/list-runs.ts";
 import { livePage } from "./live-page.ts";
 import { HTML, notFound, type PageResponse } from "./response.ts";

@@ -1,7 +1,7 @@
 import { cpus } from "node:os";
 import { UsageError } from "../../core/errors.ts";
+import { readResultsLog } from "../../core/suites/results-log.ts";
 import { orderOf, shardOf } from "../../suite/order.ts";
-import { readResultsLog } from "../../suite/results-log.ts";
 import { SuiteFolder, type SuiteRunPlan } from "../../suite/suite-folder.ts";
 import { compareRunNames, nextRunName } from "../../suite/suite-run-names.ts";
 import type { Suite } from "../../system/config.ts";

@@ -1,5 +1,5 @@
-import { STORED_RUN_NAME } from "../../api/compat/old-suite-keys.ts";
 import { MOST } from "../../core/plans/limits.ts";
+import { STORED_RUN_NAME } from "../../core/suites/stored-keys.ts";
 import { integer, oneOf, positive, text } from "../../options/kinds.ts";
 import { option, type ValuesOf } from "../../options/option.ts";
 import { flagsOf, type Given } from "../../options/parse-options.ts";

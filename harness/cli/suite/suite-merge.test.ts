@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
-import { appendToResultsLog, readResultsLog } from "../../suite/results-log.ts";
+import { appendToResultsLog, readResultsLog } from "../../core/suites/results-log.ts";
 import { runSuiteTasks } from "../../suite/run-tasks.ts";
 import { passing, scriptedClock } from "../../suite/testing/scripted.ts";
 import { prepareSuiteRun } from "./prepare-suite-run.ts";

@@ -1,4 +1,4 @@
-import { STORED_RUN_NAME } from "../../api/compat/old-suite-keys.ts";
+import { STORED_RUN_NAME } from "../../core/suites/stored-keys.ts";
 import { plural } from "../../core/values/plural.ts";
 import { jobCommand } from "../../suite/job-command.ts";
 import type { Task } from "../../suite/order.ts";

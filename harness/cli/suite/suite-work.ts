@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import type { Job } from "bullmq";
 import type { Redis } from "ioredis";
+import { type JobResult, jobResultSchema } from "../../core/suites/job-result.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
-import { type JobResult, jobResultSchema } from "../../suite/job-result.ts";
 import {
   CLOSE_MS,
   connectRedis,

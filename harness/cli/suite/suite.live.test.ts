@@ -10,8 +10,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { execa } from "execa";
 import { expect, test } from "vitest";
+import { readResultsLog } from "../../core/suites/results-log.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
-import { readResultsLog } from "../../suite/results-log.ts";
 
 const MAIN = compiledEntry("harness/cli/main.js");
 const CONFIG = `

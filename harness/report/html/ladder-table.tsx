@@ -1,6 +1,6 @@
 import { MODEL_PROMISES } from "../../core/verdicts/consistency.ts";
 import type { Ladder } from "../../core/verdicts/ladder.ts";
-import { holdsText } from "../text/ladder.ts";
+import { holdsText } from "../../core/verdicts/ladder-text.ts";
 import { LongText, ValidityBadge } from "./parts.tsx";
 import { Table } from "./table.tsx";
 

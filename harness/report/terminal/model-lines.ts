@@ -1,7 +1,7 @@
 import { z } from "zod";
+import { modelsThat, strongestText, whatHoldsText } from "../../core/verdicts/ladder-text.ts";
 import { ladderOfRun } from "../facts/run-ladder.ts";
 import type { RunData } from "../run-data.ts";
-import { modelsThat, strongestText, whatHoldsText } from "../text/ladder.ts";
 import type { Line } from "../text/terminal-line.ts";
 
 /** Enough rows for all model names at 80 columns. A truncated name would hide a result. */

@@ -22,8 +22,7 @@ import type { Plan } from "../../core/plans/plan.ts";
 import { asJson } from "../../core/text/as-json.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import { readHistory } from "../../history/reading/read-history.ts";
-import { renderBugReport } from "../../report/bug-report.ts";
-import { renderHtmlReport } from "../../report/html-report.tsx";
+import { renderBugReport, renderRun } from "../../report/report.ts";
 import type { RunData } from "../../report/run-data.ts";
 import { loadConfig } from "../../system/load-config.ts";
 import type { Registry } from "../../system/registry.ts";
@@ -113,7 +112,7 @@ export async function writeBundle(
         "Secrets were removed from plan.json. If a replay needs their real values, put them back.",
       );
     const data = await runDataOf(copy, registry);
-    writeWhole(copy.file("report.html"), renderHtmlReport(data));
+    writeWhole(copy.file("report.html"), renderRun(data, "html"));
     const omitted = [...project.omitted, ...project.lostImports];
     const contents = { redacted: listed(redactor.names), kept, projectFiles, omitted, warnings };
     const canCheck =

@@ -3,7 +3,7 @@ import { mkdtempSync, realpathSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
-import { appendToResultsLog } from "../results-log.ts";
+import { appendToResultsLog } from "../../core/suites/results-log.ts";
 import { violating } from "../testing/scripted.ts";
 import { bisectJob } from "./bisect-run.ts";
 

@@ -1,8 +1,13 @@
 import { messageOf } from "../../core/errors.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
+import {
+  type JobAttempt,
+  type JobResult,
+  type JobRunner,
+  jobResultSchema,
+} from "../../core/suites/job-result.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { sleep, withDeadline } from "../../core/time/waiting.ts";
-import { type JobAttempt, type JobResult, type JobRunner, jobResultSchema } from "../job-result.ts";
 
 export type QueuedJobState =
   | { readonly is: "open" }

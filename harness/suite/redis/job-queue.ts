@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
 import type { Redis } from "ioredis";
 import { z } from "zod";
-import { storedRunNameField, withRunName } from "../../api/compat/old-suite-keys.ts";
 import { HarnessError, messageOf, UsageError } from "../../core/errors.ts";
+import type { JobAttempt } from "../../core/suites/job-result.ts";
+import { storedRunNameField, withRunName } from "../../core/suites/stored-keys.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
-import type { JobAttempt } from "../job-result.ts";
 import { redisLibraries } from "./libraries.ts";
 
 export const QUEUE = "faultline-cells";

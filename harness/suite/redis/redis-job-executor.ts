@@ -1,9 +1,9 @@
 import type { Queue } from "bullmq";
 import type { Redis } from "ioredis";
-import { withStoredKeys } from "../../api/compat/old-suite-keys.ts";
+import type { JobAttempt, JobRunner } from "../../core/suites/job-result.ts";
+import { withStoredKeys } from "../../core/suites/stored-keys.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
-import type { JobAttempt, JobRunner } from "../job-result.ts";
 import { awaitJobs, type JobQueue, type QueuedJobState } from "./await-jobs.ts";
 import { CLOSE_MS, connectRedis, jobIdOf, QUEUE, resultKey } from "./job-queue.ts";
 import { redisLibraries } from "./libraries.ts";

@@ -2,9 +2,9 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { expect } from "vitest";
+import { type ResultLine, readResultsLog } from "../../core/suites/results-log.ts";
 import { seriousIssues } from "../../report/testing/accessibility.ts";
 import { PageOpener } from "../../report/testing/browser.ts";
-import { type ResultLine, readResultsLog } from "../results-log.ts";
 
 /**
  * Browses the output of a first, passing suite run with canaries: the JUnit file, the trend page, the list of runs and

@@ -1,7 +1,7 @@
+import type { ResultLine } from "../../core/suites/results-log.ts";
+import { renderTrendPage } from "../../report/suite/trend-page.tsx";
 import { evaluateSuiteRun } from "../evaluate-suite-run.ts";
-import type { ResultLine } from "../results-log.ts";
 import { trendOf } from "../trend.ts";
-import { renderTrendPage } from "../trend-page.tsx";
 import { passing, violating } from "./scripted.ts";
 
 const HOSTILE = `</style><script>document.title="owned"</script><img src=x onerror=alert(1)>`;

@@ -1,9 +1,9 @@
-import { type Config, parseConfig, type Quarantine } from "../../system/config.ts";
-import type { SuiteRunResult } from "../evaluate-suite-run.ts";
-import type { JobAttempt, JobResult } from "../job-result.ts";
+import type { JobAttempt, JobResult } from "../../core/suites/job-result.ts";
+import { appendToResultsLog, readResultsLog } from "../../core/suites/results-log.ts";
+import type { Quarantine, SuiteRunResult } from "../../core/suites/suite-run-result.ts";
+import { type Config, parseConfig } from "../../system/config.ts";
 import { jobsOfSuite, type SystemCatalog } from "../jobs.ts";
 import { orderOf } from "../order.ts";
-import { appendToResultsLog, readResultsLog } from "../results-log.ts";
 import { runSuiteTasks } from "../run-tasks.ts";
 import type { SuiteFolder } from "../suite-folder.ts";
 import { scriptedClock } from "./scripted.ts";

@@ -1,5 +1,5 @@
+import type { JobAttempt, JobResult, JobRunner } from "../../core/suites/job-result.ts";
 import type { Clock } from "../../core/time/clock.ts";
-import type { JobAttempt, JobResult, JobRunner } from "../job-result.ts";
 
 /** The default result of a scripted job. */
 export function passing(job: JobAttempt, more: Partial<JobResult> = {}): JobResult {

@@ -1,9 +1,8 @@
+import type { SuiteRunResult, TrackRecord } from "../../core/suites/suite-run-result.ts";
 import { countOf } from "../../core/text/numbers.ts";
 import { oneLine } from "../../core/text/visible.ts";
-import { Command, Section } from "../../report/html/parts.tsx";
-import type { SuiteRunResult } from "../evaluate-suite-run.ts";
-import { anomalyText, hitText } from "../labels.ts";
-import type { TrackRecord } from "../track-record.ts";
+import { Command, Section } from "../html/parts.tsx";
+import { anomalyText, hitText } from "./labels.ts";
 
 const COMMAND_CHARS = 2_000;
 

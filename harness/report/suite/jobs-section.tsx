@@ -1,11 +1,16 @@
 import { Fragment } from "preact";
+import type {
+  SuiteRunResult,
+  TaskResult,
+  Trend,
+  TrendMark,
+  TrendRow,
+} from "../../core/suites/suite-run-result.ts";
 import { countOf } from "../../core/text/numbers.ts";
 import { oneLine } from "../../core/text/visible.ts";
-import { Badge, LongText, Section } from "../../report/html/parts.tsx";
-import { NumberCell, Table } from "../../report/html/table.tsx";
-import type { SuiteRunResult, TaskResult } from "../evaluate-suite-run.ts";
-import { outcomeLabel } from "../labels.ts";
-import type { Trend, TrendMark, TrendRow } from "../trend.ts";
+import { Badge, LongText, Section } from "../html/parts.tsx";
+import { NumberCell, Table } from "../html/table.tsx";
+import { outcomeLabel } from "./labels.ts";
 import { reportHref } from "./report-href.ts";
 
 type Outcome = TrendMark["outcome"];

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import type { SuiteRunResult } from "./evaluate-suite-run.ts";
-import { evaluateSuiteRun } from "./evaluate-suite-run.ts";
+import type { ResultLine } from "../../core/suites/results-log.ts";
+import type { SuiteRunResult } from "../../core/suites/suite-run-result.ts";
+import { evaluateSuiteRun } from "../../suite/evaluate-suite-run.ts";
+import { violating } from "../../suite/testing/scripted.ts";
 import { annotations, renderSuiteSummary } from "./render-github.ts";
-import type { ResultLine } from "./results-log.ts";
-import { violating } from "./testing/scripted.ts";
 
 const NIGHT = "2026-11-20";
 

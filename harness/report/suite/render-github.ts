@@ -1,7 +1,7 @@
-import { oneLine } from "../core/text/visible.ts";
-import { plural } from "../core/values/plural.ts";
-import { code } from "../report/text/markdown.ts";
-import type { SuiteRunResult, TaskResult } from "./evaluate-suite-run.ts";
+import type { SuiteRunResult, TaskResult } from "../../core/suites/suite-run-result.ts";
+import { oneLine } from "../../core/text/visible.ts";
+import { plural } from "../../core/values/plural.ts";
+import { code } from "../text/markdown.ts";
 import { gridOf } from "./grid.ts";
 import {
   anomalyText,

@@ -1,5 +1,5 @@
-import { oneLine, showHidden } from "../core/text/visible.ts";
-import type { SuiteRunResult } from "./evaluate-suite-run.ts";
+import type { SuiteRunResult } from "../../core/suites/suite-run-result.ts";
+import { oneLine, showHidden } from "../../core/text/visible.ts";
 import { type Grid, gridOf } from "./grid.ts";
 import { anomalyText, countsText, hitText, verdictText } from "./labels.ts";
 

@@ -1,7 +1,7 @@
+import type { SuiteRunResult } from "../../core/suites/suite-run-result.ts";
 import { countText } from "../../core/text/numbers.ts";
-import { Headline, LongText } from "../../report/html/parts.tsx";
-import type { SuiteRunResult } from "../evaluate-suite-run.ts";
-import { countsText, coverageText, type SuiteVerdict, suiteVerdictOf } from "../labels.ts";
+import { Headline, LongText } from "../html/parts.tsx";
+import { countsText, coverageText, type SuiteVerdict, suiteVerdictOf } from "./labels.ts";
 import { reportHref } from "./report-href.ts";
 
 /** The page that lists all runs, in the same folder as the trend page. */

@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { storedRunNameField, withRunName, withStoredKeys } from "../api/compat/old-suite-keys.ts";
-import { appendLine, type LineFormat, parseLines, readLines } from "../core/files/json-lines.ts";
+import { appendLine, type LineFormat, parseLines, readLines } from "../files/json-lines.ts";
 import { jobResultSchema, OUTCOMES, REASONS_TO_RUN } from "./job-result.ts";
+import { storedRunNameField, withRunName, withStoredKeys } from "./stored-keys.ts";
 
 const resultLineSchema = z
   .object({

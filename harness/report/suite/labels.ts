@@ -1,8 +1,11 @@
-import { countOf, countText } from "../core/text/numbers.ts";
-import { plural } from "../core/values/plural.ts";
-import { plainNameOf } from "../core/verdicts/anomaly-names.ts";
-import type { SuiteRunResult, TaskResult } from "./evaluate-suite-run.ts";
-import type { TrackRecord } from "./track-record.ts";
+import type {
+  SuiteRunResult,
+  TaskResult,
+  TrackRecord,
+} from "../../core/suites/suite-run-result.ts";
+import { countOf, countText } from "../../core/text/numbers.ts";
+import { plural } from "../../core/values/plural.ts";
+import { plainNameOf } from "../../core/verdicts/anomaly-names.ts";
 
 export type SuiteVerdict = "PASS" | "FAIL" | "UNKNOWN" | "ERROR";
 

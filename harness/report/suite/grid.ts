@@ -1,4 +1,4 @@
-import type { TaskResult } from "./evaluate-suite-run.ts";
+import type { TaskResult } from "../../core/suites/suite-run-result.ts";
 
 /** The outcome of each combination of workload and faults. */
 export interface Grid {

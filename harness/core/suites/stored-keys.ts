@@ -25,14 +25,3 @@ export function withStoredKeys(value: object): object {
     }),
   );
 }
-
-/** A suite's `faults` was called `nemesis`, which is still accepted, and is the key of a stored job. */
-export function withStoredFaults<Given extends { faults?: unknown; nemesis?: unknown }>(
-  { faults, ...others }: Given,
-  context: z.RefinementCtx,
-): Omit<Given, "faults"> {
-  if (faults === undefined) return others;
-  if (others.nemesis !== undefined)
-    context.addIssue("faults and its earlier name nemesis are both set; remove nemesis");
-  return { ...others, nemesis: faults };
-}

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { seriousIssues } from "../report/testing/accessibility.ts";
-import { PageOpener } from "../report/testing/browser.ts";
-import { pageOfFailedSuiteRun } from "./testing/failed-suite-run.ts";
+import { pageOfFailedSuiteRun } from "../../suite/testing/failed-suite-run.ts";
+import { seriousIssues } from "../testing/accessibility.ts";
+import { PageOpener } from "../testing/browser.ts";
 
 let opener: PageOpener;
 beforeAll(async () => {

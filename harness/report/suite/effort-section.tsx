@@ -1,6 +1,6 @@
+import type { Trend } from "../../core/suites/suite-run-result.ts";
 import { countText, shareText } from "../../core/text/numbers.ts";
-import { Section, Tiles } from "../../report/html/parts.tsx";
-import type { Trend } from "../trend.ts";
+import { Section, Tiles } from "../html/parts.tsx";
 
 /** Shows how much was tested. A silent drop between suite runs means that the test has become weaker. */
 export function EffortSection({ trend: { effort, medianOps } }: { readonly trend: Trend }) {

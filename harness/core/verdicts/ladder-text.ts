@@ -1,6 +1,6 @@
-import { type ConsistencyModel, MODEL_PROMISES } from "../../core/verdicts/consistency.ts";
-import type { Ladder } from "../../core/verdicts/ladder.ts";
-import type { Validity } from "../../core/verdicts/verdict.ts";
+import { type ConsistencyModel, MODEL_PROMISES } from "./consistency.ts";
+import type { Ladder } from "./ladder.ts";
+import type { Validity } from "./verdict.ts";
 
 /** The word for a consistency model's result. */
 export function holdsText(holds: Validity): "holds" | "violated" | "unknown" {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { tagsOf, withoutScripts } from "../report/testing/markup.ts";
-import { pageOfFailedSuiteRun } from "./testing/failed-suite-run.ts";
+import { pageOfFailedSuiteRun } from "../../suite/testing/failed-suite-run.ts";
+import { tagsOf, withoutScripts } from "../testing/markup.ts";
 
 const page = withoutScripts(pageOfFailedSuiteRun());
 const words = (markup: string) => markup.replace(/<[^>]*>/g, " ").replace(/\s+/g, " ");

@@ -2,8 +2,8 @@ import { appendFileSync, mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { passing } from "../../suite/testing/scripted.ts";
 import { appendToResultsLog, type ResultLine, readResultsLog } from "./results-log.ts";
-import { passing } from "./testing/scripted.ts";
 
 const JOB = {
   suite: "s",

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { type Ladder, ladderDetails, ladderIn } from "../../core/verdicts/ladder.ts";
-import { ladderText, modelsThat } from "./ladder.ts";
+import { type Ladder, ladderDetails, ladderIn } from "./ladder.ts";
+import { ladderText, modelsThat } from "./ladder-text.ts";
 
 const proof = "session 1 wrote 1\nsession 1 read nothing";
 const LADDER: Ladder = {

@@ -1,13 +1,12 @@
 import { renderToString } from "preact-render-to-string";
-import { showHidden } from "../core/text/visible.ts";
-import { htmlDocument } from "../report/html/document.ts";
-import type { SuiteRunResult } from "./evaluate-suite-run.ts";
+import type { SuiteRunResult, Trend } from "../../core/suites/suite-run-result.ts";
+import { showHidden } from "../../core/text/visible.ts";
+import { htmlDocument } from "../html/document.ts";
+import { EffortSection } from "./effort-section.tsx";
+import { JobsSection } from "./jobs-section.tsx";
 import { verdictText } from "./labels.ts";
-import { EffortSection } from "./page/effort-section.tsx";
-import { JobsSection } from "./page/jobs-section.tsx";
-import { SuiteHeadline } from "./page/suite-headline.tsx";
-import { ViolationsSection } from "./page/violations-section.tsx";
-import type { Trend } from "./trend.ts";
+import { SuiteHeadline } from "./suite-headline.tsx";
+import { ViolationsSection } from "./violations-section.tsx";
 
 /** Renders a suite's index.html: the latest suite run, the history of each job, and every violation so far. */
 export function renderTrendPage(suiteRun: SuiteRunResult, trend: Trend): string {

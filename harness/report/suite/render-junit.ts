@@ -1,6 +1,6 @@
-import { STORED_RUN_NAME } from "../api/compat/old-suite-keys.ts";
-import { type Attributes, element, escapedXml } from "../report/text/xml.ts";
-import type { SuiteRunResult, TaskResult } from "./evaluate-suite-run.ts";
+import { STORED_RUN_NAME } from "../../core/suites/stored-keys.ts";
+import type { SuiteRunResult, TaskResult } from "../../core/suites/suite-run-result.ts";
+import { type Attributes, element, escapedXml } from "../text/xml.ts";
 import { anomalyText, coverageText } from "./labels.ts";
 
 /**
