@@ -6,8 +6,16 @@ import type { Case } from "./case.ts";
 
 type Shape = Pick<
   ScenarioOptions,
-  "replicas" | "startMs" | "laggingAfter" | "startsWithFailover" | "workerRoles"
+  | "replicas"
+  | "startMs"
+  | "laggingAfter"
+  | "outageTargets"
+  | "detectionMs"
+  | "limitsRestarts"
+  | "workerRoles"
 >;
+
+const USUAL_FAULT_MS = 1_000;
 
 /** What the definition of a system says about the scenarios that suit it. */
 export function shapeOf({ plan, system }: Case): Shape {
@@ -22,15 +30,35 @@ export function shapeOf({ plan, system }: Case): Shape {
   const workers = defined.filter(
     ([name, it]) => !(it.client || it.mock || it.isLeader || needed.includes(name)),
   );
+  const detectionMs = detectionMsOf(plan, system);
+  const startsWithFailover = canFailOver && !isOneOfMany && optionalFaults !== undefined;
+  const outageTargets = canFailOver ? ["leader"] : replicaTargets(plan);
   return {
     startMs,
+    detectionMs,
+    limitsRestarts: server !== null && driver !== "sim",
     replicas: replicasOf(plan, system),
     // A server that restarts slowly has time for few scenarios.
     laggingAfter: isOneOfMany ? 0 : server ? 2 : undefined,
-    startsWithFailover: canFailOver && !isOneOfMany && optionalFaults !== undefined,
+    outageTargets: startsWithFailover || detectionMs > 0 ? outageTargets : [],
     // A simulated process starts at once.
     workerRoles: hasRoles && driver !== "sim" ? workers.map(([name]) => name) : [],
   };
+}
+
+/** The `failoverTime` of real nodes. 0 if usual faults outlast it, or if no node has a peer that could replace it. */
+export function detectionMsOf(
+  plan: Pick<Plan, "driver" | "nodes" | "roles">,
+  { failoverMs = 0 }: System,
+): number {
+  const isSlow = plan.driver !== "sim" && failoverMs > USUAL_FAULT_MS;
+  return isSlow && replicaTargets(plan).length > 0 ? failoverMs : 0;
+}
+
+/** For each group of replicas, the target that selects one. Two nodes of a role are usually stateless copies. */
+function replicaTargets({ nodes, roles = {} }: Pick<Plan, "nodes" | "roles">): readonly string[] {
+  if (Object.keys(roles).length <= 1) return nodes.length > 1 ? ["one"] : [];
+  return Object.entries(roles).flatMap(([name, { length }]) => (length >= 3 ? `${name}.one` : []));
 }
 
 /**

@@ -47,8 +47,9 @@ export function withRareLogs(
       next(nowNs, last) {
         const decision = inner.next(nowNs, last.at(-1)?.status === "skipped" ? ownOf(last) : last);
         if (decision.kind !== "inject") return decision;
-        const { injections, rest } = decision;
-        const free = usable.filter(({ name }) => injections.every((it) => it.fault.name !== name));
+        const { excluded = [], injections, rest } = decision;
+        const taken = [...excluded, ...injections.map(({ fault }) => fault)];
+        const free = usable.filter(({ name }) => taken.every((it) => it.name !== name));
         if (count % 2 === 0 || free.length === 0)
           return { ...decision, rest: from(rest, count + 1, null) };
         const stream = random(seed, "rare-log", count);

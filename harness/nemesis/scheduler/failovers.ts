@@ -38,7 +38,6 @@ interface Outage {
 const POLL_MS = 100;
 /** Scenarios allow this long for an election, so only a longer wait extends the run. */
 const USUAL_MS = 1_000;
-/** After a failover, the fault stays for half as long again, up to this limit, so that clients reach both leaders. */
 const LONGEST_OVERLAP_MS = 3_000;
 /** How long to wait while other faults leave no majority. Those that do not depend on the wait are healed sooner. */
 const WITHOUT_MAJORITY_MS = 4_000;
@@ -160,7 +159,7 @@ export class Failovers {
       const failover = await this.#look(outage);
       const { afterMs, from, to } = failover;
       if (to !== null) {
-        const overlapMs = Math.ceil(Math.min(afterMs / 2, LONGEST_OVERLAP_MS));
+        const overlapMs = overlapMsOf(afterMs);
         Object.assign(outage, { failover, heldUntilNs: clock.now() + overlapMs * NS_PER_MS });
         count(afterMs + overlapMs);
         this.#slowestMs = Math.max(this.#slowestMs, afterMs);
@@ -214,6 +213,11 @@ export class Failovers {
     }
     return { from, to, afterMs: Math.round((clock.now() - sinceNs) / NS_PER_MS) };
   }
+}
+
+/** How long a fault stays after a failover of this duration, so that clients reach both the old and the new leader. */
+export function overlapMsOf(failoverMs: number): number {
+  return Math.ceil(Math.min(failoverMs / 2, LONGEST_OVERLAP_MS));
 }
 
 function seconds(ms: number): string {

@@ -35,7 +35,13 @@ export interface Step extends Injection {
 }
 
 export type Decision =
-  | { readonly kind: "inject"; readonly injections: readonly Injection[]; readonly rest: Policy }
+  | {
+      readonly kind: "inject";
+      readonly injections: readonly Injection[];
+      readonly rest: Policy;
+      /** The faults that must not be added to these injections. Default: none. */
+      readonly excluded?: readonly Lane[];
+    }
   | { readonly kind: "wait"; readonly untilNs: TimeNs }
   | { readonly kind: "done" };
 

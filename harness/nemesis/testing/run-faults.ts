@@ -14,6 +14,9 @@ import type { FakeCluster } from "./fake-cluster.ts";
 interface Setup extends Partial<Pick<NemesisOptions, "roles" | "seed">> {
   /** More options for the scheduler. */
   readonly more?: Partial<NemesisOptions>;
+  /** Default: 20 s. */
+  readonly timeLimitMs?: number;
+  readonly clock?: VirtualClock;
   /** The mean time between two client operations. Default: 20 ms. */
   readonly gapMs?: number;
   /** Default: every operation succeeds. */
@@ -27,10 +30,10 @@ interface Setup extends Partial<Pick<NemesisOptions, "roles" | "seed">> {
   readonly onTick?: (timeMs: number) => void;
 }
 
-/** Runs a fault list for the 20 s of a default run in virtual time, with one client that writes. */
+/** Runs a fault list in virtual time, with one client that writes. */
 export async function runFaults(cluster: FakeCluster, list: string, setup: Setup = {}) {
   const { failover, logs = { onLine() {} }, onTick, roles, seed = 1, usesRareLogs = false } = setup;
-  const clock = new VirtualClock();
+  const { clock = new VirtualClock(), timeLimitMs = 20_000 } = setup;
   const messages: string[] = [];
   const log = (message: string): void => void messages.push(message);
   const failovers = failover ? new Failovers({ ...failover, clock, cluster, log, roles }) : null;
@@ -38,7 +41,7 @@ export async function runFaults(cluster: FakeCluster, list: string, setup: Setup
   const aims = parseFaultList(list);
   const faults = faultsNamed(aims.map(({ fault }) => fault));
   const targets = failover ? {} : targetsWithoutLeaders(faults);
-  const endNs = (): number => (17_000 + extensionMs()) * NS_PER_MS;
+  const endNs = (): number => (timeLimitMs - 3_000 + extensionMs()) * NS_PER_MS;
   const wanted = [...aims.flatMap(({ after }) => after ?? []), "rare-log"];
   const triggers = new Triggers({ clock, cluster, logs, wanted });
   const timing = {
@@ -57,7 +60,7 @@ export async function runFaults(cluster: FakeCluster, list: string, setup: Setup
     runPlan({
       ...createNemeses({ ...timing, aims, cluster, faults, roles, seed, targets, ...setup.more }),
       ...{ clock, cluster, extensionMs, log, seed, concurrency: 1, finalGenerator: null },
-      ...{ timeLimitMs: 20_000, recoveryMs: 3_000, opTimeoutMs: 1_000 },
+      ...{ timeLimitMs, recoveryMs: 3_000, opTimeoutMs: 1_000 },
       generator: clients(
         stagger(
           seed,

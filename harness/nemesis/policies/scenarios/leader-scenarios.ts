@@ -31,16 +31,6 @@ const RESUMES_TO_STALE_RESPONSES: FaultScenario = [
   },
 ];
 
-/** The leader keeps running, and its clients still reach it, while another node takes over. */
-export const LEADER_ISOLATED: FaultScenario = [
-  {
-    faults: ["partition", ...PAUSE, "kill"],
-    targets: [["leader"]],
-    after: [0, 0],
-    lasts: [800, 1_000],
-  },
-];
-
 /** The old leader's last messages reach some nodes of the new majority, and it learns late that it was deposed. */
 const DEPOSED: FaultScenario = [
   {

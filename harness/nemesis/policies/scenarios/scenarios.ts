@@ -6,9 +6,18 @@ import { type Decision, isOver, type Policy, type Step } from "../../scheduler/p
 import type { PolicyOptions } from "../policy-options.ts";
 import { AvailabilityTracker } from "./availability-tracker.ts";
 import { laggingRestart } from "./lagging-restart.ts";
+import { outage } from "./outage.ts";
+import {
+  type CrashLimit,
+  crashLimitOf,
+  NO_RESTARTS,
+  type Restarts,
+  restartsAfter,
+  slowRestartMs,
+  withinLimit,
+} from "./restarts.ts";
 import { PAUSE } from "./scenario.ts";
 import {
-  failoverScenario,
   type ScenarioStep,
   type Situation,
   type SystemShape,
@@ -31,6 +40,8 @@ export interface ScenarioOptions extends PolicyOptions, SystemShape {
   readonly laggingAfter?: number | undefined;
   /** How long a node may take to start. Default: nodes start at once. */
   readonly startMs?: number | undefined;
+  /** Whether to measure restarts, and to have fewer if they are slow. Default: false. */
+  readonly limitsRestarts?: boolean | undefined;
 }
 
 interface State {
@@ -38,7 +49,10 @@ interface State {
   readonly count: number;
   /** The count at which the next restart with lagging nodes is due. */
   readonly laggingAt: number;
-  readonly needsFailover: boolean;
+  readonly outages: number;
+  /** The planned duration of the scenario if it is an outage, or else 0. */
+  readonly outageMs: number;
+  readonly restarts: Restarts;
   readonly workerCrashes: number;
   /** When the workers were last restarted. */
   readonly workersUpNs: TimeNs;
@@ -65,6 +79,8 @@ const PER_FAULT = 0.6;
 const ELECTION_MS = 1_000;
 /** How long the first scenario waits for the cluster to become available. */
 const STARTUP_MS = 3_000;
+/** A slow server that has just started is still loading code and filling caches, and a fault would interrupt little. */
+const LONGEST_WARM_UP_MS = 5_000;
 const WRITE_WAIT_MS = 100;
 /** An acknowledged write usually reaches all replicas' disks within this time. */
 const MAX_LAG_US = 4_000;
@@ -82,7 +98,9 @@ export function scenarios(options: ScenarioOptions): Policy {
   const state = {
     ...none,
     laggingAt: options.laggingAfter ?? LAGGING_AFTER,
-    needsFailover: options.startsWithFailover === true,
+    outages: 0,
+    outageMs: 0,
+    restarts: NO_RESTARTS,
     workerCrashes: 0,
     workersUpNs: 0,
     scenario: [],
@@ -105,28 +123,29 @@ class Scenarios implements Policy {
   }
 
   next(nowNs: TimeNs, last: readonly Step[]): Decision {
-    const untilNs = this.#nextScenarioNs(last);
+    const { failovers, faults } = this.#options;
+    const restarts = this.#restartsAfter(last);
+    const healedNs = Math.max(0, ...last.map(({ dueNs }) => dueNs));
+    const untilNs = Math.max(this.#nextScenarioNs(last), healedNs + this.#warmUpNs(last, restarts));
     if (untilNs > nowNs) return { kind: "wait", untilNs };
-    const { endNs, failovers } = this.#options;
-    const { hasCrashedAll, scenario: previous, seen } = this.#state;
-    const elapsedMs = previous.length === 0 ? 0 : this.#elapsedMs(nowNs);
-    const longestMs = Math.max(this.#state.longestMs, elapsedMs);
-    const leftMs = (endNs() - nowNs) / NS_PER_MS;
-    const situation = {
-      ...this.#options,
-      faults: this.#wantedAfter(longestMs),
-      seen,
-      leftMs,
-      longestMs,
-      hasCrashedAll,
-      isSecondHalf: 2 * nowNs >= endNs(),
-    };
-    const waitedMs = failovers?.waitedMs ?? 0;
-    const started = { startedNs: nowNs, waitedMs, longestMs, crashesAt: new Map() };
-    const lagging = this.#with({ ...started, scenario: [] }).#laggingRestart(situation, nowNs);
+    const { limit, situation } = this.#situationAt(nowNs, restarts);
+    if (situation.faults.length === 0)
+      return { kind: "wait", untilNs: nowNs + this.#partNs(LONGER) };
+    const current = this.#with({
+      startedNs: nowNs,
+      waitedMs: failovers?.waitedMs ?? 0,
+      longestMs: situation.longestMs,
+      crashesAt: new Map(),
+      outageMs: 0,
+      restarts,
+      scenario: [],
+    });
+    // With slow restarts, the crash of all nodes has the first claim on the time.
+    const mayLag = limit === "unlimited" || (limit === "one-crash" && situation.hasCrashedAll);
+    const lagging = mayLag && current.#laggingRestart(situation, nowNs);
     if (lagging) return lagging;
-    const chosen = this.#choose(situation, nowNs, Math.max(0, ...last.map(({ dueNs }) => dueNs)));
-    const { scenario, startedNs = nowNs } = chosen;
+    const chosen = current.#choose(situation, limit, nowNs, healedNs);
+    const { outageMs = 0, scenario, startedNs = nowNs } = chosen;
     const injections = scenario.map(({ afterMs, fault, lastsMs, target }) => ({
       fault,
       value: failovers?.startValue(fault, target, spareMs(situation, scenario)) ?? { target },
@@ -134,22 +153,60 @@ class Scenarios implements Policy {
       healAt: (_: TimeNs, completedNs: TimeNs) => completedNs + lastsMs * NS_PER_MS,
       retries: 3,
     }));
-    return { kind: "inject", injections, rest: this.#with({ ...started, ...chosen }) };
+    // Another fault during an outage or a slow restart would leave no majority.
+    const hasCrash = scenario.some(({ fault }) => fault.isCrash);
+    const excluded = faults.filter(
+      ({ isCrash }) => outageMs > 0 || (limit !== "unlimited" && (isCrash || hasCrash)),
+    );
+    return { kind: "inject", injections, excluded, rest: current.#with(chosen) };
+  }
+
+  #restartsAfter(steps: readonly Step[]): Restarts {
+    return this.#options.limitsRestarts ? restartsAfter(this.#state.restarts, steps) : NO_RESTARTS;
+  }
+
+  #situationAt(nowNs: TimeNs, restarts: Restarts): { situation: Situation; limit: CrashLimit } {
+    const { endNs } = this.#options;
+    const { hasCrashedAll, scenario: previous, seen } = this.#state;
+    const elapsedMs = previous.length === 0 ? 0 : this.#elapsedMs(nowNs);
+    const longestMs = Math.max(this.#state.longestMs, elapsedMs);
+    const usual = {
+      ...this.#options,
+      faults: this.#wantedAfter(longestMs),
+      seen,
+      leftMs: (endNs() - nowNs) / NS_PER_MS,
+      longestMs,
+      hasCrashedAll,
+      isSecondHalf: 2 * nowNs >= endNs(),
+    };
+    const limit = crashLimitOf(restarts, usual, nowNs / NS_PER_MS);
+    // Each type of crash is injected once, however long that takes.
+    const faults = usual.faults.filter(
+      (it) => !(limit === "none" && it.isCrash && seen.has(it.name)),
+    );
+    const keepsQuorum = limit === "none" || limit === "one-node";
+    return { limit, situation: { ...usual, faults, keepsQuorum } };
   }
 
   #choose(
     situation: Situation,
+    limit: CrashLimit,
     nowNs: TimeNs,
     healedNs: TimeNs,
   ): Partial<State> & Pick<State, "scenario"> {
-    const { count, needsFailover, workerCrashes, workersUpNs } = this.#state;
-    const failover = needsFailover && failoverScenario(situation);
-    if (failover) return { scenario: failover, needsFailover: false };
+    const { count, outages, restarts, workerCrashes, workersUpNs } = this.#state;
+    // Until a restart has been measured, a server with a slow failure detector is assumed to restart slowly too.
+    const restartMs = restarts.shortestMs ?? situation.detectionMs ?? 0;
+    const step = outage(situation, { count, outages, restartMs });
+    if (step) return { scenario: [step], outages: outages + 1, outageMs: step.lastsMs };
     // Even a slow run, which repeats no fault, crashes its workers.
     const withAll = { ...situation, faults: this.#options.faults };
     const crash = workerCrash(withAll, workerCrashes, { nowNs, healedNs, workersUpNs });
     if (crash) return { ...crash, workerCrashes: workerCrashes + 1 };
-    return { scenario: selectScenario(situation, count), count: count + 1 };
+    const isAssumed = restarts.shortestMs === null && restartMs > 0;
+    const selected = selectScenario(situation, count);
+    const scenario = withinLimit(selected, isAssumed ? "one-node" : limit, situation);
+    return { scenario, count: count + 1 };
   }
 
   /** Null if that scenario is not due, or does not suit the system or the run's faults. */
@@ -183,6 +240,8 @@ class Scenarios implements Policy {
     if (status === "due") {
       // In a scenario that runs long, leave the time to fault types that have not been injected yet.
       if (!this.#wantedAfter(this.#elapsedMs(nowNs)).includes(fault)) return null;
+      // The first slow restart ends a scenario that was chosen for fast ones.
+      if (at > 0 && fault.isCrash && slowRestartMs(this.#restartsAfter(steps)) > 0) return null;
       if (isBlocked(steps, scenario, at)) return NEVER;
       // Crashes are timed to lose a write that was just acknowledged, or a concurrent one.
       const awaitsWrite = fault.isCrash && attempts === 0;
@@ -264,6 +323,14 @@ class Scenarios implements Policy {
     return Math.max(backNs, pacedNs, quietNs + rejoinMs * NS_PER_MS);
   }
 
+  /** How long a slow server runs without faults after its start or a restart. */
+  #warmUpNs(last: readonly Step[], restarts: Restarts): TimeNs {
+    const { detectionMs = 0, endNs } = this.#options;
+    const restartMs = last.some(({ fault }) => fault.isCrash) ? slowRestartMs(restarts) : 0;
+    const slowMs = this.#state.startedNs === 0 ? detectionMs : restartMs;
+    return wholeMs(Math.min(Math.min(slowMs / 2, LONGEST_WARM_UP_MS) * NS_PER_MS, endNs() / 10));
+  }
+
   /** The latest end of a wait for operations that leaves time for the faults that have not been injected yet. */
   #latestNs(): TimeNs {
     const { endNs, faults } = this.#options;
@@ -280,9 +347,11 @@ class Scenarios implements Policy {
     return unseen.length > 0 ? unseen : faults;
   }
 
+  /** The duration of the scenario so far, without the time that it gave to the failure detector. */
   #elapsedMs(nowNs: TimeNs): number {
     const waitedMs = (this.#options.failovers?.waitedMs ?? 0) - this.#state.waitedMs;
-    return (nowNs - this.#state.startedNs) / NS_PER_MS - waitedMs;
+    const plannedMs = this.#options.detectionMs ? this.#state.outageMs : 0;
+    return (nowNs - this.#state.startedNs) / NS_PER_MS - Math.max(waitedMs, plannedMs);
   }
 
   #partNs(fraction: number): TimeNs {

@@ -1,7 +1,7 @@
 import { type Random, random, type Seed } from "../../../core/random.ts";
 import type { Fault } from "../../fault.ts";
 import { takesOutLeader } from "../../targets.ts";
-import { LEADER_ISOLATED, LEADER_SCENARIOS } from "./leader-scenarios.ts";
+import { LEADER_SCENARIOS } from "./leader-scenarios.ts";
 import { LEADERLESS_SCENARIOS } from "./leaderless-scenarios.ts";
 import { REPLICA_SCENARIOS, SHARD_SCENARIOS } from "./power-loss-scenarios.ts";
 import { type FaultScenario, RESTARTED, type Span, type StepTemplate } from "./scenario.ts";
@@ -25,8 +25,10 @@ export interface SystemShape {
   readonly rejoinMs?: number | undefined;
   /** True if each node holds different data and transactions span nodes. Default: nodes are replicas. */
   readonly isSharded?: boolean | undefined;
-  /** True if a failover may take so long that the run has time for only one. */
-  readonly startsWithFailover?: boolean | undefined;
+  /** The targets that take turns in outages, each of which selects one node. Default: the run has no outages. */
+  readonly outageTargets?: readonly string[] | undefined;
+  /** How long real nodes may take to notice a failed node, if that is longer than usual faults last. Default: 0. */
+  readonly detectionMs?: number | undefined;
   /** The roles that work in the background, and may look ready long before they take work. Default: none. */
   readonly workerRoles?: readonly string[] | undefined;
 }
@@ -43,6 +45,8 @@ export interface Situation extends SystemShape {
   readonly longestMs: number;
   readonly hasCrashedAll: boolean;
   readonly isSecondHalf: boolean;
+  /** True if a restart of all nodes would take too much of the run. */
+  readonly keepsQuorum?: boolean;
 }
 
 const USUAL_INTERVAL_MS = 5_000;
@@ -61,6 +65,7 @@ export function selectScenario(given: Situation, n: number): readonly ScenarioSt
   if (
     given.isSecondHalf &&
     !given.hasCrashedAll &&
+    !given.keepsQuorum &&
     unseen.length === 0 &&
     isPossible(RESTARTED, situation)
   )
@@ -79,13 +84,8 @@ export function selectScenario(given: Situation, n: number): readonly ScenarioSt
   return scenario ? stepsOf(scenario, situation, stream) : randomScenario(situation, stream);
 }
 
-/** The scenario that isolates the leader until a failover. Null if the run cannot have it now. */
-export function failoverScenario(situation: Situation): readonly ScenarioStep[] | null {
-  if (mustBeGentle(situation) || !isPossible(LEADER_ISOLATED, situation)) return null;
-  return stepsOf(LEADER_ISOLATED, situation, random(situation.seed, "failover"));
-}
-
-function mustBeGentle(situation: Situation): boolean {
+/** Whether the missing faults must come next, each on few nodes. */
+export function mustBeGentle(situation: Situation): boolean {
   const isSlow = (situation.rejoinMs ?? 0) > 0;
   return unseenOf(situation).length > 0 && (isSlow || spareMs(situation, []) < 0);
 }
@@ -124,7 +124,8 @@ function gentleScenario(situation: Situation, stream: Random): readonly Scenario
   const missing = stream.shuffle(unseenOf(situation));
   const others = missing.filter(({ onlyDegrades }) => !onlyDegrades);
   // A slow restart may take the rest of the run.
-  const taking = others.find(({ isCrash }) => !(situation.rejoinMs && isCrash)) ?? others[0];
+  const isSlow = situation.rejoinMs || situation.detectionMs;
+  const taking = others.find(({ isCrash }) => !(isSlow && isCrash)) ?? others[0];
   const sparesLeader = hasLeaders(situation) && !situation.membersChange;
   const gentle = [...(sparesLeader ? ["followers"] : []), "link", "one", "followers", "minority"];
   return [taking, missing.find(({ onlyDegrades }) => onlyDegrades)].flatMap((fault) => {

@@ -9,7 +9,7 @@ test("a server's first scenario isolates only the leader, until a failover", asy
   const { history } = await runFaults(cluster, "partition,kill,pause", {
     failover: { extendsRun: true, timeoutMs: 30_000 },
     onTick: (timeMs) => timeMs > 12_000 && cluster.elect("n2", 2),
-    more: { startsWithFailover: true },
+    more: { outageTargets: ["leader"] },
     gapMs: 100,
   });
   const [first, second] = faultWindows(history);
