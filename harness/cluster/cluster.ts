@@ -163,8 +163,8 @@ export const PERFECT_LINKS: LinkConditions = {
 export interface Processes {
   /** Sends SIGKILL to the node and its children. Verifies that the process is gone. No effect if it is down. */
   kill(node: NodeId): Promise<Verification>;
-  /** Sends SIGTERM, then SIGKILL after a few seconds if needed. Verified like {@link kill}. */
-  terminate(node: NodeId): Promise<Verification>;
+  /** Sends SIGTERM, then SIGKILL if the grace period runs out. Verified like {@link kill}. */
+  terminate(node: NodeId, graceMs?: number): Promise<Verification>;
   /** Kills the node and discards its unsynced writes. Verified like {@link kill}; the evidence lists the losses. */
   losePower(node: NodeId): Promise<Verification>;
   /**

@@ -115,7 +115,7 @@ export function faultControls<Node, Links>(
       ...processes,
       isCorrupted,
       kill: (id) => injectOn(id, { kind: "kill" }),
-      terminate: (id) => injectOn(id, { kind: "terminate" }),
+      terminate: (id, graceMs) => injectOn(id, { kind: "terminate", graceMs }),
       losePower: (id) => injectOn(id, { kind: "power-loss" }),
       pause: (id) => injectOn(id, { kind: "pause" }),
       resume: (id) => healOn(id, "pause"),

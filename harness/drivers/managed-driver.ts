@@ -56,15 +56,13 @@ export async function managedDriver(
       versions =
         driver.versions?.() ?? expectedVersions(system, plan.settings, plan.driver, plan.engines);
       mocks = new Mocks(server, plan, clock, inner.driver === "sim");
-      const supervisor = new Supervisor(inner, server, clock, printStatus);
-      const healed = <T>(healing: Promise<T>) => healing.finally(() => supervisor.onHealed());
+      const supervisor = new Supervisor(inner, server, clock, printStatus, plan);
+      const heal = () => inner.network.heal().finally(() => supervisor.onHealed());
       const cluster = overridden(inner, {
         nodes: faultableNodes({ ...testCase.plan, nodes: inner.nodes }),
         processes: { ...supervisor.processes, restart: (node) => restart(node) },
-        network: overridden(inner.network, { heal: () => healed(inner.network.heal()) }),
-        nodeFaults: overridden(supervisor.nodeFaults, {
-          heal: (...args) => healed(inner.nodeFaults.heal(...args)),
-        }),
+        network: overridden(inner.network, { heal }),
+        nodeFaults: supervisor.nodeFaults,
         incidents: () => supervisor.incidents(),
         onIncident: (listener) => supervisor.onIncident(listener),
         async start() {

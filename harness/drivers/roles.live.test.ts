@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { DefiniteFailure, defineSystem, defineWorkload, run, withCluster } from "../api/index.ts";
+import { faultRecords } from "../core/faults/faults.ts";
 import { harnessNotes } from "../core/history/notes.ts";
 import { packageRoot } from "../node/compiled-entry.ts";
 
@@ -139,6 +140,26 @@ test("with restartOnExit, a node that exits comes back and is no incident", asyn
   });
   expect(list().filter((it) => it === "n1 started")).toHaveLength(2);
   expect(harnessNotes(result.history).filter(({ note }) => note === "incident")).toEqual([]);
+});
+
+test("a node that ignores SIGTERM is killed after the grace period of its role", async () => {
+  const program = `process.on("SIGTERM", () => {}); http.createServer((_, it) => it.end()).listen(process.env.PORT)`;
+  const options = { name: "stubborn", count: 1, gracePeriod: 0.2, client: Client };
+  const system = defineSystem(
+    events("grace").role({ ...options, command: ["node", "-e", program] }),
+  );
+  const { history } = await run({
+    system,
+    workload,
+    out,
+    faults: "terminate",
+    timeLimit: 3,
+    faultInterval: 0.5,
+  });
+  expect(faultRecords(history)[0].record.evidence.n1).toMatchObject({
+    graceMs: 200,
+    graceSufficed: false,
+  });
 });
 
 test("a failed start shows progress, the last readiness error and the node's logs", async () => {

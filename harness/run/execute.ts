@@ -3,6 +3,7 @@ import { broadcastSession } from "../client/broadcast-session.ts";
 import type { Session } from "../client/client.ts";
 import { notifyingOnClose } from "../client/notify-on-close.ts";
 import { retryingSession } from "../client/retrying-session.ts";
+import { longestGracePeriodMs } from "../cluster/server/supervisor.ts";
 import { HarnessError, UsageError } from "../core/errors.ts";
 import type { History } from "../core/history/history.ts";
 import type { Op } from "../core/history/op.ts";
@@ -193,6 +194,7 @@ export function runOnCluster(
         });
       },
       startMs: traits.startMs,
+      stopMs: traits.server ? longestGracePeriodMs(traits.server) : 0,
       ...observers,
       logWatch,
       onPhase(phase) {

@@ -116,6 +116,7 @@ function recoveryOf(
     beyondClaim: plan.faultsBeyondClaim ?? [],
     toleratedOutageMs: system.toleratedOutageMs,
     isAlwaysProbed: plan.schedule?.generatesEnd === true,
+    isProbedIfIdle: plan.gracePeriodMs !== undefined,
     isPerNode: traitsOf(system).isOpaque && !plan.faults.includes("membership"),
     // Without a recovery period, the last operations say nothing about a healed system.
     probe:

@@ -82,6 +82,8 @@ export interface NodeDefinition<
   readonly logs?: readonly string[];
   /** Start a node again when it exits, as a supervisor would. Default: a run in which a node exits is not valid. */
   readonly restartOnExit?: boolean;
+  /** Seconds between SIGTERM and SIGKILL. Default: 10 in the simulator and for existing pods, 2 on `local`, otherwise 3. */
+  readonly gracePeriod?: number;
   /** Polled until it returns true, which means that the node is up. Default: its port, if it has one, is open. */
   readonly ready?: (
     endpoint: ServerEndpoint<Name, Key> & { readonly signal: AbortSignal },

@@ -101,6 +101,7 @@ export const NODE_FIELDS = {
   diskMegabytes: z.number().int().min(16).max(65_536).optional(),
   logs: namesSchema.optional(),
   restartOnExit: z.boolean().optional(),
+  gracePeriod: secondsSchema.optional(),
   ready: func<Role["ready"]>("async ({ url }) => (await fetch(url)).ok").optional(),
   readyTimeout: secondsSchema.optional(),
   isLeader: isLeaderSchema.optional(),
@@ -138,7 +139,8 @@ export type ParsedRole = z.output<typeof roleSchema>;
  * @param needsPort whether a role without ports gets the default port.
  */
 export function roleFrom(options: ParsedRole, needsPort: boolean, defaultSettings: Settings): Role {
-  const { command, commandInImage, count, env, files, leads, readyTimeout, ...rest } = options;
+  const { command, commandInImage, count, env, files, gracePeriod, leads, readyTimeout, ...rest } =
+    options;
   const { failoverTime: _, rejoinTime: __, once: ___, port, ports, ...same } = rest;
   const portsAt = (index: number): Role["ports"] => {
     const named = typeof ports === "function" ? ports(index) : ports;
@@ -161,6 +163,7 @@ export function roleFrom(options: ParsedRole, needsPort: boolean, defaultSetting
         : ({ name, port }) => ({ ...(hasPort && { PORT: String(port) }), NODE: name, ...env }),
     isImageWhole: options.image !== undefined && !commandInImage,
     ready: options.ready ?? (hasPort ? listens : () => true),
+    gracePeriodMs: gracePeriod && Math.ceil(1_000 * gracePeriod),
     readyTimeoutMs: readyTimeout && Math.ceil(1_000 * readyTimeout),
     isLeader: options.isLeader ?? leads,
   };

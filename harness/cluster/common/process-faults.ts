@@ -1,3 +1,4 @@
+import type { GracePeriod } from "../../core/faults/fault-types.ts";
 import type { Verification } from "../cluster.ts";
 import type { FaultHandler, FaultTable } from "../fault-table.ts";
 
@@ -12,22 +13,23 @@ export const NOT_DOWN: Verification = {
 };
 
 type Steps<Name extends string> = Readonly<Record<Name, () => Promise<Verification>>>;
+type Terminable = { terminate(graceMs?: number): Promise<Verification> };
 
 /** The faults of a node that is a real process, which verifies each step itself. */
 export const PROCESS_FAULTS = {
   kill: { inject: ({ node }) => node.kill() },
-  terminate: { inject: ({ node }) => node.terminate() },
+  terminate: { inject: ({ node }, { graceMs }) => node.terminate(graceMs) },
   pause: { inject: ({ node }) => node.pause(), heal: ({ node }) => node.resume() },
-} satisfies FaultTable<{ node: Steps<"kill" | "pause" | "resume" | "terminate"> }, never>;
+} satisfies FaultTable<{ node: Steps<"kill" | "pause" | "resume"> & Terminable }, never>;
 
 interface Upgradable extends Steps<"restart"> {
-  readonly node: Steps<"terminate">;
+  readonly node: Terminable;
   isUpgraded: boolean;
 }
 
-export const UPGRADE: FaultHandler<Upgradable, unknown> = {
-  async inject(member) {
-    const end = await member.node.terminate();
+export const UPGRADE: FaultHandler<Upgradable, GracePeriod> = {
+  async inject(member, { graceMs }) {
+    const end = await member.node.terminate(graceMs);
     if (!end.holds) return end;
     member.isUpgraded = true;
     return member.restart();

@@ -255,6 +255,8 @@ export interface Role extends Software {
   readonly logs?: readonly string[] | undefined;
   /** Whether a node that exits is started again, as a supervisor would. Default: an exit is an incident. */
   readonly restartOnExit?: boolean | undefined;
+  /** The time between SIGTERM and SIGKILL. Default: that of the plan, or else of the driver. */
+  readonly gracePeriodMs?: number | undefined;
   /** Called once, when the nodes are ready. On a {@link Server}, this is the hook of the whole system. */
   readonly setup?: ServerHook | undefined;
   /** Awaited after the role's nodes have started, and before the roles that depend on it start. */

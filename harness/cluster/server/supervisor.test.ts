@@ -34,7 +34,7 @@ function supervised() {
     },
   };
   return {
-    supervisor: new Supervisor(cluster, server, clock, () => {}),
+    supervisor: new Supervisor(cluster, server, clock, () => {}, { driver: "local" }),
     restarts,
     exit(node) {
       down.add(node);

@@ -1,5 +1,7 @@
+import type { Injection } from "../../core/faults/fault-types.ts";
 import { processEvidence } from "../../core/faults/node-evidence.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { sleep } from "../../core/time/waiting.ts";
 import type { Cluster, Incident, NodeFaults, Processes, Verification } from "../cluster.ts";
@@ -27,8 +29,8 @@ interface Exits {
 }
 
 /**
- * Restarts nodes as a process supervisor does: after the nodes that they depend on and, with `restartOnExit`, whenever
- * they exit. Such an exit is an incident only if the node is in a crash loop at the end of the run.
+ * Stops nodes with their grace period, and restarts them as a process supervisor does: after the nodes that they depend
+ * on and, with `restartOnExit`, whenever they exit. Such an exit fails a run only if it ends in a crash loop.
  */
 export class Supervisor {
   readonly processes: Processes;
@@ -41,6 +43,8 @@ export class Supervisor {
   readonly #restarts = new Map<NodeId, Promise<Verification>>();
   /** The nodes that a fault has stopped. They stay down until it is healed. */
   readonly #held = new Set<NodeId>();
+  /** The nodes that exited because of a fault such as a full disk, until that fault is healed. */
+  readonly #crashedBy = new Map<NodeId, string>();
   readonly #exits = new Map<NodeId, Exits>();
   readonly #stopped = new AbortController();
   #healed = new AbortController();
@@ -50,19 +54,24 @@ export class Supervisor {
     server: Server,
     clock: Clock,
     printStatus: (message: string) => void,
+    plan: Pick<Plan, "driver" | "gracePeriodMs">,
   ) {
     this.#cluster = cluster;
     this.#server = server;
     this.#clock = clock;
     const inner = cluster.processes;
-    const holding = (action: "kill" | "losePower" | "terminate") => (node: NodeId) => {
+    const graceMsOf = (node: NodeId) => roleOf(server, node).gracePeriodMs ?? plan.gracePeriodMs;
+    const holding = (action: "kill" | "losePower") => (node: NodeId) => {
       this.#held.add(node);
       return inner[action](node);
     };
     this.processes = {
       ...inner,
       kill: holding("kill"),
-      terminate: holding("terminate"),
+      terminate: (node) => {
+        this.#held.add(node);
+        return inner.terminate(node, graceMsOf(node));
+      },
       losePower: holding("losePower"),
       resume: (node) => inner.resume(node).finally(() => this.onHealed()),
       restart: (node) => {
@@ -76,9 +85,10 @@ export class Supervisor {
       },
     };
     this.nodeFaults = {
-      ...cluster.nodeFaults,
+      heal: (node, kind) => this.#heal(node, kind).finally(() => this.onHealed()),
       inject: (node, fault) => {
-        const injected = cluster.nodeFaults.inject(node, fault);
+        const grace = fault.kind === "upgrade" && { graceMs: graceMsOf(node) };
+        const injected = cluster.nodeFaults.inject(node, { ...fault, ...grace });
         if (fault.kind !== "crash-point") return injected;
         return injected.then((verification) => {
           if (verification?.holds) this.#held.add(node);
@@ -86,10 +96,16 @@ export class Supervisor {
         });
       },
     };
+    // In earlier releases, a node that a fault had crashed stayed down until the heal.
+    const isOldPlan = plan.driver === "sim" && plan.gracePeriodMs === undefined;
     cluster.onIncident((incident) => {
       const { cause, kind, node } = incident;
-      if (kind !== "exited" || cause || !roleOf(server, node).restartOnExit)
-        return this.#report(incident);
+      if (kind !== "exited") return this.#report(incident);
+      if (cause) this.#crashedBy.set(node, cause);
+      else this.#crashedBy.delete(node);
+      const { restartOnExit } = roleOf(server, node);
+      if (cause || !restartOnExit) this.#report(incident);
+      if (!restartOnExit || (cause && (isOldPlan || inner.isCorrupted(node)))) return;
       if (this.#countExit(incident) === 1)
         printStatus(`${node} exited. Restarting it (restartOnExit).`);
       void this.#keepStarting(node);
@@ -155,6 +171,21 @@ export class Supervisor {
     }
   }
 
+  /** A driver's heal tries once to start a node that the fault crashed, which fails if another node is still down. */
+  async #heal(node: NodeId, kind: Injection["kind"]): Promise<Verification> {
+    const { nodeFaults, processes } = this.#cluster;
+    let healed = await nodeFaults.heal(node, kind);
+    if (this.#crashedBy.get(node) !== kind) return healed;
+    // Healing again shows whether the fault is gone, and only the start failed.
+    if (!healed.holds) healed = await nodeFaults.heal(node, kind);
+    if (healed.holds && processes.state(node) === "down" && !this.#held.has(node))
+      healed = roleOf(this.#server, node).restartOnExit
+        ? this.#restartLater(node)
+        : await this.#restart(node);
+    if (healed.holds) this.#crashedBy.delete(node);
+    return healed;
+  }
+
   async #restart(node: NodeId): Promise<Verification> {
     const { nodes, processes } = this.#cluster;
     const needed = dependenciesOf(this.#server, node, nodes);
@@ -166,6 +197,10 @@ export class Supervisor {
     const verification = await processes.restart(node);
     const isDown = !verification.holds && processes.state(node) === "down";
     if (!isDown || !roleOf(this.#server, node).restartOnExit) return verification;
+    return this.#restartLater(node);
+  }
+
+  #restartLater(node: NodeId): Verification {
     void this.#keepStarting(node);
     return {
       holds: true,
@@ -215,3 +250,9 @@ export class Supervisor {
 }
 
 const FAILED: Verification = { holds: false, evidence: null };
+
+/** The longest grace period that a role sets. */
+export function longestGracePeriodMs(server: Server): number {
+  const roles = [server, ...Object.values(server.roles ?? {})];
+  return Math.max(...roles.map(({ gracePeriodMs = 0 }) => gracePeriodMs));
+}

@@ -1,6 +1,7 @@
 import type { History } from "../history/history.ts";
 import type { TimeNs } from "../ids.ts";
-import { type FaultWindow, faultRecord, faultWindows } from "./faults.ts";
+import { type FaultWindow, faultRecord, faultRecords, faultWindows } from "./faults.ts";
+import { shutdownNs } from "./node-evidence.ts";
 
 /**
  * The periods in which each fault may have affected the system: from the request to inject it, which can be seconds
@@ -9,9 +10,15 @@ import { type FaultWindow, faultRecord, faultWindows } from "./faults.ts";
  */
 export function faultBands(history: History, driver: string): readonly FaultWindow[] {
   const windows = faultWindows(history);
-  if (driver === "sim") return windows;
-  const injections = injectionTimes(history);
+  const injections = driver === "sim" ? simulatedInjectionTimes(history) : injectionTimes(history);
   return windows.map((window, at) => ({ ...window, fromNs: injections[at] ?? window.fromNs }));
+}
+
+/** Only `terminate` takes time. */
+function simulatedInjectionTimes(history: History): readonly TimeNs[] {
+  return faultRecords(history).flatMap(({ op, record }) =>
+    record.outcome === "installed" ? op.time - shutdownNs(record) : [],
+  );
 }
 
 /** The time of the request for each verified injection, in order. Requests and records are paired by `f`. */

@@ -75,7 +75,14 @@ export type NodeFault = Readonly<z.infer<typeof nodeFaultSchema>>;
 export const NODE_FAULTS = nodeFaultSchema.options.map(({ shape }) => shape.kind.value);
 
 /** The faults that `Processes` has a method for. */
-export type ProcessInjection = { readonly kind: "kill" | "terminate" | "power-loss" | "pause" };
+export type ProcessInjection =
+  | { readonly kind: "kill" | "power-loss" | "pause" }
+  | ({ readonly kind: "terminate" } & GracePeriod);
+
+export interface GracePeriod {
+  /** The time between SIGTERM and SIGKILL. Default: the driver's own. */
+  readonly graceMs?: number | undefined;
+}
 
 /** A fault that a driver injects on one node. */
 export type Injection =
@@ -84,7 +91,7 @@ export type Injection =
   /** Suspends the node's container, including all child processes. */
   | { readonly kind: "freeze" }
   /** Terminates the node and starts the version in the `upgrade` setting, which later restarts also use. */
-  | { readonly kind: "upgrade" }
+  | ({ readonly kind: "upgrade" } & GracePeriod)
   /** Kills the node and permanently corrupts its disk. Verified by reading the files back. */
   | { readonly kind: "corruption"; readonly corruption: FileCorruption }
   /** Cuts the power when a process of the node reaches one of the points. If none does in time, it keeps running. */

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { History } from "../history/history.ts";
-import type { NodeId } from "../ids.ts";
+import { type NodeId, NS_PER_MS, type TimeNs } from "../ids.ts";
 import type { Json } from "../values/json.ts";
 import { type FaultRecord, faultRecords } from "./faults.ts";
 
@@ -9,6 +9,11 @@ const processEvidenceSchema = z.object({
   error: z.string().optional(),
   /** Why the node was not ready yet, although its restart counted as a heal. */
   notYet: z.string().optional(),
+  /** The time between SIGTERM and SIGKILL, and whether the node exited within it. */
+  graceMs: z.number().optional(),
+  graceSufficed: z.boolean().optional(),
+  /** The time from the signal to the exit. */
+  tookMs: z.number().optional(),
 });
 type ProcessEvidence = z.infer<typeof processEvidenceSchema>;
 
@@ -18,7 +23,7 @@ export function processEvidence(evidence: Json | undefined): ProcessEvidence {
 }
 
 /** The same, for each node of a fault. */
-function evidenceByNode({
+export function evidenceByNode({
   evidence,
 }: FaultRecord): readonly (ProcessEvidence & { readonly node: NodeId })[] {
   return Object.entries(evidence ?? {}).map(([node, own]) => ({ node, ...processEvidence(own) }));
@@ -32,4 +37,12 @@ export function startProblems(history: History) {
       const problem = error ?? notYet;
       return problem === undefined ? [] : { node, problem, isStarting: notYet !== undefined };
     });
+}
+
+/** How long before its record a `terminate` fault sent SIGTERM. 0 for other faults. */
+export function shutdownNs(record: FaultRecord): TimeNs {
+  if (record.fault !== "terminate") return 0;
+  return Math.round(
+    NS_PER_MS * Math.max(0, ...evidenceByNode(record).map(({ tookMs = 0 }) => tookMs)),
+  );
 }

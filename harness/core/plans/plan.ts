@@ -149,6 +149,11 @@ export const planSchema = z
      * faulty. 0 disables the check.
      */
     livenessMs: z.number().int().nonnegative(),
+    /**
+     * The time between SIGTERM and SIGKILL for roles without a `gracePeriod`. Default: the driver's own. A simulated plan
+     * of a service without it is from an earlier release, and keeps that release's restarts and probes too.
+     */
+    gracePeriodMs: z.number().int().positive().exactOptional(),
     /** The maximum wait between healing and the final operations. */
     recoveryMs: z.number().int().nonnegative(),
     /** Simulator only: replaces the system's `recoveryTimeout`. Shrinking uses it to try candidates quickly. */
@@ -209,6 +214,9 @@ export const planSchema = z
   .readonly();
 
 export type Plan = z.infer<typeof planSchema>;
+
+/** As in Docker. */
+export const SIMULATED_GRACE_PERIOD = { gracePeriodMs: 10_000 } satisfies Partial<Plan>;
 
 /** Bursts start at least this often per second, so that the short recovery period of a hunt always has requests. */
 const MIN_BURST_RATE = 5;

@@ -8,7 +8,7 @@ import { within } from "../common/within.ts";
 import type { ClientLink } from "./client-link.ts";
 import type { ServerLink } from "./server-link.ts";
 
-/** The time between SIGTERM and SIGKILL. */
+/** The default time between SIGTERM and SIGKILL. Real runs are too short for Docker's ten seconds. */
 export const TERMINATE_GRACE_MS = 3_000;
 
 export interface ContainerNodeOptions {
@@ -62,8 +62,12 @@ export abstract class ContainerNode<
   protected abstract startContainer(incarnation: number): Promise<C>;
   /** Waits for the exit, calls {@link leave} and reports any incident. Resolves to a clause such as `it exited`. */
   protected abstract watch(incarnation: Incarnation<C>): Promise<string>;
-  /** After SIGTERM, the node has {@link TERMINATE_GRACE_MS} to exit before it is killed. */
-  protected abstract sendEnd(incarnation: Incarnation<C>, signal: EndSignal): Promise<Verification>;
+  /** After SIGTERM, the node has `graceMs` to exit before it is killed. */
+  protected abstract sendEnd(
+    incarnation: Incarnation<C>,
+    signal: EndSignal,
+    graceMs: number,
+  ): Promise<Verification>;
   /** Called for each incarnation when it is ready. */
   protected async onReady(): Promise<void> {}
 
@@ -95,8 +99,8 @@ export abstract class ContainerNode<
     return this.queue.take(() => this.end(this.current, "SIGKILL"));
   }
 
-  terminate(): Promise<Verification> {
-    return this.queue.take(() => this.end(this.current, "SIGTERM"));
+  terminate(graceMs = TERMINATE_GRACE_MS): Promise<Verification> {
+    return this.queue.take(() => this.end(this.current, "SIGTERM", graceMs));
   }
 
   /** Disconnects, and prevents further starts. A running container is left as it is. */
@@ -111,10 +115,11 @@ export abstract class ContainerNode<
   protected async end(
     incarnation: Incarnation<C> | null,
     signal: EndSignal,
+    graceMs = 0,
   ): Promise<Verification> {
     if (!incarnation) return DOWN_ALREADY;
     incarnation.isEndOrdered = true;
-    const end = await this.sendEnd(incarnation, signal);
+    const end = await this.sendEnd(incarnation, signal, graceMs);
     if (end.holds) this.leave(incarnation);
     return end;
   }

@@ -7,7 +7,6 @@ import {
   type ContainerNodeOptions,
   type EndSignal,
   type Incarnation,
-  TERMINATE_GRACE_MS,
 } from "../containers/container-node.ts";
 import { type Ended, NodeContainer, type NodeContainerSpec } from "./node-container.ts";
 import { freezeContainer, pauseContainer, resumeContainer, thawContainer } from "./pausing.ts";
@@ -104,21 +103,32 @@ export class DockerNode extends ContainerNode<NodeContainer, DockerNodeOptions> 
   }
 
   /** An explicit stop keeps the node down, even if a fault crashed it earlier and is healed later. */
-  protected override end(incarnation: Incarnation<NodeContainer> | null, signal: EndSignal) {
+  protected override end(
+    incarnation: Incarnation<NodeContainer> | null,
+    signal: EndSignal,
+    graceMs?: number,
+  ) {
     if (!incarnation) this.#endedBy = null;
-    return super.end(incarnation, signal);
+    return super.end(incarnation, signal, graceMs);
   }
 
   protected async sendEnd(
     { container }: Incarnation<NodeContainer>,
     signal: EndSignal,
+    graceMs: number,
   ): Promise<Verification> {
     const startMs = performance.now();
     if (signal === "SIGTERM") await container.signal(signal);
-    const early = signal === "SIGTERM" ? await container.endWithin(TERMINATE_GRACE_MS) : null;
+    const early = signal === "SIGTERM" ? await container.endWithin(graceMs) : null;
     const ended = early ?? (await container.kill());
     const tookMs = Math.round(performance.now() - startMs);
-    const evidence = { signal, ...evidenceOf(ended), tookMs, graceSufficed: early !== null };
+    const evidence = {
+      signal,
+      ...evidenceOf(ended),
+      tookMs,
+      graceMs,
+      graceSufficed: early !== null,
+    };
     return { holds: ended !== null, evidence };
   }
 

@@ -63,7 +63,7 @@ export class ExistingCluster extends BaseCluster<ServerAdapter> {
     const connected: Processes = {
       ...processes,
       kill: (node) => ended(node, processes.kill(node)),
-      terminate: (node) => ended(node, processes.terminate(node)),
+      terminate: (node, graceMs) => ended(node, processes.terminate(node, graceMs)),
       restart: (node) => {
         const restart = this.#restart(node);
         this.#restarts.set(node, restart);

@@ -45,14 +45,17 @@ export const OWNED_FAULTS: FaultTable<OwnedMember, PartitionedLinks> = {
 };
 
 /** Never 0: a forced deletion lets a StatefulSet start the replacement while the old pod still runs. */
-const GRACE_SECONDS = { kill: 1, terminate: 10 };
+const GRACE_MS = { kill: 1_000, terminate: 10_000 };
 
 /** The faults of the pods of an existing workload. */
 export const WORKLOAD_FAULTS: FaultTable<PodMember<WorkloadNode>, PartitionedLinks, "deletion"> = {
   partition: PARTITION,
   packet: onPodNetwork("packet"),
-  kill: { needs: ["deletion"], inject: ({ node }) => node.delete(GRACE_SECONDS.kill) },
-  terminate: { needs: ["deletion"], inject: ({ node }) => node.delete(GRACE_SECONDS.terminate) },
+  kill: { needs: ["deletion"], inject: ({ node }) => node.delete(GRACE_MS.kill / 1_000) },
+  terminate: {
+    needs: ["deletion"],
+    inject: ({ node }, { graceMs = GRACE_MS.terminate }) => node.delete(Math.ceil(graceMs / 1_000)),
+  },
   pause: "the first process of an existing pod ignores SIGSTOP from inside the pod",
   otherwise:
     "the pods of an existing workload get only partitions, packet faults and deletion (kill, terminate)",

@@ -132,13 +132,18 @@ export class LocalNode implements Inlet {
     });
   }
 
-  terminate(): Promise<Verification> {
+  terminate(graceMs?: number): Promise<Verification> {
     return this.#queue.take(async () => {
       this.#endedBy = null;
       const process = this.#process;
       if (!process) return DOWN_ALREADY;
-      const gone = await process.terminate();
-      const evidence = { signal: "SIGTERM", end: process.end, ...stateEvidence(process.pid) };
+      const { gone, ...grace } = await process.terminate(graceMs);
+      const evidence = {
+        signal: "SIGTERM",
+        end: process.end,
+        ...grace,
+        ...stateEvidence(process.pid),
+      };
       return { holds: gone, evidence };
     });
   }

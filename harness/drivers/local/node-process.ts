@@ -13,7 +13,7 @@ const DRAIN_MS = 200;
 const KILL_TIMEOUT_MS = 5_000;
 /** How long to wait for a node to flush its buffered output. */
 const FLUSH_TIMEOUT_MS = 1_000;
-/** How long a node has to exit after SIGTERM. */
+/** How long a node has to exit after SIGTERM, by default. */
 const GRACE_MS = 2_000;
 
 export interface ProcessListener {
@@ -98,12 +98,12 @@ export class NodeProcess {
     return gone;
   }
 
-  /** Sends SIGTERM to the process group, then SIGKILL to any survivors. Returns like {@link NodeProcess.kill}. */
-  async terminate(): Promise<boolean> {
+  /** Sends SIGTERM to the process group, then SIGKILL to any survivors. `gone` is the result of {@link NodeProcess.kill}. */
+  async terminate(graceMs = GRACE_MS) {
     this.#endOrdered = true;
     if (this.#end === null) this.signal("SIGTERM");
-    await waitUntil(GRACE_MS, () => this.#end !== null);
-    return this.kill();
+    const graceSufficed = await waitUntil(graceMs, () => this.#end !== null);
+    return { gone: await this.kill(), graceMs, graceSufficed };
   }
 
   /** How the process exited, such as "exited with status 3" or "was killed by SIGKILL". Null while it runs. */

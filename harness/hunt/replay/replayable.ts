@@ -1,5 +1,5 @@
 import type { Capabilities } from "../../cluster/cluster.ts";
-import type { Plan } from "../../core/plans/plan.ts";
+import { type Plan, SIMULATED_GRACE_PERIOD } from "../../core/plans/plan.ts";
 import { expectedVersions, planVersionsOf, withVersions } from "../../drivers/server-version.ts";
 import { plannedEngines } from "../../simulator/engines.ts";
 import type { System } from "../../system/system.ts";
@@ -55,6 +55,7 @@ export function replayable(
     plan: {
       ...plan,
       driver,
+      ...(driver === "sim" && SIMULATED_GRACE_PERIOD),
       livenessMs: driver === "sim" ? plan.livenessMs : 0,
       faults: plan.faults.filter(isAble),
       leftOutFaults: unable,

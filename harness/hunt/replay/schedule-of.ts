@@ -1,4 +1,5 @@
 import { type FaultRecord, faultRecord, faultRecords } from "../../core/faults/faults.ts";
+import { shutdownNs } from "../../core/faults/node-evidence.ts";
 import type { Schedule, ScheduledFault, ScheduledOperation } from "../../core/faults/schedule.ts";
 import type { History } from "../../core/history/history.ts";
 import { harnessNote, notedLines } from "../../core/history/notes.ts";
@@ -115,7 +116,9 @@ function faultsOf(history: History, driver: Plan["driver"]): readonly ScheduledF
         record.fault,
         startedFaultOf(
           record,
-          mayHaveWaited(record) && driver === "sim" ? op.time - stalledNs(record) : atNs,
+          mayHaveWaited(record) && driver === "sim"
+            ? op.time - stalledNs(record) - shutdownNs(record)
+            : atNs,
         ),
       );
     }

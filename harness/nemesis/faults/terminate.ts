@@ -1,3 +1,4 @@
+import { processEvidence } from "../../core/faults/node-evidence.ts";
 import { KILLING_FAULT, processFault } from "../processes/process-fault.ts";
 
 /** Skips paused nodes, which cannot stop gracefully. */
@@ -10,4 +11,8 @@ export const terminate = processFault({
   canHit: ["running"],
   over: [],
   inject: ({ processes }, node) => processes.terminate(node),
+  describe: (evidence) =>
+    processEvidence(evidence).graceSufficed === false
+      ? "killed when its grace period ran out"
+      : null,
 });

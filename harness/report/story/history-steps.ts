@@ -1,5 +1,11 @@
 import { faultBands } from "../../core/faults/fault-bands.ts";
-import { type FaultWindow, faultRecord, faultRecords } from "../../core/faults/faults.ts";
+import {
+  type FaultRecord,
+  type FaultWindow,
+  faultRecord,
+  faultRecords,
+} from "../../core/faults/faults.ts";
+import { evidenceByNode } from "../../core/faults/node-evidence.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { harnessNote } from "../../core/history/notes.ts";
@@ -113,7 +119,13 @@ function faultSteps(data: RunData, finding: ReportFinding, fromUs: number): read
       what.includes(fault) ? what : `${fault}: ${what}`,
       "for",
     ];
-    const text = toNs === null ? start : `${start}, ${end} ${durationText(toNs - fromNs)}`;
+    const { record } =
+      records.find(
+        (it) =>
+          it.op.time >= fromNs && it.record.fault === fault && it.record.outcome === "installed",
+      ) ?? {};
+    const healed = toNs === null ? "" : `, ${end} ${durationText(toNs - fromNs)}`;
+    const text = `${start}${forcedKill(record)}${healed}`;
     const isOfNodes = nodes.length > 0 && (VERBS.has(fault) || nodes.length === 1);
     const step = stepAt(
       fromNs,
@@ -122,14 +134,23 @@ function faultSteps(data: RunData, finding: ReportFinding, fromUs: number): read
       "fault",
       WEIGHTS.fault,
     );
-    const { at } =
-      records.find(({ op, record }) => op.time === fromNs && record.fault === fault)?.record ?? {};
+    const at = record?.at;
     const isTold = at === undefined || !VERBS.has(fault);
     const moment = isTold
       ? []
       : [{ text: `just ${at.when} ${at.node} -> ${at.event}`, ...NO_CODE }];
     return { ...step, remarks: moment };
   });
+}
+
+/** A clause about the nodes that did not exit in time after SIGTERM, or "". */
+function forcedKill(record: FaultRecord | undefined): string {
+  if (record?.fault !== "terminate") return "";
+  const late = evidenceByNode(record).filter(({ graceSufficed }) => graceSufficed === false);
+  const graceMs = late[0]?.graceMs;
+  if (graceMs === undefined) return "";
+  const who = late.length < record.nodes.length ? `${late.map(({ node }) => node)} ` : "";
+  return `, ${who}killed when the grace period of ${graceMs / 1_000} s ran out`;
 }
 
 function noteSteps(op: Op): readonly Step[] {

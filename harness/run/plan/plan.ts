@@ -12,7 +12,7 @@ import { FAULT_NAMES } from "../../core/faults/faults.ts";
 import { findNamed } from "../../core/find-named.ts";
 import { MOST } from "../../core/plans/limits.ts";
 import type { Plan, TransactionShape } from "../../core/plans/plan.ts";
-import { faultableNodes } from "../../core/plans/plan.ts";
+import { faultableNodes, SIMULATED_GRACE_PERIOD } from "../../core/plans/plan.ts";
 import { durationMs } from "../../core/plans/thresholds.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import {
@@ -82,6 +82,7 @@ export function planOf(
     settings,
     ...versions,
     ...(engines && { engines }),
+    ...(flags.on === "sim" && traitsOf(system).isOpaque && SIMULATED_GRACE_PERIOD),
     workload,
     ...(system.ownWorkloads?.some(({ name }) => name === workload) && { hasOwnWorkload: true }),
     keyCount: flags.keyCount,

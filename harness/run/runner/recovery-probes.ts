@@ -35,7 +35,7 @@ export async function probeUntilServed(
   hasFinalReads: () => boolean,
 ): Promise<FailedWait | null> {
   const { drive, homes, journal } = phase;
-  const { isAlwaysProbed, isPerNode, probe } = options;
+  const { isAlwaysProbed, isPerNode, isProbedIfIdle, probe } = options;
 
   /** A type that is refused, or that never worked, counts only if nothing else can show that the system is up. */
   const lostSince = (since: number): readonly Unserved[] => {
@@ -50,6 +50,7 @@ export async function probeUntilServed(
   );
   const isInDoubt =
     (await nodesDown(phase, unready)).length > 0 ||
+    (isProbedIfIdle && isIdleSinceHeal(journal.history())) ||
     pointsOfDoubt(journal.history()).some((index) => lostSince(index).length > 0);
   if (probe === null || !(isInDoubt || isAlwaysProbed)) return null;
 
@@ -68,6 +69,12 @@ export async function probeUntilServed(
     if (!(await drive(healAgain(phase))) || !(await drive(any(...probes)))) return null;
     return { nodes: await nodesDown(phase, unready), requests: lostSince(since) };
   });
+}
+
+function isIdleSinceHeal(history: History): boolean {
+  return (
+    heals(history).length > 0 && recoveryStatus(history).every(({ state }) => state === "unsent")
+  );
 }
 
 /** The history indexes after which the system must have served: the last heal, and the start of a final series of failures. */

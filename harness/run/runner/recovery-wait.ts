@@ -22,6 +22,8 @@ export interface RecoveryOptions {
   readonly toleratedOutageMs: number | undefined;
   /** Whether to probe even if no operation has failed, because shrinking may have removed those that did. */
   readonly isAlwaysProbed: boolean;
+  /** Whether to probe if clients sent nothing after the last heal, as when a shutdown outlasts the time limit. */
+  readonly isProbedIfIdle: boolean;
   /** Whether a single node that stops serving counts. It does not if nodes can leave the cluster. */
   readonly isPerNode: boolean;
   /** The operations of the n-th probe. Their values differ from all others. Null: only the final operations are checked. */

@@ -45,6 +45,8 @@ export interface RunOptions {
   readonly finalTimeoutMs?: number | undefined;
   /** How long a started node may take to be ready. Extends the heal and final timeouts. Default: 0. */
   readonly startMs?: number | undefined;
+  /** The longest grace period that a role has set. Default: 0. */
+  readonly stopMs?: number;
   readonly nemeses: readonly NemesisPackage[];
   /** The scenario scheduler, which drives all packages that have no generator. It also sees client events. */
   readonly scheduler?: Generator | null;

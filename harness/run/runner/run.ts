@@ -155,7 +155,7 @@ function mainGenerator(options: RunOptions): Generator {
 }
 
 function createWorkers(options: RunOptions, journal: Journal): ReadonlyMap<ThreadId, Worker> {
-  const { clock, openClient, opTimeoutMs, waitingOperations } = options;
+  const { clock, openClient, opTimeoutMs, startMs = 0, stopMs = 0, waitingOperations } = options;
   const workers = new Map<ThreadId, Worker>();
   for (let thread = 0; thread < options.concurrency; thread++) {
     const node = homeOf(options, thread);
@@ -166,7 +166,7 @@ function createWorkers(options: RunOptions, journal: Journal): ReadonlyMap<Threa
   }
   for (const { name, nemesis } of options.nemeses) {
     const onProblem = (message: string): void => journal.note({ note: "problem", message });
-    const limits = { opTimeoutMs: NEMESIS_OP_TIMEOUT_MS + (options.startMs ?? 0), onProblem };
+    const limits = { opTimeoutMs: NEMESIS_OP_TIMEOUT_MS + startMs + stopMs, onProblem };
     workers.set(name, createNemesisWorker({ clock, nemesis, ...limits }));
   }
   return workers;

@@ -6,6 +6,7 @@ import {
   type PartitionedLinks,
 } from "../../cluster/fault-table.ts";
 import { serverDiskFaults } from "../../core/faults/faults.ts";
+import { NS_PER_MS } from "../../core/ids.ts";
 import { deriveSeed } from "../../core/random.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
@@ -14,7 +15,7 @@ import type { Ending } from "../nodejs/sim-process.ts";
 import type { Tcp } from "../nodejs/tcp/tcp.ts";
 import { isIn, SHARED_SIM_FAULTS, type SimTarget } from "./shared-faults.ts";
 
-/** The time between SIGTERM and SIGKILL. */
+/** The time between SIGTERM and SIGKILL in plans of earlier releases, which record none. */
 const GRACE_MS = 3_000;
 const KILLED: Ending = { by: "signal", how: "was killed" };
 /** How each crash ends a process. */
@@ -41,14 +42,18 @@ export const SERVICE_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
     },
   },
   terminate: {
-    async inject(target) {
+    async inject(target, { graceMs = GRACE_MS }) {
       const { clock, expectEnd, node } = target;
       if (node.state === "down") return end(target, KILLED);
       const ended = expectEnd();
+      const startNs = clock.now();
       node.resume();
       node.signal("SIGTERM");
-      const { how } = await withDeadline(clock, GRACE_MS, ended, () => KILLED);
-      return { holds: end(target, KILLED).holds, evidence: { state: "down", how } };
+      const ending = await withDeadline<Ending | null>(clock, graceMs, ended, () => null);
+      const { how } = ending ?? KILLED;
+      const tookMs = (clock.now() - startNs) / NS_PER_MS;
+      const evidence = { state: "down", how, tookMs, graceMs, graceSufficed: ending !== null };
+      return { holds: end(target, KILLED).holds, evidence };
     },
   },
   "power-loss": {

@@ -4,6 +4,7 @@ import type Dockerode from "dockerode";
 import type { ProcessState, Verification } from "../../../cluster/cluster.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import { SerialQueue } from "../../common/serial-queue.ts";
+import { TERMINATE_GRACE_MS } from "../../containers/container-node.ts";
 import { dockerRequest, statusOf } from "../docker-request.ts";
 
 type Info = Dockerode.ContainerInspectInfo;
@@ -16,8 +17,7 @@ export interface ContainerEvents {
 }
 
 const POLL_MS = 250;
-/** Shorter than Docker's default of ten seconds, and the same as on the docker driver. */
-const TERMINATE_GRACE_S = 3;
+const KILLED_EXIT_CODE = 137;
 
 /** One of the user's containers. Operations on it run one at a time, in request order. */
 export class ProjectContainer {
@@ -69,12 +69,12 @@ export class ProjectContainer {
     return this.#end("SIGKILL");
   }
 
-  terminate(): Promise<Verification> {
-    return this.#end("SIGTERM");
+  terminate(graceMs = TERMINATE_GRACE_MS): Promise<Verification> {
+    return this.#end("SIGTERM", graceMs);
   }
 
   /** Docker does not apply a restart policy to a container that was stopped in this way. */
-  #end(signal: "SIGKILL" | "SIGTERM"): Promise<Verification> {
+  #end(signal: "SIGKILL" | "SIGTERM", graceMs = 0): Promise<Verification> {
     return this.#queue.take(async () => {
       this.stopWatching();
       if (this.#state === "paused") await this.#setPaused(false);
@@ -82,14 +82,19 @@ export class ProjectContainer {
       const ending =
         signal === "SIGKILL"
           ? container.kill({ signal })
-          : container.stop({ t: TERMINATE_GRACE_S });
+          : container.stop({ t: Math.ceil(graceMs / 1_000) });
       await unlessAlready(dockerRequest(`stop ${this.#node}`, ending));
       await dockerRequest(`wait for ${this.#node} to exit`, container.wait());
       this.#state = "down";
       const { State } = await this.inspect();
       return {
         holds: !State.Running,
-        evidence: { status: State.Status, exitCode: State.ExitCode },
+        evidence: {
+          status: State.Status,
+          exitCode: State.ExitCode,
+          graceMs,
+          graceSufficed: State.ExitCode !== KILLED_EXIT_CODE,
+        },
       };
     });
   }

@@ -8,7 +8,6 @@ import {
   type ContainerNodeOptions,
   type EndSignal,
   type Incarnation,
-  TERMINATE_GRACE_MS,
 } from "../../containers/container-node.ts";
 import type { PodAgent } from "../agent/pod-agent.ts";
 import type { WatchedPod } from "../containers.ts";
@@ -55,12 +54,13 @@ export class PodNode extends ContainerNode<NodeContainer, PodNodeOptions> {
   protected async sendEnd(
     incarnation: Incarnation<NodeContainer>,
     signal: EndSignal,
+    graceMs: number,
   ): Promise<Verification> {
     if (this.current !== incarnation) return DOWN_ALREADY;
     const { agent } = this.options;
     const { container } = incarnation;
     const startMs = performance.now();
-    const waitMs = signal === "SIGTERM" ? TERMINATE_GRACE_MS : SIGNAL_TIMEOUT_MS;
+    const waitMs = signal === "SIGTERM" ? graceMs : SIGNAL_TIMEOUT_MS;
     const first = await agent.signal(container.id, signal, waitMs);
     if (first.found === 0) {
       // Either the node has just crashed, which is an incident, or the agent cannot see its processes.
@@ -77,6 +77,7 @@ export class PodNode extends ContainerNode<NodeContainer, PodNodeOptions> {
       state: holds ? "gone" : "still there",
       processes: first.found,
       tookMs: Math.round(performance.now() - startMs),
+      graceMs,
       graceSufficed: signal === "SIGTERM" && isGone,
     };
     return { holds, evidence };

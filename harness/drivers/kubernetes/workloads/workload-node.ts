@@ -135,7 +135,8 @@ export class WorkloadNode {
     await Promise.all([network.collect(id), this.saveLog()]);
     const startMs = performance.now();
     await remove(kubectl, `${podsPath(namespace)}/${name}`, uid, graceSeconds);
-    const isGone = await watch.until(() => !watch.get(uid) || undefined, DELETE_TIMEOUT_MS);
+    const timeoutMs = Math.max(DELETE_TIMEOUT_MS, 1_000 * graceSeconds + DELETE_TIMEOUT_MS / 2);
+    const isGone = await watch.until(() => !watch.get(uid) || undefined, timeoutMs);
     const tookMs = Math.round(performance.now() - startMs);
     const state = isGone ? "gone" : "still there";
     return { holds: isGone === true, evidence: { pod: name, uid, state, graceSeconds, tookMs } };
