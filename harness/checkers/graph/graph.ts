@@ -25,6 +25,14 @@ export class Graph {
     this.#head[from] = this.#edgeCount++;
   }
 
+  /** The oldest edge between two nodes, or -1. Edges are numbered from 0 as they are added. */
+  firstEdge(from: number, to: number): number {
+    let first = -1;
+    for (let edge = this.#head[from] as number; edge >= 0; edge = this.#next[edge] as number)
+      if (this.#target[edge] === to) first = edge;
+    return first;
+  }
+
   forEach(from: number, visit: (to: number) => void): void {
     for (let edge = this.#head[from] as number; edge >= 0; edge = this.#next[edge] as number)
       visit(this.#target[edge] as number);
@@ -32,7 +40,7 @@ export class Graph {
 }
 
 /** A copy with twice the capacity. */
-export function grown(array: Int32Array): Int32Array<ArrayBuffer> {
+function grown(array: Int32Array): Int32Array<ArrayBuffer> {
   const larger = new Int32Array(Math.max(16, array.length * 2));
   larger.set(array);
   return larger;

@@ -24,7 +24,7 @@ export function findInternal(history: TransactionHistory): readonly PlainAnomaly
           `${name(transaction)} ${readAs} ${showRead(history, read)}, but its own earlier operations imply [${isKnown ? "" : "... "}${values}].`,
       });
     }
-    const future = laterAppends(history, read).find((version) =>
+    const future = laterWrites(history, read).find((version) =>
       listOf(history, read).includes(version),
     );
     if (future !== undefined)
@@ -62,7 +62,8 @@ function fits(list: Int32Array, expected: readonly number[], isKnown: boolean): 
   return expected.every((version, at) => list[shift + at] === version);
 }
 
-function laterAppends(history: TransactionHistory, read: number): readonly number[] {
+/** The versions that the transaction of a read writes to the same key afterward. */
+export function laterWrites(history: TransactionHistory, read: number): readonly number[] {
   const { firstOps, opKeys, opKinds, opTransactions, opVersions } = history;
   const versions: number[] = [];
   const end = firstOps[(opTransactions[read] as number) + 1] as number;

@@ -1,8 +1,9 @@
 import type { Json } from "../../../core/values/json.ts";
 import { showJson, showReturned } from "../input/show.ts";
-import { NO_WRITE, READ, type TransactionHistory } from "../input/transaction-history.ts";
+import { NO_WRITE, type TransactionHistory } from "../input/transaction-history.ts";
 import { listOf } from "../versions/list-orders.ts";
 import type { PlainAnomaly } from "./anomaly.ts";
+import { laterWrites } from "./internal.ts";
 
 /**
  * Groups of committed transactions that read the same version of a key and then all wrote to that key.
@@ -16,7 +17,7 @@ export function findLostUpdates(
   /** By version, the reads that returned it. Holds only versions that were read more than once. */
   const groups = new Map<number, number[]>();
   for (const read of reads) {
-    if (!isFirstOfKey(history, read) || !writesLater(history, read)) continue;
+    if (!isFirstOfKey(history, read) || laterWrites(history, read).length === 0) continue;
     const place = versionIndexOf(history, read);
     const first = firstOf[place] as number;
     const group = groups.get(place);
@@ -75,14 +76,4 @@ function isFirstOfKey(
   const first = firstOps[opTransactions[read] as number] as number;
   for (let op = first; op < read; op++) if (opKeys[op] === opKeys[read]) return false;
   return true;
-}
-
-function writesLater(
-  { firstOps, opKeys, opKinds, opTransactions }: TransactionHistory,
-  read: number,
-): boolean {
-  const end = firstOps[(opTransactions[read] as number) + 1] as number;
-  for (let op = read + 1; op < end; op++)
-    if (opKeys[op] === opKeys[read] && opKinds[op] !== READ) return true;
-  return false;
 }

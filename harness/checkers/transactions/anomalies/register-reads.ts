@@ -23,7 +23,8 @@ export function findRegisterReads(
   return [...bad.map((each) => badRead(history, each)), ...findUnrepeated(history)];
 }
 
-function badRead(history: TransactionHistory, { anomaly, read, write }: BadRead): PlainAnomaly {
+function badRead(history: TransactionHistory, bad: BadRead): PlainAnomaly {
+  const { anomaly, read, write } = bad;
   const reader = history.opTransactions[read] as number;
   const writer = write === NO_WRITE ? reader : (history.opTransactions[write] as number);
   return {
@@ -31,25 +32,31 @@ function badRead(history: TransactionHistory, { anomaly, read, write }: BadRead)
     transactions: writer === reader ? [reader] : [reader, writer],
     key: keyOf(history, read),
     explain: (name) => {
-      const found = `${name(reader)} read ${keyText(history, read)} as ${showReturned(history, read)}`;
-      switch (anomaly) {
-        case "internal":
-          return `${found}, though it had just written ${showReturned(history, write)} itself.`;
-        case "future-read":
-          return `${found}, a value that it did not write until later.`;
-        case "G1a":
-          return `${found}, but the writer of that value, ${name(writer)}, failed.`;
-        case "G1b":
-          return `${found}, an intermediate value that its writer, ${name(writer)}, later overwrote.`;
-        case "garbage-read":
-          return `${found}, which no transaction wrote.`;
-        case "missing-null":
-          return `${found}, but ${missingKeyText(showReturned(history, read), "null")}.`;
-        default:
-          return assertNever(anomaly);
-      }
+      const value = (op: number) => showReturned(history, op);
+      const found = `${name(reader)} read ${keyText(history, read)} as ${value(read)}`;
+      return `${found}, ${whyForbidden(bad, name(writer), value)}.`;
     },
   };
+}
+
+/** The end of a sentence that states the read. @param value formats what an operation read or wrote. */
+export function whyForbidden(bad: BadRead, writer: string, value: (op: number) => string): string {
+  switch (bad.anomaly) {
+    case "internal":
+      return `though it had just written ${value(bad.write)} itself`;
+    case "future-read":
+      return "a value that it did not write until later";
+    case "G1a":
+      return `but the writer of that value, ${writer}, failed`;
+    case "G1b":
+      return `an intermediate value that its writer, ${writer}, later overwrote`;
+    case "garbage-read":
+      return "which no transaction wrote";
+    case "missing-null":
+      return `but ${missingKeyText(value(bad.read), "null")}`;
+    default:
+      return assertNever(bad.anomaly);
+  }
 }
 
 /** Non-repeatable reads: a transaction read two different values of a key without writing it in between. */

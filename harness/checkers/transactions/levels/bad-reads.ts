@@ -1,11 +1,10 @@
-import { assertNever } from "../../../core/assert.ts";
 import { renderFinding } from "../../../core/verdicts/render.ts";
 import { joinText } from "../../../core/verdicts/text.ts";
 import type { Finding } from "../../../core/verdicts/verdict.ts";
 import { MOST_FINDINGS } from "../../findings.ts";
-import { missingKeyText } from "../../never-written.ts";
+import { whyForbidden } from "../anomalies/register-reads.ts";
 import { NO_WRITE, type TransactionHistory } from "../input/transaction-history.ts";
-import { linesOf } from "./proof.ts";
+import { linesOf } from "../proof/names.ts";
 import type { BadRead } from "./resolve-reads.ts";
 import { keyText, transactionText, valueText } from "./transaction-text.ts";
 
@@ -29,23 +28,9 @@ export function badReadFindings(
   });
 }
 
-function contradictionIn(source: TransactionHistory, { anomaly, read, write }: BadRead): string {
+function contradictionIn(source: TransactionHistory, bad: BadRead): string {
   const name = (op: number) => `T${source.opTransactions[op]}`;
-  const found = `${name(read)} read ${valueText(source, read)} from ${keyText(source, read)}`;
-  switch (anomaly) {
-    case "internal":
-      return `${found}, though it had just written ${valueText(source, write)} itself`;
-    case "future-read":
-      return `${found}, a value that it did not write until later`;
-    case "G1a":
-      return `${found}, but the writer of that value, ${name(write)}, failed`;
-    case "G1b":
-      return `${found}, an intermediate value that its writer, ${name(write)}, later overwrote`;
-    case "garbage-read":
-      return `${found}, which no transaction wrote`;
-    case "missing-null":
-      return `${found}, but ${missingKeyText(valueText(source, read), "null")}`;
-    default:
-      return assertNever(anomaly);
-  }
+  const value = (op: number) => valueText(source, op);
+  const found = `${name(bad.read)} read ${value(bad.read)} from ${keyText(source, bad.read)}`;
+  return `${found}, ${whyForbidden(bad, name(bad.write), value)}`;
 }

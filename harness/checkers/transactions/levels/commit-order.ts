@@ -1,4 +1,5 @@
-import { grown } from "../../graph/graph.ts";
+import { Graph } from "../../graph/graph.ts";
+import { IntList } from "../input/int-list.ts";
 import { type Committed, INITIAL } from "./committed.ts";
 
 /** Why one transaction comes before another. */
@@ -19,26 +20,17 @@ export interface Step {
 }
 
 const SESSION = -1;
-/** Marks the end of an edge list. */
-const NO_EDGE = -1;
 
 /** The known constraints on the commit order, as a graph with a reason for each edge. */
 export class CommitOrder {
-  readonly #head: Int32Array;
-  #next: Int32Array;
-  #target: Int32Array;
+  readonly #graph: Graph;
   /** By edge: SESSION (also used for the initial state), 2r if read r read from it, or 2r + 1 if read r forces it. */
-  #label: Int32Array;
-  #edgeCount = 0;
+  readonly #labels = new IntList();
 
   /** Starts with session order and reads-from. The initial state precedes every transaction. */
   constructor(history: Committed) {
     const { readFrom, readStart, sessions, transactionCount } = history;
-    this.#head = new Int32Array(transactionCount).fill(NO_EDGE);
-    const room = 2 * transactionCount + readFrom.length;
-    this.#next = new Int32Array(room);
-    this.#target = new Int32Array(room);
-    this.#label = new Int32Array(room);
+    this.#graph = new Graph(transactionCount);
     for (let reader = 1; reader < transactionCount; reader++)
       for (let r = readStart[reader] as number; r < (readStart[reader + 1] as number); r++)
         if (readFrom[r] !== INITIAL) this.#add(readFrom[r] as number, reader, 2 * r);
@@ -49,7 +41,7 @@ export class CommitOrder {
   }
 
   get nodeCount(): number {
-    return this.#head.length;
+    return this.#graph.nodeCount;
   }
 
   /** Requires `writer` to precede `overwriter`, whose write of the same key `read` returned. */
@@ -59,17 +51,14 @@ export class CommitOrder {
 
   /** Calls `visit` for each successor of a transaction, once for each reason. */
   forEach(from: number, visit: (to: number) => void): void {
-    for (let edge = this.#head[from] as number; edge !== NO_EDGE; edge = this.#next[edge] as number)
-      visit(this.#target[edge] as number);
+    this.#graph.forEach(from, visit);
   }
 
   /** The step for an existing edge, with the simplest of its reasons. */
   step(from: number, to: number): Step {
-    let simplest = NO_EDGE;
-    // Edges are listed newest first, and the oldest has the simplest reason.
-    for (let edge = this.#head[from] as number; edge !== NO_EDGE; edge = this.#next[edge] as number)
-      if (this.#target[edge] === to) simplest = edge;
-    return { from, to, reason: this.#reason(from, this.#label[simplest] as number) };
+    // The edges with the simplest reasons are added first.
+    const label = this.#labels.at(this.#graph.firstEdge(from, to));
+    return { from, to, reason: this.#reason(from, label) };
   }
 
   #reason(from: number, label: number): Reason {
@@ -78,14 +67,7 @@ export class CommitOrder {
   }
 
   #add(from: number, to: number, label: number): void {
-    if (this.#edgeCount === this.#next.length) {
-      this.#next = grown(this.#next);
-      this.#target = grown(this.#target);
-      this.#label = grown(this.#label);
-    }
-    this.#next[this.#edgeCount] = this.#head[from] as number;
-    this.#target[this.#edgeCount] = to;
-    this.#label[this.#edgeCount] = label;
-    this.#head[from] = this.#edgeCount++;
+    this.#graph.add(from, to);
+    this.#labels.push(label);
   }
 }

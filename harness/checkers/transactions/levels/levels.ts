@@ -10,7 +10,7 @@ import { CommitOrder } from "./commit-order.ts";
 import type { Committed } from "./committed.ts";
 import { type CommittedHistory, committedOf } from "./committed-of.ts";
 import { ISOLATION_LEVELS, type IsolationLevel } from "./isolation-level.ts";
-import { proveCycle } from "./proof.ts";
+import { CycleProof } from "./proof.ts";
 import { addReadAtomicConstraints } from "./read-atomic.ts";
 import { addReadCommittedConstraints } from "./read-committed.ts";
 import { cycleIn } from "./short-cycle.ts";
@@ -93,7 +93,7 @@ export function cycleAgainst(
   const order = new CommitOrder(history.committed);
   CONSTRAINTS[level](history.committed, order);
   const cycle = cycleIn(order);
-  return cycle === null ? null : proveCycle(source, history, level, cycle);
+  return cycle === null ? null : new CycleProof(source, history, level).explain(cycle);
 }
 
 /** Converts the result to checker details. */

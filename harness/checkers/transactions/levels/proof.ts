@@ -4,7 +4,7 @@ import { joinText } from "../../../core/verdicts/text.ts";
 import type { ProofEdge, ProofNode } from "../../../core/verdicts/transaction-proof.ts";
 import type { TransactionHistory } from "../input/transaction-history.ts";
 import { dotOf } from "../proof/dot.ts";
-import { nodeOf } from "../proof/names.ts";
+import { linesOf, nodeOf } from "../proof/names.ts";
 import type { Proven } from "../proof/prove.ts";
 import { CommitOrder, type Step } from "./commit-order.ts";
 import { INITIAL, readerOf } from "./committed.ts";
@@ -35,17 +35,11 @@ const INITIAL_NODE: ProofNode = {
 /** A counterexample with more steps than this is truncated, to keep it readable. */
 const MOST_STEPS = 40;
 
-/** Explains a cycle: its transactions, the reason for each step, and the contradiction. */
-export function proveCycle(
-  source: TransactionHistory,
-  history: CommittedHistory,
-  level: IsolationLevel,
-  cycle: readonly Step[],
-): Proven {
-  return new CycleProof(source, history, level).explain(cycle);
-}
-
-class CycleProof {
+/**
+ * Explains a cycle of the commit order. Unlike a dependency in `proof/prove.ts`, a step can be forced by a third transaction's
+ * read, and then needs a chain of other steps as its reason.
+ */
+export class CycleProof {
   readonly #source: TransactionHistory;
   readonly #history: CommittedHistory;
   readonly #level: IsolationLevel;
@@ -199,15 +193,4 @@ class CycleProof {
     this.#involved.add(number);
     return `T${number}`;
   }
-}
-
-/** The history indexes of these transactions' invocations and completions. */
-export function linesOf(
-  { completedAt, invokedAt }: TransactionHistory,
-  transactions: readonly number[],
-): readonly number[] {
-  return transactions
-    .flatMap((transaction) => [invokedAt[transaction] ?? 0, completedAt[transaction] ?? 0])
-    .filter(Number.isFinite)
-    .sort((a, b) => a - b);
 }

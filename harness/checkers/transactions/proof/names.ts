@@ -40,14 +40,7 @@ export class Names {
 
   /** The history indexes of all named transactions, in ascending order. */
   ops(): readonly number[] {
-    const { completedAt, invokedAt } = this.#history;
-    return this.#transactions
-      .flatMap((transaction) => [
-        invokedAt[transaction] as number,
-        completedAt[transaction] as number,
-      ])
-      .filter((index) => index !== Infinity)
-      .sort((left, right) => left - right);
+    return linesOf(this.#history, this.#transactions);
   }
 }
 
@@ -64,4 +57,15 @@ export function nodeOf(history: TransactionHistory, transaction: number, name: s
     outcome: outcome === OK ? "ok" : outcome === FAIL ? "fail" : "info",
     ops: microOperationsOf(history, transaction),
   };
+}
+
+/** The history indexes of these transactions' invocations and completions. */
+export function linesOf(
+  { completedAt, invokedAt }: TransactionHistory,
+  transactions: readonly number[],
+): readonly number[] {
+  return transactions
+    .flatMap((transaction) => [invokedAt[transaction] ?? 0, completedAt[transaction] ?? 0])
+    .filter(Number.isFinite)
+    .sort((a, b) => a - b);
 }

@@ -31,7 +31,7 @@ export function levelsByDefinition(sessions: readonly Session[]): readonly boole
   );
 }
 
-function subsets<T>(items: readonly T[]): readonly (readonly T[])[] {
+export function subsets<T>(items: readonly T[]): readonly (readonly T[])[] {
   const [first, ...rest] = items;
   if (first === undefined) return [[]];
   return subsets(rest).flatMap((set) => [set, [first, ...set]]);

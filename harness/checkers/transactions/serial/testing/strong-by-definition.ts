@@ -1,5 +1,6 @@
 import type { History } from "../../../../core/history/history.ts";
 import type { TransactionModel } from "../../../../core/verdicts/consistency.ts";
+import { subsets } from "../../levels/testing/by-definition.ts";
 import { finalWrite, keysOf, registerTxns, type Txn } from "../../testing/register-twin.ts";
 
 /** The order that commits must respect: none, process order or real-time order. */
@@ -24,12 +25,6 @@ export function holdsByDefinition(history: History, model: TransactionModel): bo
     const txns = all.filter((txn) => !left.includes(txn));
     return new Search(txns, model).someOrder([]);
   });
-}
-
-function subsets<T>(items: readonly T[]): readonly (readonly T[])[] {
-  const [first, ...rest] = items;
-  if (first === undefined) return [[]];
-  return subsets(rest).flatMap((set) => [set, [first, ...set]]);
 }
 
 class Search {
