@@ -1,7 +1,8 @@
 import { z } from "zod";
 import { messageOf, UsageError } from "../core/errors.ts";
-import { OP_TYPES, type Op } from "../core/history/op.ts";
+import { isOpType, OP_TYPES, type Op } from "../core/history/op.ts";
 import { NEMESIS } from "../core/ids.ts";
+import { notAnOperation } from "./reading/json-entry.ts";
 
 /** The format version, stored in the first line of history.jsonl. Faultline 0.1.0 ignores it. */
 const SCHEMA = 1;
@@ -46,12 +47,12 @@ export function parseHistoryLine(
   try {
     value = JSON.parse(line);
   } catch (cause) {
-    throw lineError(file, lineNumber, line, messageOf(cause), cause);
+    throw notAnOperation(file, lineNumber, messageOf(cause), line, cause);
   }
   const op = isPlainOp(value) ? value : checkedOp(value, line, file, lineNumber);
   if (previous !== undefined && op.index <= previous.index) {
     const problem = `index ${op.index} does not come after index ${previous.index} of the line before`;
-    throw lineError(file, lineNumber, line, problem, undefined);
+    throw notAnOperation(file, lineNumber, problem, line);
   }
   return op;
 }
@@ -82,10 +83,6 @@ function isNatural(value: unknown): boolean {
   return Number.isSafeInteger(value) && (value as number) >= 0;
 }
 
-function isOpType(type: unknown): boolean {
-  return type === "invoke" || type === "ok" || type === "info" || type === "fail";
-}
-
 function checkedOp(value: unknown, line: string, file: string, lineNumber: number): Op {
   const schema = typeof value === "object" && value !== null && "schema" in value && value.schema;
   if (typeof schema === "number" && schema > SCHEMA)
@@ -97,21 +94,7 @@ function checkedOp(value: unknown, line: string, file: string, lineNumber: numbe
   const problems = parsed.error.issues.map(
     (issue) => `${issue.path.join(".") || "line"}: ${issue.message}`,
   );
-  throw lineError(file, lineNumber, line, problems.join("; "), parsed.error);
-}
-
-function lineError(
-  file: string,
-  lineNumber: number,
-  line: string,
-  problem: string,
-  cause: unknown,
-): UsageError {
-  const shown = line.length > 200 ? `${line.slice(0, 200)}...` : line;
-  return new UsageError(`${file}:${lineNumber}: not a history line: ${problem}\n  ${shown}`, {
-    cause,
-    hint: 'A line looks like {"index":7,"time":1250000,"process":3,"type":"invoke","f":"read","key":"k1","value":null}.',
-  });
+  throw notAnOperation(file, lineNumber, problems.join("; "), line, parsed.error);
 }
 
 /** Whether a last line without a newline is complete, rather than truncated by a crash. */

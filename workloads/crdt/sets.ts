@@ -1,8 +1,8 @@
 import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
 import type { DraftFinding } from "../../harness/core/verdicts/render.ts";
-import { joinText, opRef, text } from "../../harness/core/verdicts/text.ts";
 import type { Read } from "../final-reads/final-state.ts";
 import type { KeyHistory, Update } from "./key-history.ts";
+import { wrongRead } from "./wrong-read.ts";
 
 /** The updates of one element, without those that failed. */
 interface Element {
@@ -58,7 +58,7 @@ function unexpectedElement(
 ): DraftFinding | null {
   const seen = new Set<string>();
   for (const text of textsIn(read)) {
-    if (seen.has(text)) return findingOf("duplicate-element", `${text} twice`, read, key);
+    if (seen.has(text)) return wrongRead("duplicate-element", `${text} twice`, read, key);
     seen.add(text);
     const adds = elements.get(text)?.adds ?? [];
     if (adds.some(({ invoke }) => invoke.index < read.completion.index)) continue;
@@ -67,8 +67,8 @@ function unexpectedElement(
         outcome === "fail" && invoke.f === "add" && canonicalJson(invoke.value) === text,
     );
     return failed === undefined
-      ? findingOf("thin-air-read", `${text}, which no client had added`, read, key)
-      : findingOf("aborted-read", `${text}, whose add definitely failed`, read, key, failed);
+      ? wrongRead("thin-air-read", `${text}, which no client had added`, read, key)
+      : wrongRead("aborted-read", `${text}, whose add definitely failed`, read, key, failed);
   }
   return null;
 }
@@ -84,14 +84,14 @@ function wrongFinalRead(
       const remover = allSeenBy(adds, removes, text);
       if (remover === null) continue;
       const what = `${text} at the end, although an acknowledged remove had observed every add of it`;
-      return findingOf("resurrected-element", what, read, key, ...adds, remover);
+      return wrongRead("resurrected-element", what, read, key, ...adds, remover);
     }
     const lost = adds.find(
       (add) => add.outcome === "ok" && !removes.some((remove) => mayHaveSeen(remove, add)),
     );
     if (lost === undefined) continue;
     const what = `no ${text} at the end, although its add was acknowledged and no remove can have observed it`;
-    return findingOf("lost-element", what, read, key, lost);
+    return wrongRead("lost-element", what, read, key, lost);
   }
   return null;
 }
@@ -132,28 +132,4 @@ function hasSeen(
 
 function textsIn({ completion }: Read): readonly string[] {
   return (completion.value as readonly Json[]).map(canonicalJson);
-}
-
-function findingOf(
-  anomaly: string,
-  what: string,
-  { invoke, completion }: Read,
-  key: Json,
-  ...updates: readonly Update[]
-): DraftFinding {
-  const where = text`process ${completion.process} at ${completion.node ?? "the cluster"}, ${opRef(completion.index)}`;
-  const steps = updates.map(
-    ({ invoke, outcome }) =>
-      text`process ${invoke.process} ${invoke.f} ${canonicalJson(invoke.value)}: ${outcome} (${opRef(invoke.index)})`,
-  );
-  const ops = [invoke.index, completion.index, ...updates.map((update) => update.invoke.index)];
-  return {
-    anomaly,
-    message: joinText(
-      [text`A read of key ${canonicalJson(key)} returned ${what} (${where}).`, ...steps],
-      "\n",
-    ),
-    ops: [...new Set(ops)].sort((a, b) => a - b),
-    key,
-  };
 }

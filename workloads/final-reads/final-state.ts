@@ -1,5 +1,6 @@
 import { SETTLE_MS } from "../../harness/checkers/consistency/convergence/settling.ts";
 import type { History, Operation } from "../../harness/core/history/history.ts";
+import { groupBy } from "../../harness/core/history/history.ts";
 import { harnessNote } from "../../harness/core/history/notes.ts";
 import type { Op } from "../../harness/core/history/op.ts";
 import { NEMESIS, NS_PER_MS, type TimeNs } from "../../harness/core/ids.ts";
@@ -123,14 +124,4 @@ function agreedAfterMs(reads: readonly Read[], quietNs: TimeNs): number | null {
 
 function textOf({ completion }: Pick<Read, "completion">): string {
   return canonicalJson(completion.value);
-}
-
-function groupBy<T, K>(items: readonly T[], keyOf: (item: T) => K): ReadonlyMap<K, readonly T[]> {
-  const groups = new Map<K, T[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group) group.push(item);
-    else groups.set(keyOf(item), [item]);
-  }
-  return groups;
 }

@@ -1,7 +1,7 @@
-import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
+import { canonicalJson } from "../../harness/core/values/json.ts";
 import type { ConsistencyModel } from "../../harness/core/verdicts/consistency.ts";
 import type { DraftFinding } from "../../harness/core/verdicts/render.ts";
-import { joinText, opRef, text } from "../../harness/core/verdicts/text.ts";
+import { wrongRead } from "../crdt/wrong-read.ts";
 import type { SiblingKey, SiblingRead, SiblingWrite } from "./key-history.ts";
 import { hasPlace, overwrittenBy, type Places, withOverwritten } from "./overwritten.ts";
 
@@ -46,13 +46,13 @@ export function checkSiblingKey(
 function unexpectedValue(read: SiblingRead, { key, writes }: KeyContext): DraftFinding | null {
   const [unknown] = read.unknown;
   if (unknown !== undefined)
-    return findingOf("thin-air-read", `${unknown}, which no client had written`, read, key);
+    return wrongRead("thin-air-read", `${unknown}, which no client had written`, read, key);
   const place = read.shown.find((shown) => writes[shown]?.outcome === "fail");
   const failed = place === undefined ? undefined : writes[place];
   if (failed !== undefined)
-    return findingOf("aborted-read", "a value whose write definitely failed", read, key, failed);
+    return wrongRead("aborted-read", "a value whose write definitely failed", read, key, failed);
   if (read.twice === null) return null;
-  return findingOf(
+  return wrongRead(
     "duplicate-sibling",
     `${read.twice} twice, although it was written once`,
     read,
@@ -70,7 +70,7 @@ function siblingOfItsSuccessor(
       if (hasPlace(overwritten[later], place)) {
         const both = [writes[place], writes[later]].flatMap((write) => write ?? []);
         const what = "a value together with the value that had overwritten it";
-        return findingOf("overwritten-sibling", what, read, key, ...both);
+        return wrongRead("overwritten-sibling", what, read, key, ...both);
       }
   return null;
 }
@@ -87,7 +87,7 @@ function resurrectedSibling(
     const both = [writes[place], writes[later]].flatMap((write) => write ?? []);
     if (both.length < 2) continue;
     const what = "an overwritten value at the end";
-    return findingOf("resurrected-sibling", what, read, key, ...both);
+    return wrongRead("resurrected-sibling", what, read, key, ...both);
   }
   return null;
 }
@@ -105,7 +105,7 @@ function lostWrite(read: SiblingRead, context: KeyContext, isFinal: boolean): Dr
   if (lost === undefined) return null;
   const value = canonicalJson(lost.invoke.value);
   const what = `${canonicalJson(read.completion.value)}, which has neither ${value} nor a write that observed it`;
-  return findingOf("lost-write", what, read, key, lost);
+  return wrongRead("lost-write", what, read, key, lost);
 }
 
 function mustShow(read: SiblingRead, write: SiblingWrite, { claimed }: KeyContext): boolean {
@@ -113,28 +113,4 @@ function mustShow(read: SiblingRead, write: SiblingWrite, { claimed }: KeyContex
   if (claimed.some((model) => SHOW_ALL.includes(model))) return true;
   const isOwn = write.invoke.process === read.invoke.process;
   return isOwn && claimed.some((model) => SHOW_OWN.includes(model));
-}
-
-function findingOf(
-  anomaly: string,
-  what: string,
-  { invoke, completion }: SiblingRead,
-  key: Json,
-  ...writes: readonly SiblingWrite[]
-): DraftFinding {
-  const where = text`process ${completion.process} at ${completion.node ?? "the cluster"}, ${opRef(completion.index)}`;
-  const steps = writes.map(
-    ({ invoke, outcome }) =>
-      text`process ${invoke.process} wrote ${canonicalJson(invoke.value)}: ${outcome} (${opRef(invoke.index)})`,
-  );
-  const lines = [invoke.index, completion.index, ...writes.map((write) => write.invoke.index)];
-  return {
-    anomaly,
-    message: joinText(
-      [text`A read of key ${canonicalJson(key)} returned ${what} (${where}).`, ...steps],
-      "\n",
-    ),
-    ops: [...new Set(lines)].sort((a, b) => a - b),
-    key,
-  };
 }

@@ -47,9 +47,11 @@ export function notAnOperation(
   line: number,
   problem: string,
   text: string,
+  cause?: unknown,
 ): UsageError {
   const shown = text.length > 200 ? `${text.slice(0, 200)}...` : text;
   return new UsageError(`${file}:${line}: not a history line: ${problem}\n  ${shown}`, {
+    cause,
     hint: 'A line looks like {"index":7,"time":1250000,"process":3,"type":"invoke","f":"read","key":"k1","value":null}.',
   });
 }

@@ -1,6 +1,7 @@
 import { noneOf } from "../../../core/values/plural.ts";
 import type { DraftFinding } from "../../../core/verdicts/render.ts";
-import { joinText, opRef, type Text, text } from "../../../core/verdicts/text.ts";
+import { opRef, type Text, text } from "../../../core/verdicts/text.ts";
+import { clientText, finding } from "../finding.ts";
 import { type Bounds, finalBounds, isWithin, openBounds, reachableTotals } from "./bounds.ts";
 import type { CounterHistory, CounterRead } from "./counter-history.ts";
 
@@ -19,15 +20,10 @@ export function impossibleValue(
   possible: Bounds,
 ): DraftFinding | null {
   if (isWithin(read, possible)) return null;
-  return finding(
-    counter,
-    "impossible-value",
-    [read],
-    [
-      text`${named(read)} returned ${read.value}`,
-      `the adds invoked before it completed allow only ${span(possible)}`,
-    ],
-  );
+  return finding(counter, "impossible-value", linesOf([read]), [
+    text`${named(read)} returned ${read.value}`,
+    `the adds invoked before it completed allow only ${span(possible)}`,
+  ]);
 }
 
 /** A value that omits or repeats adds that were acknowledged before the read started. */
@@ -37,15 +33,10 @@ export function staleValue(
   recent: Bounds,
 ): DraftFinding | null {
   if (isWithin(read, recent)) return null;
-  return finding(
-    counter,
-    "stale-read",
-    [read],
-    [
-      text`${named(read)} returned ${read.value}`,
-      `the adds acknowledged before it, and any concurrent adds, require ${span(recent)}`,
-    ],
-  );
+  return finding(counter, "stale-read", linesOf([read]), [
+    text`${named(read)} returned ${read.value}`,
+    `the adds acknowledged before it, and any concurrent adds, require ${span(recent)}`,
+  ]);
 }
 
 /** Checks the reads after the settling period. */
@@ -65,15 +56,13 @@ export function settledFindings(
   ];
   if (right !== undefined)
     return [
-      finding(
-        counter,
-        "divergence",
-        [first, right],
-        [...steps, text`${named(right)} returned ${right.value}`],
-      ),
+      finding(counter, "divergence", linesOf([first, right]), [
+        ...steps,
+        text`${named(right)} returned ${right.value}`,
+      ]),
     ];
   steps.push(`${noneOf(settled.length, "read")} after the settling period is within these bounds`);
-  return [finding(counter, nameOfWrongTotal(counter, first, total), wrong, steps)];
+  return [finding(counter, nameOfWrongTotal(counter, first, total), linesOf(wrong), steps)];
 }
 
 /** A final read that overlaps or precedes an add must still count the adds that were acknowledged before it. */
@@ -83,15 +72,10 @@ export function wrongFinalValue(
   recent: Bounds,
 ): DraftFinding | null {
   if (isWithin(read, recent)) return null;
-  return finding(
-    counter,
-    nameOfWrongTotal(counter, read, recent),
-    [read],
-    [
-      text`${named(read)} is final and returned ${read.value}`,
-      `the adds acknowledged before it, and any concurrent adds, require ${span(recent)}`,
-    ],
-  );
+  return finding(counter, nameOfWrongTotal(counter, read, recent), linesOf([read]), [
+    text`${named(read)} is final and returned ${read.value}`,
+    `the adds acknowledged before it, and any concurrent adds, require ${span(recent)}`,
+  ]);
 }
 
 /** Maelstrom's rule for reads that are marked as final: an indeterminate add counts in full or not at all. */
@@ -105,15 +89,10 @@ function unreachableTotals(
   return finals
     .filter(({ value }) => !isReachable(value))
     .map((read) =>
-      finding(
-        counter,
-        "impossible-value",
-        [read],
-        [
-          text`${named(read)} is final and returned ${read.value}`,
-          "no subset of the indeterminate adds, together with the acknowledged adds, has this sum",
-        ],
-      ),
+      finding(counter, "impossible-value", linesOf([read]), [
+        text`${named(read)} is final and returned ${read.value}`,
+        "no subset of the indeterminate adds, together with the acknowledged adds, has this sum",
+      ]),
     );
 }
 
@@ -129,16 +108,11 @@ function disagreement(
   const allowed = open.high > -open.low ? open.high : -open.low;
   if (most.value - least.value <= allowed) return [];
   return [
-    finding(
-      counter,
-      "divergence",
-      [least, most],
-      [
-        text`after the settling period, ${named(least)} returned ${least.value}`,
-        text`and ${named(most)} returned ${most.value}`,
-        `indeterminate adds explain a difference of at most ${allowed}`,
-      ],
-    ),
+    finding(counter, "divergence", linesOf([least, most]), [
+      text`after the settling period, ${named(least)} returned ${least.value}`,
+      text`and ${named(most)} returned ${most.value}`,
+      `indeterminate adds explain a difference of at most ${allowed}`,
+    ]),
   ];
 }
 
@@ -152,18 +126,12 @@ function nameOfWrongTotal(
   return value < low ? "lost-write" : "repeated-write";
 }
 
-function finding(
-  { key }: CounterHistory,
-  anomaly: CounterAnomaly,
-  reads: readonly CounterRead[],
-  steps: readonly Text[],
-): DraftFinding {
-  const ops = reads.flatMap(({ callLine, endLine }) => [callLine, endLine]).sort((a, b) => a - b);
-  return { anomaly, message: joinText(steps, "\n"), ops, ...(key !== undefined && { key }) };
+function named({ callLine, process, node }: CounterRead): Text {
+  return text`the read at ${opRef(callLine)} (${clientText(process, node)})`;
 }
 
-function named({ callLine, process, node }: CounterRead): Text {
-  return text`the read at ${opRef(callLine)} (process ${process}${node === undefined ? "" : ` at ${node}`})`;
+function linesOf(reads: readonly CounterRead[]): readonly number[] {
+  return reads.flatMap(({ callLine, endLine }) => [callLine, endLine]);
 }
 
 function span({ low, high }: Bounds): string {

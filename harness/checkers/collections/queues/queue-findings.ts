@@ -1,7 +1,8 @@
 import { canonicalJson } from "../../../core/values/json.ts";
 import { plural } from "../../../core/values/plural.ts";
 import type { DraftFinding } from "../../../core/verdicts/render.ts";
-import { joinText, opRef, opRefs, type Text, text } from "../../../core/verdicts/text.ts";
+import { opRef, opRefs, type Text, text } from "../../../core/verdicts/text.ts";
+import { clientText, finding } from "../finding.ts";
 import type { Missing, Shortage } from "./missing-elements.ts";
 import type { Dequeue, EndedDequeue, QueuedElement, QueueHistory } from "./queue-history.ts";
 
@@ -133,18 +134,8 @@ function foundNothing(drained: EndedDequeue): Text {
     : text`after the settling period, ${named(drained)} found the queue empty`;
 }
 
-function finding(
-  { key }: QueueHistory,
-  anomaly: ElementAnomaly,
-  lines: readonly number[],
-  steps: readonly Text[],
-): QueueFinding {
-  const ops = [...new Set(lines)].sort((a, b) => a - b);
-  return { anomaly, message: joinText(steps, "\n"), ops, ...(key !== undefined && { key }) };
-}
-
 function named({ call, f, process, node }: Dequeue): Text {
-  return text`the ${f} at ${opRef(call.line)} (process ${process}${node === undefined ? "" : ` at ${node}`})`;
+  return text`the ${f} at ${opRef(call.line)} (${clientText(process, node)})`;
 }
 
 function linesOf({ call, end }: Dequeue): readonly number[] {

@@ -1,7 +1,8 @@
 import { canonicalJson, type Json } from "../../../core/values/json.ts";
 import { allOf } from "../../../core/values/plural.ts";
 import type { DraftFinding } from "../../../core/verdicts/render.ts";
-import { joinText, opRef, type Text, text } from "../../../core/verdicts/text.ts";
+import { opRef, type Text, text } from "../../../core/verdicts/text.ts";
+import { clientText, finding } from "../finding.ts";
 import type { ElementOutcome } from "./element-outcomes.ts";
 import type { Adding, Moment, SetHistory, SetRead } from "./set-history.ts";
 
@@ -127,22 +128,12 @@ export function staleRead(
   );
 }
 
-function finding(
-  { key }: SetHistory,
-  anomaly: SetAnomaly,
-  lines: readonly number[],
-  steps: readonly Text[],
-): SetFinding {
-  const ops = [...new Set(lines)].sort((a, b) => a - b);
-  return { anomaly, message: joinText(steps, "\n"), ops, ...(key !== undefined && { key }) };
-}
-
 function acknowledgement(element: Json, { callLine, line }: Acknowledged): Text {
   return text`the add of element ${canonicalJson(element)} (${opRef(callLine)}) was acknowledged (${opRef(line)})`;
 }
 
 function named({ call, process, node }: SetRead): Text {
-  return text`the read at ${opRef(call.line)} (process ${process}${node === undefined ? "" : ` at ${node}`})`;
+  return text`the read at ${opRef(call.line)} (${clientText(process, node)})`;
 }
 
 function linesOf({ call, end }: SetRead): readonly number[] {
