@@ -3,6 +3,12 @@ import type { Env } from "../../harness/node/program.ts";
 export const LAZY_SYNC_TIMER = "lazy-sync";
 const LAZY_SYNC_MS = 300;
 
+interface SyncObserver {
+  onSyncStarted(): void;
+  /** Called before the callbacks that waited for the sync. */
+  onSynced(): void;
+}
+
 /**
  * Tracks which writes are durable, with group commit: at most one sync runs at a time, and the next sync covers all
  * writes made in the meantime.
@@ -10,6 +16,7 @@ const LAZY_SYNC_MS = 300;
 export class DurableWrites {
   readonly #env: Env;
   readonly #lazy: boolean;
+  readonly #observer: SyncObserver | undefined;
   /** The number of writes so far. The first `#durable` of them are durable. */
   #version = 0;
   #durable = 0;
@@ -18,9 +25,10 @@ export class DurableWrites {
   #timerSet = false;
 
   /** @param lazy run callbacks immediately and sync only every 300 ms, for bugs such as `ack-before-sync`. */
-  constructor(env: Env, lazy: boolean) {
+  constructor(env: Env, lazy: boolean, observer?: SyncObserver) {
     this.#env = env;
     this.#lazy = lazy;
+    this.#observer = observer;
   }
 
   /** The number of writes so far. */
@@ -43,7 +51,7 @@ export class DurableWrites {
     if (this.#durable === this.#version) {
       run();
     } else if (this.#lazy) {
-      this.#syncLater();
+      this.syncLater();
       run();
     } else {
       this.#waiting.push({ version: this.#version, run });
@@ -57,7 +65,8 @@ export class DurableWrites {
     this.#sync();
   }
 
-  #syncLater(): void {
+  /** Starts a sync within 300 ms. */
+  syncLater(): void {
     if (this.#timerSet) return;
     this.#timerSet = true;
     this.#env.setTimer(LAZY_SYNC_TIMER, LAZY_SYNC_MS);
@@ -67,12 +76,14 @@ export class DurableWrites {
     if (this.#syncing) return;
     this.#syncing = true;
     const version = this.#version;
+    this.#observer?.onSyncStarted();
     this.#env.disk.sync(() => this.#onSynced(version));
   }
 
   #onSynced(version: number): void {
     this.#syncing = false;
     this.#durable = version;
+    this.#observer?.onSynced();
     const due = this.#waiting.filter((waiter) => waiter.version <= version);
     this.#waiting = this.#waiting.filter((waiter) => waiter.version > version);
     for (const { run } of due) run();

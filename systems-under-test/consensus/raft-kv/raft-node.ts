@@ -9,6 +9,7 @@ import type {
   Request,
   TimerName,
 } from "../../../harness/node/program.ts";
+import { LAZY_SYNC_TIMER } from "../../kit/durable-writes.ts";
 import { acceptEntries, rejectEntries } from "./acceptance.ts";
 import { ELECTION_TIMER } from "./election.ts";
 import type { Entry } from "./entry.ts";
@@ -18,7 +19,6 @@ import { type PeerMessage, type PeerMessageOf, parsePeerMessage } from "./messag
 import { createParts, type Parts, type RaftSetup } from "./parts.ts";
 import { HEARTBEAT_TIMER, QUORUM_TIMER } from "./roles.ts";
 import type { RaftState } from "./state.ts";
-import { LAZY_SYNC_TIMER } from "./storage.ts";
 
 type CurrentMessage = Exclude<PeerMessage, { type: "pre_vote" | "pre_vote_reply" }>;
 type LeaderMessage = PeerMessageOf<"append_entries" | "install_snapshot">;

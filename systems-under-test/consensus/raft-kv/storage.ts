@@ -1,6 +1,7 @@
 import { assert } from "../../../harness/core/assert.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
 import type { DiskContents, Env } from "../../../harness/node/program.ts";
+import { DurableWrites } from "../../kit/durable-writes.ts";
 import type { RaftBug } from "./bugs.ts";
 import type { Configuration } from "./configuration.ts";
 import type { Entry } from "./entry.ts";
@@ -8,14 +9,9 @@ import { Log, type LogView } from "./log.ts";
 import { HARD_STATE_FILE, type HardState, LOG_FILE, recover, SNAPSHOT_FILE } from "./recovery.ts";
 import { type Snapshot, snapshotRecords } from "./snapshot.ts";
 
-export const LAZY_SYNC_TIMER = "lazy-sync";
-const LAZY_SYNC_MS = 300;
-
 /**
  * The log, the hard state and the snapshot, in memory and on disk. Writes are volatile until a sync, so send
  * acknowledgments and votes only from within {@link Storage.whenDurable}.
- *
- * Syncs use group commit: at most one runs at a time, and the next covers all writes made in the meantime.
  */
 export class Storage {
   readonly #env: Env;
@@ -25,13 +21,10 @@ export class Storage {
   readonly #log: Log;
   #snapshot: Snapshot | null = null;
   #savingSnapshot = false;
-  /** Counts writes. `#hardStateVersion` and `#durableVersion` are earlier values of this counter. */
-  #version = 0;
+  readonly #writes: DurableWrites;
+  /** The number of writes up to the last one of the hard state. */
   #hardStateVersion = 0;
-  #durableVersion = 0;
-  #waiting: { readonly version: number; readonly run: () => void }[] = [];
   #syncing = false;
-  #lazySyncArmed = false;
   /** Entries up to this index are unchanged since the current sync started. */
   #syncingIndex = 0;
   #durableIndex = 0;
@@ -48,6 +41,17 @@ export class Storage {
     this.#lazy = bugs.has("ack-before-sync");
     this.#log = new Log(initial);
     this.#onSyncStarted = onSyncStarted;
+    this.#writes = new DurableWrites(env, false, {
+      onSyncStarted: () => {
+        this.#syncing = true;
+        this.#syncingIndex = this.#log.lastIndex;
+        onSyncStarted();
+      },
+      onSynced: () => {
+        this.#syncing = false;
+        this.#durableIndex = this.#syncingIndex;
+      },
+    });
   }
 
   get log(): LogView {
@@ -88,8 +92,8 @@ export class Storage {
   saveHardState({ term, votedFor }: HardState): void {
     if (this.#bugs.has("forget-vote")) return;
     this.#env.disk.overwrite(HARD_STATE_FILE, [{ term, votedFor }]);
-    this.#version++;
-    this.#hardStateVersion = this.#version;
+    this.#writes.add();
+    this.#hardStateVersion = this.#writes.version;
   }
 
   append(entries: readonly Entry[]): void {
@@ -97,13 +101,13 @@ export class Storage {
       this.#log.append(entry);
       this.#env.disk.append(LOG_FILE, entry);
     }
-    this.#version++;
+    this.#writes.add();
   }
 
   truncateAfter(index: number): void {
     this.#log.truncateAfter(index);
     this.#env.disk.append(LOG_FILE, { truncateAfter: index });
-    this.#version++;
+    this.#writes.add();
     this.#durableIndex = Math.min(this.#durableIndex, index);
     this.#syncingIndex = Math.min(this.#syncingIndex, index);
   }
@@ -116,8 +120,8 @@ export class Storage {
     assert(!this.#savingSnapshot, "two snapshots are being saved");
     this.#savingSnapshot = true;
     this.#env.disk.overwrite(SNAPSHOT_FILE, snapshotRecords(snapshot));
-    this.#version++;
-    this.#afterSync(() => {
+    this.#writes.add();
+    this.#writes.whenDurable(() => {
       this.#savingSnapshot = false;
       this.#snapshot = snapshot;
       this.#compactLog(snapshot);
@@ -127,21 +131,19 @@ export class Storage {
 
   /** Calls `run` once all earlier writes are durable, or immediately if they already are. */
   whenDurable(run: () => void): void {
-    if (this.#durableVersion === this.#version) {
-      run();
-    } else if (this.#lazy && this.#durableVersion >= this.#hardStateVersion) {
-      this.#syncLater();
+    const { durableVersion, version } = this.#writes;
+    if (this.#lazy && durableVersion < version && durableVersion >= this.#hardStateVersion) {
+      this.#writes.syncLater();
       this.#onSyncStarted();
       run();
     } else {
-      this.#afterSync(run);
+      this.#writes.whenDurable(run);
     }
   }
 
-  /** Handles {@link LAZY_SYNC_TIMER}, which only the bug `ack-before-sync` sets. */
+  /** Handles `LAZY_SYNC_TIMER`, which only the bug `ack-before-sync` sets. */
   onLazySyncTimer(): void {
-    this.#lazySyncArmed = false;
-    this.#sync();
+    this.#writes.onLazySyncTimer();
   }
 
   #compactLog({ lastIndex, lastTerm, configuration }: Snapshot): void {
@@ -157,38 +159,6 @@ export class Storage {
     const { baseIndex, lastIndex } = this.#log;
     const base: Json = { baseIndex, baseTerm: this.#log.termAt(baseIndex) };
     this.#env.disk.overwrite(LOG_FILE, [base, ...this.#log.slice(baseIndex + 1, lastIndex)]);
-    this.#version++;
-  }
-
-  #syncLater(): void {
-    if (this.#lazySyncArmed) return;
-    this.#lazySyncArmed = true;
-    this.#env.setTimer(LAZY_SYNC_TIMER, LAZY_SYNC_MS);
-  }
-
-  #afterSync(run: () => void): void {
-    this.#waiting.push({ version: this.#version, run });
-    this.#sync();
-  }
-
-  #sync(): void {
-    if (this.#syncing) return;
-    this.#syncing = true;
-    this.#syncingIndex = this.#log.lastIndex;
-    const version = this.#version;
-    this.#onSyncStarted();
-    this.#env.disk.sync(() => this.#onSynced(version));
-  }
-
-  #onSynced(version: number): void {
-    this.#syncing = false;
-    this.#durableVersion = version;
-    this.#durableIndex = this.#syncingIndex;
-    // Waiters are sorted by version.
-    const later = this.#waiting.findIndex((waiter) => waiter.version > version);
-    const due = this.#waiting;
-    this.#waiting = later === -1 ? [] : due.splice(later);
-    for (const { run } of due) run();
-    if (this.#waiting.length > 0) this.#sync();
+    this.#writes.add();
   }
 }

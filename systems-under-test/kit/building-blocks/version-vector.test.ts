@@ -1,11 +1,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import {
-  compareVectors,
   covers,
   increment,
   mergeVectors,
-  type VersionOrder,
   type VersionVector,
   versionVectorSchema,
 } from "./version-vector.ts";
@@ -19,30 +17,17 @@ const vector = fc
   .map((counts) => vectorOf(...counts));
 
 test("tutorial: version vectors distinguish ordered events from concurrent ones", () => {
-  const [a, b, both, other] = [
-    vectorOf(2, 0, 0),
-    vectorOf(1, 2, 0),
-    vectorOf(2, 2, 1),
-    vectorOf(0, 0, 3),
-  ];
-  expect(compareVectors(a, b)).toBe("concurrent");
-  expect(compareVectors(a, both)).toBe("before");
-  expect(compareVectors(b, both)).toBe("before");
-  expect(compareVectors(both, a)).toBe("after");
-  for (const vector of [a, b, both]) expect(compareVectors(vector, other)).toBe("concurrent");
+  const [a, b, both] = [vectorOf(2, 0, 0), vectorOf(1, 2, 0), vectorOf(2, 2, 1)];
+  expect([covers(a, b), covers(b, a)]).toEqual([false, false]);
+  expect([covers(both, a), covers(both, b), covers(a, both)]).toEqual([true, true, false]);
   expect(mergeVectors(a, b)).toEqual(vectorOf(2, 2, 0));
 });
 
 test("comparison agrees with comparing each node's count", () => {
-  const byHand = (left: VersionVector, right: VersionVector): VersionOrder => {
-    const signs = ["n1", "n2", "n3"].map((n) => Math.sign((left[n] ?? 0) - (right[n] ?? 0)));
-    const [isLess, isMore] = [signs.includes(-1), signs.includes(1)];
-    if (isLess && isMore) return "concurrent";
-    return isLess ? "before" : isMore ? "after" : "equal";
-  };
   fc.assert(
     fc.property(vector, vector, (left, right) => {
-      expect(compareVectors(left, right)).toBe(byHand(left, right));
+      const hasAll = ["n1", "n2", "n3"].every((n) => (left[n] ?? 0) >= (right[n] ?? 0));
+      expect(covers(left, right)).toBe(hasAll);
     }),
   );
 });
@@ -60,7 +45,8 @@ test("a merge is the least vector that covers both", () => {
 test("an event is later than everything that its node knew", () => {
   fc.assert(
     fc.property(vector, (known) => {
-      expect(compareVectors(known, increment(known, "n2"))).toBe("before");
+      const next = increment(known, "n2");
+      expect([covers(next, known), covers(known, next)]).toEqual([true, false]);
     }),
   );
 });

@@ -12,18 +12,7 @@ export const versionVectorSchema: z.ZodType<VersionVector> = z.record(
   z.number().int().positive(),
 );
 
-/** `before`: the left vector has a strict subset of the events. `concurrent`: each has events the other lacks. */
-export type VersionOrder = "equal" | "before" | "after" | "concurrent";
-
 export const EMPTY_VECTOR: VersionVector = {};
-
-export function compareVectors(left: VersionVector, right: VersionVector): VersionOrder {
-  const isBelow = covers(right, left);
-  const isAbove = covers(left, right);
-  if (isBelow && isAbove) return "equal";
-  if (isBelow) return "before";
-  return isAbove ? "after" : "concurrent";
-}
 
 /** Whether `left` includes every event of `right`. */
 export function covers(left: VersionVector, right: VersionVector): boolean {
