@@ -1,4 +1,7 @@
-/** Passes that guess the end result of another pass, which would need many runs to get there. */
+/**
+ * Shrinking passes that guess the end result of another pass, which would need many runs to get there.
+ * An operation is "named" if the finding refers to it. "Noise" is the run's randomness, such as delays and lost packets.
+ */
 import { isDeepStrictEqual } from "node:util";
 import type { ScheduledFault, ScheduledOperation } from "../../core/faults/schedule.ts";
 import { mapTimes } from "../outages.ts";
@@ -10,8 +13,11 @@ import { GAP_MS, longestGaps, SHORTEST_MS } from "./times.ts";
 
 const ALL_QUIET = Object.assign({}, ...QUIET);
 const CRASHES = ["kill", "power-loss", "terminate"];
-/** The number of faults, and of moments for each, that {@link guessSmallest} tries. */
-const AIMS = 2;
+/** How many crashes {@link guessSmallest} tries, and after how many effects it tries each. */
+const MOST_CRASHES = 2;
+const MOST_EFFECTS = 2;
+/** The I/O event of a crash may have belonged to an operation that is gone, so only the first attempts wait for it. */
+const ATTEMPTS_AT_IO_EVENT = 2;
 /** A finding with fewer operations needs them all. */
 const MANY_NAMED = 3;
 const TICK_MS = 0.001;
@@ -29,39 +35,51 @@ const HIGH_LOSS_PPM = 150_000;
 export async function guessSmallest(search: Search, noiseCount: number): Promise<void> {
   const { plan, runs, schedule } = search;
   const named = namedOperations(search);
-  const operations = withLast(search, (it) => named.includes(it));
+  const operations = selectedAndLast(search, (it) => named.includes(it));
   const [first] = named;
   if (first === undefined) return;
-  const distanceOf = ({ startAtMs }: ScheduledFault): number => Math.abs(startAtMs - first.atMs);
-  const crashes = schedule.faults
-    .filter(({ at, fault, startAtMs }) => at || (CRASHES.includes(fault) && startAtMs > first.atMs))
-    .sort((a, b) => distanceOf(a) - distanceOf(b))
-    .filter(({ fault }, position, all) => all.findIndex((it) => it.fault === fault) === position)
-    .slice(0, AIMS);
+  const crashes = nearestCrashes(schedule.faults, first.atMs);
   for (let attempt = 0; attempt < noiseCount; attempt++) {
-    const noiseSeed = otherNoise(plan.noiseSeed, runs + attempt);
-    const noise = { ...(attempt % 2 === 0 && ALL_QUIET), noiseSeed };
-    const under = (...faults: ScheduledFault[]) => ({
-      ...noise,
+    const isQuiet = attempt % 2 === 0;
+    const withFaults = (faults: readonly ScheduledFault[]) => ({
+      ...(isQuiet && ALL_QUIET),
+      noiseSeed: otherNoise(plan.noiseSeed, runs + attempt),
       schedule: { ...schedule, operations, faults },
     });
-    const isAimed = attempt === 0 || crashes.length > 0;
-    if (await search.try(isAimed ? under() : under(...schedule.faults))) return;
-    // Nothing would see the result of a crash after the last operation.
-    const effects = (search.lastResult.effectsAtMs ?? []).slice(0, -1);
-    const aimed = crashes.flatMap(({ at, ...crash }) => {
-      const from = (startAtMs: number) => ({
-        ...crash,
-        startAtMs,
-        stopAtMs: toTick(startAtMs + crash.stopAtMs - crash.startAtMs),
-      });
-      const before = effects.filter((ms) => ms < crash.stopAtMs + NEAR_MS).slice(-AIMS);
-      const timed = before.reverse().map((ms) => from(toTick(ms + TICK_MS)));
-      // The I/O event may have belonged to an operation that is gone now.
-      return at && attempt < 2 ? [{ ...from(first.atMs), at }, ...timed] : timed;
+    const keepsFaults = attempt > 0 && crashes.length === 0;
+    if (await search.try(withFaults(keepsFaults ? schedule.faults : []))) return;
+
+    // That run shows when the effects happen. Nothing would see the result of a crash after the last one.
+    const effectsAtMs = (search.lastResult.effectsAtMs ?? []).slice(0, -1);
+    const movedCrashes = crashes.flatMap(({ at: ioEvent, ...crash }) => {
+      const timed = afterLastEffects(crash, effectsAtMs);
+      if (!ioEvent || attempt >= ATTEMPTS_AT_IO_EVENT) return timed;
+      return [{ ...movedTo(crash, first.atMs), at: ioEvent }, ...timed];
     });
-    if ((await search.tryFirst(aimed.map((crash) => under(crash)))) !== null) return;
+    const candidates = movedCrashes.map((crash) => withFaults([crash]));
+    if ((await search.tryFirst(candidates)) !== null) return;
   }
+}
+
+/** Of the crashes after a time and the faults at I/O events, those closest to that time, with at most one of each type. */
+function nearestCrashes(faults: readonly ScheduledFault[], atMs: number): ScheduledFault[] {
+  const distanceOf = ({ startAtMs }: ScheduledFault): number => Math.abs(startAtMs - atMs);
+  const nearestFirst = faults
+    .filter(({ at, fault, startAtMs }) => at || (CRASHES.includes(fault) && startAtMs > atMs))
+    .sort((a, b) => distanceOf(a) - distanceOf(b));
+  const isFirstOfType = (crash: ScheduledFault): boolean =>
+    crash === nearestFirst.find(({ fault }) => fault === crash.fault);
+  return nearestFirst.filter(isFirstOfType).slice(0, MOST_CRASHES);
+}
+
+/** Copies of a crash that each start right after an effect that it could have interrupted, the latest first. */
+function afterLastEffects(crash: ScheduledFault, effectsAtMs: readonly number[]): ScheduledFault[] {
+  const last = effectsAtMs.filter((ms) => ms < crash.stopAtMs + NEAR_MS).slice(-MOST_EFFECTS);
+  return last.reverse().map((ms) => movedTo(crash, toTick(ms + TICK_MS)));
+}
+
+function movedTo(fault: ScheduledFault, startAtMs: number): ScheduledFault {
+  return { ...fault, startAtMs, stopAtMs: toTick(startAtMs + fault.stopAtMs - fault.startAtMs) };
 }
 
 /** Keeps all faults, and only the named operations, or else those just before them, a fault or the violation. */
@@ -74,8 +92,8 @@ export async function keepNear(search: Search): Promise<void> {
     result.violatedAtMs ?? 0,
   ];
   const lists = [
-    withLast(search, (it) => named.includes(it)),
-    withLast(search, ({ atMs }) => times.some((ms) => ms - NEAR_MS <= atMs && atMs <= ms)),
+    selectedAndLast(search, (it) => named.includes(it)),
+    selectedAndLast(search, ({ atMs }) => times.some((ms) => ms - NEAR_MS <= atMs && atMs <= ms)),
   ];
   await tryEach(search, lists, (operations) => ({ operations }));
 }
@@ -107,21 +125,23 @@ export async function keepNeighbors(search: Search): Promise<void> {
 
 /** Removes the other operations before the named ones, because a large candidate without a named one hardly ever fails. */
 export async function dropUnnamedFirst(search: Search): Promise<void> {
-  for (const isNamed of [false, true]) {
-    const all = search.schedule.operations;
-    const named = namedOperations(search);
-    const isOpen = (it: ScheduledOperation): boolean => named.includes(it) === isNamed;
-    if (isNamed && named.length < MANY_NAMED) return;
-    await ddminInBatches(all.filter(isOpen), (subsets) =>
-      tryEach(search, subsets, (kept) => ({
-        operations: all.filter((it) => !isOpen(it) || kept.includes(it)),
-      })),
-    );
-  }
+  const named = namedOperations(search);
+  await dropAmong(search, (it) => !named.includes(it));
+  const stillNamed = namedOperations(search);
+  if (stillNamed.length >= MANY_NAMED) await dropAmong(search, (it) => stillNamed.includes(it));
+}
+
+async function dropAmong(search: Search, mayDrop: (it: ScheduledOperation) => boolean) {
+  const all = search.schedule.operations;
+  await ddminInBatches(all.filter(mayDrop), (subsets) =>
+    tryEach(search, subsets, (kept) => ({
+      operations: all.filter((it) => !mayDrop(it) || kept.includes(it)),
+    })),
+  );
 }
 
 /** The last operation waits for effects or reads the state, so most failures need it. */
-function withLast({ schedule }: Search, isKept: (it: ScheduledOperation) => boolean) {
+function selectedAndLast({ schedule }: Search, isKept: (it: ScheduledOperation) => boolean) {
   return schedule.operations.filter((it, at, all) => isKept(it) || at === all.length - 1);
 }
 
@@ -154,14 +174,12 @@ export async function closeAllGaps(search: Search): Promise<void> {
   const { plan, schedule } = search;
   const all = longestGaps(schedule, plan);
   const changes = [all, all.filter(({ fromMs }) => fromMs === 0)].map((gaps) => {
-    const early = (ms: number): number =>
-      toTick(
-        gaps.reduce(
-          (it, gap) => (ms > gap.fromMs ? it - Math.floor(gap.lengthMs - GAP_MS) : it),
-          ms,
-        ),
-      );
-    return { timeLimitMs: early(plan.timeLimitMs), schedule: mapTimes(schedule, early) };
+    const moved = (ms: number): number => {
+      let movedMs = ms;
+      for (const gap of gaps) if (gap.fromMs < ms) movedMs -= Math.floor(gap.lengthMs - GAP_MS);
+      return toTick(movedMs);
+    };
+    return { timeLimitMs: moved(plan.timeLimitMs), schedule: mapTimes(schedule, moved) };
   });
   await search.tryFirst(changes);
 }

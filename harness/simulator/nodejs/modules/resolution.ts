@@ -11,6 +11,10 @@ import {
 
 export const TYPESCRIPT = /\.([cm]?tsx?|jsx)$/;
 export const RELATIVE = /^\.\.?(\/|$)/;
+/** A specifier that ends in `/`, `.` or `..` can only mean a folder. */
+const FOLDER = /(^|\/)\.{0,2}$/;
+/** Splits `@scope/name/sub/path` after the package's name. */
+const NAME_AND_SUBPATH = /^((?:@[^/]+\/)?[^/]+)\/?(.*)$/;
 
 export type LoadKind = "import" | "require";
 
@@ -29,7 +33,10 @@ interface Package {
   readonly imports?: PathConditionsMap;
 }
 
-let resolutions = new WeakMap<Project, Map<string, Map<string, string>>>();
+type FilesByKind = Record<LoadKind, Map<string, string>>;
+
+/** Resolved files by project, importing file, kind of load and specifier. */
+let resolutions = new WeakMap<Project, Map<string, FilesByKind>>();
 const packages = new Map<string, Package | null>();
 const tsconfigs = new Map<string, TsConfigResult | null>();
 
@@ -53,50 +60,59 @@ export function resolved(
   kind: LoadKind,
   project: Project,
 ): string {
-  const byParent = resolutions.get(project) ?? new Map<string, Map<string, string>>();
-  const known = byParent.get(parent) ?? new Map<string, string>();
-  const key = kind === "require" ? specifier : `\n${specifier}`;
-  let file = known.get(key);
-  if (file === undefined) {
-    file = find(specifier, parent, kind, project);
-    resolutions.set(project, byParent.set(parent, known.set(key, file)));
-  }
+  const cached = resolutions.get(project)?.get(parent)?.[kind].get(specifier);
+  if (cached !== undefined) return cached;
+  const file = find(specifier, parent, kind, project);
+  const byParent = resolutions.get(project) ?? new Map<string, FilesByKind>();
+  const byKind = byParent.get(parent) ?? { import: new Map(), require: new Map() };
+  byKind[kind].set(specifier, file);
+  byParent.set(parent, byKind);
+  resolutions.set(project, byParent);
   return file;
 }
 
+/** Each branch ends with Node.js's own lookup, so that a missing module throws the usual error. */
 function find(specifier: string, parent: string, kind: LoadKind, project: Project): string {
-  const native = createRequire(parent).resolve;
-  const prefersTypes = TYPESCRIPT.test(parent);
-  const asFile = (path: string): string | undefined => {
-    const typed = (): string | undefined =>
-      [path.replace(/\.([cm]?)js(x?)$/, ".$1ts$2"), `${path}.ts`, `${path}.tsx`, `${path}/index.ts`]
-        .filter((it) => statSync(dirname(it), { throwIfNoEntry: false })?.isDirectory())
-        .find((it) => statSync(it, { throwIfNoEntry: false })?.isFile());
-    const first = attempt(() => (prefersTypes ? typed() : undefined));
-    return attempt(() => native(first ?? path)) ?? attempt(() => realpathSync(typed() ?? "\0"));
-  };
+  const byNode = () => createRequire(parent).resolve(specifier);
   if (RELATIVE.test(specifier) || isAbsolute(specifier)) {
-    const slash = /(^|\/)\.{0,2}$/.test(specifier) ? sep : "";
-    return asFile(resolve(dirname(parent), specifier) + slash) ?? native(specifier);
+    const path = resolve(dirname(parent), specifier);
+    return fileAt(FOLDER.test(specifier) ? path + sep : path, parent) ?? byNode();
   }
-  const byPaths = (): string | undefined => {
-    const tsconfig = tsconfigOf(parent, project);
-    const paths = (tsconfig && createPathsMatcher(tsconfig)?.(specifier)) ?? [];
-    return paths.map(asFile).find(Boolean);
-  };
-  const byPackage = (): string | undefined => {
-    const conditions = ["node", "module-sync", kind, ...project.conditions];
-    const [target] = attempt(() => targetsOf(specifier, parent, conditions)) ?? [];
-    if (target === undefined || isBuiltin(target)) return target;
-    return isAbsolute(target) ? asFile(target) : find(target, parent, kind, project);
-  };
-  return (
-    (prefersTypes ? byPaths() : undefined) ??
-    byPackage() ??
-    attempt(() => native(specifier)) ??
-    byPaths() ??
-    native(specifier)
+  const byTsconfig = () => findByTsconfigPaths(specifier, parent, project);
+  const byPackage = () => findInPackage(specifier, parent, kind, project) ?? attempt(byNode);
+  if (TYPESCRIPT.test(parent)) return byTsconfig() ?? byPackage() ?? byNode();
+  return byPackage() ?? byTsconfig() ?? byNode();
+}
+
+/** Completes a path with an extension or an index file. A TypeScript file prefers other TypeScript files. */
+function fileAt(path: string, parent: string): string | undefined {
+  const preferred = TYPESCRIPT.test(parent) ? typeScriptFileAt(path) : undefined;
+  const found = attempt(() => createRequire(parent).resolve(preferred ?? path));
+  if (found !== undefined) return found;
+  const fallback = typeScriptFileAt(path);
+  return fallback && attempt(() => realpathSync(fallback));
+}
+
+function typeScriptFileAt(path: string): string | undefined {
+  const sourceOfJs = path.replace(/\.([cm]?)js(x?)$/, ".$1ts$2");
+  return attempt(() =>
+    [sourceOfJs, `${path}.ts`, `${path}.tsx`, `${path}/index.ts`]
+      .filter((it) => statSync(dirname(it), { throwIfNoEntry: false })?.isDirectory())
+      .find((it) => statSync(it, { throwIfNoEntry: false })?.isFile()),
   );
+}
+
+function findByTsconfigPaths(specifier: string, parent: string, project: Project) {
+  const tsconfig = tsconfigOf(parent, project);
+  const paths = (tsconfig && createPathsMatcher(tsconfig)?.(specifier)) ?? [];
+  return paths.map((path) => fileAt(path, parent)).find(Boolean);
+}
+
+function findInPackage(specifier: string, parent: string, kind: LoadKind, project: Project) {
+  const conditions = ["node", "module-sync", kind, ...project.conditions];
+  const [target] = attempt(() => targetsOf(specifier, parent, conditions)) ?? [];
+  if (target === undefined || isBuiltin(target)) return target;
+  return isAbsolute(target) ? fileAt(target, parent) : find(target, parent, kind, project);
 }
 
 /** The paths or packages to which the `imports` or `exports` of a package.json map a specifier. */
@@ -106,12 +122,14 @@ function targetsOf(specifier: string, parent: string, conditions: readonly strin
     targets.map((it) => (RELATIVE.test(it) ? join(folder, it) : it));
   if (specifier.startsWith("#"))
     return own?.imports ? inside(own, resolveImports(own.imports, specifier, conditions)) : [];
-  const [, name = "", subpath = ""] = /^((?:@[^/]+\/)?[^/]+)\/?(.*)$/.exec(specifier) ?? [];
+  const [, name = "", subpath = ""] = NAME_AND_SUBPATH.exec(specifier) ?? [];
+  // A package with `exports` can import itself by name.
   let found = own?.name === name && own.exports ? own : null;
-  for (const folder of createRequire(parent).resolve.paths(specifier) ?? [])
-    found ??= packageIn(join(folder, name));
-  if (found?.exports) return inside(found, resolveExports(found.exports, subpath, conditions));
-  return found ? [join(found.folder, subpath) + (subpath === "" ? sep : "")] : [];
+  for (const nodeModules of createRequire(parent).resolve.paths(specifier) ?? [])
+    found ??= packageIn(join(nodeModules, name));
+  if (found === null) return [];
+  if (found.exports) return inside(found, resolveExports(found.exports, subpath, conditions));
+  return [subpath === "" ? found.folder + sep : join(found.folder, subpath)];
 }
 
 /** The nearest package.json, which decides whether `.js` files are ES modules. */
