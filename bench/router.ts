@@ -6,8 +6,8 @@ import { noteOp } from "../harness/core/history/notes.ts";
 import { createRealClock } from "../harness/core/time/real-clock.ts";
 import { sleep } from "../harness/core/time/waiting.ts";
 import { createLocalCluster } from "../harness/drivers/local/local-cluster.ts";
-import { MessageRecorder } from "../harness/drivers/local/message-recorder.ts";
 import { compiledEntry } from "../harness/node/compiled-entry.ts";
+import { MessageRecorder } from "../harness/run/message-recorder.ts";
 
 /**
  * Measures how many messages per second the local driver routes between child processes while it records them for the

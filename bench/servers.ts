@@ -1,9 +1,9 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { parseArgs } from "node:util";
+import { modelOutcomesOf } from "../harness/checkers/run/model-outcomes.ts";
 import type { VerdictDocument } from "../harness/core/verdicts/verdict-document.ts";
 import { configurationsOn, serverVersionOf } from "../harness/drivers/server-version.ts";
-import { modelOutcomesOf } from "../harness/hunt/model-outcomes.ts";
 import { traitsOf } from "../harness/system/node-traits.ts";
 import type { Configuration, System } from "../harness/system/system.ts";
 import { SYSTEMS } from "../systems-under-test/registry.ts";

@@ -1,10 +1,10 @@
 import { createHash } from "node:crypto";
 import { join } from "node:path";
-import { keepPatches, simCapabilities } from "../harness/drivers/sim-driver.ts";
 import { type SimulatedRun, simulate } from "../harness/hunt/simulate.ts";
 import { packageRoot } from "../harness/node/compiled-entry.ts";
 import { planOf } from "../harness/run/plan/plan.ts";
 import { runFlagsOf } from "../harness/run/plan/run-request.ts";
+import { keepPatches, simCapabilities } from "../harness/simulator/simulator.ts";
 import { findSystem } from "../harness/system/find-system.ts";
 import { SYSTEMS } from "../systems-under-test/registry.ts";
 

@@ -1,34 +1,45 @@
-// Enforces the layers in ARCHITECTURE.md: a folder may import only the folders that are listed for it.
+// Enforces the layers and the entries in ARCHITECTURE.md.
 
 const harness = (...folders) => `^harness/(${folders.join("|")})/`;
+const files = (...paths) => `^(harness/)?(${paths.join("|")})\\.ts$`;
 const test = "\\.(test|contract)\\.tsx?$|/(fixtures|testing)/";
 
-/** Interfaces that lower layers are written against, although they are defined next to their implementations. */
-const clusterInterface = "^harness/cluster/([^/]+|server/server)\\.ts$";
-const systemInterface = "^harness/system/system\\.ts$";
-/** The one file in checkers/ that imports workloads, because some checkers are defined there. */
-const checkerRegistry = "^harness/checkers/registry\\.ts$";
-/** Translates the names of earlier releases. It imports only core, so lower layers may import it. */
-const oldNames = "^harness/api/compat/old-(names|suite-keys|system-forms)\\.ts$";
+const clusterInterface = files("cluster/([^/]+|server/server)");
+const systemInterface = files("system/system");
 const services = "^systems-under-test/services/";
 const workloads = "^workloads/";
 const builtInSystems = "^systems-under-test/";
-const base = harness(
-  "core",
-  "node",
-  "client",
-  "generator",
-  "cluster",
-  "simulator",
-  "nemesis",
-  "checkers",
-);
+const belowCluster = harness("core", "node", "client", "software");
 const belowRun = [
-  base,
+  belowCluster,
   workloads,
-  harness("options", "system", "history", "report", "telemetry"),
-  oldNames,
+  harness("generator", "cluster", "drivers", "simulator", "nemesis", "checkers", "history"),
+  harness("options", "system", "report", "telemetry", "compat"),
 ];
+
+/** The places where input arrives: flags, the API, users' definitions and configurations, and stored plans. */
+const input = [
+  harness("cli", "api", "compat"),
+  files("options/run-options", "run/folder/plan-file", "workloads/(define-)?workload"),
+  files(
+    "system/(config|load-config|find-system|definition|(definition|role)-schema|system-fields)",
+  ),
+];
+/** The public API's lists of exports, and programs that start as their own process. */
+const exempt = [
+  test,
+  "^bench/",
+  "-main\\.ts$",
+  files("api/(index|parts|definitions|porcupine|compat/old-parts)"),
+];
+
+/** Source files outside an area may import only its entries. */
+const area = (name, inside, entries) => ({
+  name: `entries-of-${name}`,
+  severity: "error",
+  from: { pathNot: [inside, ...exempt] },
+  to: { path: inside, pathNot: files(...entries) },
+});
 
 /** Source files in `from` may import only each other and `to`. */
 const only = (name, from, to, except = []) => ({
@@ -37,7 +48,7 @@ const only = (name, from, to, except = []) => ({
   from: { path: from, pathNot: [test, ...except] },
   to: { path: "^(harness|workloads|systems-under-test|bench|tools)/", pathNot: [from, ...to] },
 });
-const layer = (folder, to, except) => only(`layer-${folder}`, harness(folder), to, except);
+const layer = (folder, to) => only(`layer-${folder}`, harness(folder), to);
 
 module.exports = {
   forbidden: [
@@ -55,31 +66,51 @@ module.exports = {
       from: { pathNot: [test, "^bench/"] },
       to: { path: test },
     },
+    area("checking", "^(harness/(checkers|history)|workloads)/", [
+      "checkers/(check-run|check-history|catalog)",
+      "history/histories",
+      "workloads/registry",
+    ]),
+    area("drivers", harness("drivers"), ["drivers/(drivers|sim-driver|planning|machine)"]),
+    area("simulator", harness("simulator"), [
+      "simulator/(simulator|tracing|engines|nodejs/randomness)",
+    ]),
+    area("report", harness("report"), ["report/(report|run-data|stories|suite-report)"]),
+    area("software", harness("software"), ["software/software"]),
+    {
+      name: "old-names-end-at-input",
+      severity: "error",
+      from: { pathNot: [test, ...input] },
+      to: { path: harness("compat") },
+    },
     layer("core", []),
-    only("layer-old-names", oldNames, [harness("core")]),
+    layer("compat", [harness("core")]),
+    layer("software", [harness("core")]),
     layer("porcupine-ts", []),
     layer("node", [harness("core")]),
     layer("generator", [harness("core")]),
     layer("history", [harness("core")]),
     layer("client", [harness("core"), "^harness/node/message.ts"]),
-    layer("simulator", [harness("core", "node", "client", "cluster/common"), clusterInterface]),
-    layer("cluster", [harness("core", "node", "client")], [harness("cluster/sim")]),
-    layer("cluster/sim", [harness("core", "node", "client", "cluster", "simulator")]),
-    layer("checkers", [harness("core", "porcupine-ts"), oldNames], [checkerRegistry]),
+    layer("cluster", [belowCluster]),
+    layer("simulator", [belowCluster, harness("cluster"), systemInterface]),
+    layer("drivers", [
+      belowCluster,
+      harness("cluster", "simulator"),
+      files("system/(system|registry|node-traits)"),
+    ]),
+    layer("checkers", [harness("core", "porcupine-ts", "history")]),
     layer("nemesis", [
-      oldNames,
       harness("core", "generator", "client"),
       "^harness/node/program.ts",
       clusterInterface,
     ]),
     layer("telemetry", [harness("core"), clusterInterface]),
-    layer("report", [harness("core"), oldNames, "^harness/node/compiled-entry.ts"]),
-    layer("options", [harness("core"), oldNames]),
+    layer("report", [harness("core"), "^harness/node/compiled-entry.ts"]),
+    layer("options", [harness("core", "compat")]),
     layer("system", [
-      harness("core", "options", "node", "cluster/server", "nemesis/aim"),
+      harness("core", "options", "node", "software", "cluster/server", "nemesis/aim", "compat"),
       "^harness/simulator/nodejs/randomness.ts",
       workloads,
-      oldNames,
     ]),
     layer("run/runner", [
       harness("core", "generator", "client", "nemesis", "history", "run/folder"),
@@ -92,8 +123,7 @@ module.exports = {
     layer("setup", [...belowRun, harness("run")]),
     layer("api", [...belowRun, builtInSystems, harness("run", "hunt", "suite")]),
     only("layer-workloads", "^workloads/", [
-      harness("core", "generator", "client", "checkers"),
-      oldNames,
+      harness("core", "generator", "client", "checkers", "compat"),
       "^harness/node/message.ts",
     ]),
     only(

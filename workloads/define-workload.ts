@@ -1,12 +1,13 @@
+import { type Exchange, homeClient } from "../harness/client/exchange.ts";
 import {
   type OldRequestOptions,
   type OldWorkloadOptions,
   withCurrentNames,
-} from "../harness/api/compat/old-names.ts";
-import { type Exchange, homeClient } from "../harness/client/exchange.ts";
+} from "../harness/compat/old-names.ts";
 import { UsageError } from "../harness/core/errors.ts";
 import type { Invocation } from "../harness/core/history/op.ts";
 import { type Random, random, type Seed } from "../harness/core/random.ts";
+import { millisecondsOf } from "../harness/core/time/duration.ts";
 import { meant, unknownName } from "../harness/core/unknown-name.ts";
 import type { Json } from "../harness/core/values/json.ts";
 import type { Checker } from "../harness/core/verdicts/checker.ts";
@@ -21,7 +22,7 @@ import {
 } from "../harness/generator/index.ts";
 import type { Body } from "../harness/node/message.ts";
 import { awaitFinalState, type FinalCheck, finalChecker } from "./final-check.ts";
-import { millisecondsOf, runningTest } from "./waiting.ts";
+import { runningTest } from "./waiting.ts";
 import type { Workload, WorkloadCalling } from "./workload.ts";
 
 /** One type of request that clients send. */

@@ -1,10 +1,12 @@
 import { defineChecker, type Violation } from "../harness/checkers/define-checker.ts";
+import { clockSpreadMs } from "../harness/core/faults/fault-bands.ts";
 import type { History, Operation } from "../harness/core/history/history.ts";
 import type { Completion } from "../harness/core/history/op.ts";
+import { type Duration, millisecondsOf } from "../harness/core/time/duration.ts";
 import type { Json } from "../harness/core/values/json.ts";
 import type { Checker } from "../harness/core/verdicts/checker.ts";
 import { withoutValues } from "../harness/core/verdicts/failure-groups.ts";
-import { clockSpreadMs, type Duration, millisecondsOf, poll } from "./waiting.ts";
+import { poll } from "./waiting.ts";
 import type { RunningTest } from "./workload.ts";
 
 /** Nothing or true if the state is correct. Otherwise false, or one message or {@link Violation} for each problem. */

@@ -1,8 +1,12 @@
+// The entry for workloads. A `Workload` is a generator of operations, a client that executes them, and their checkers.
+
+import { type CheckerOptions, checkersFor } from "../harness/checkers/catalog.ts";
 import { bank } from "./bank/bank.ts";
 import { broadcast } from "./broadcast/broadcast.ts";
 import { consumerGroup, logTransactions } from "./consumer-group/consumer-group.ts";
 import { counter } from "./counter/counter.ts";
 import { crdt } from "./crdt/crdt.ts";
+import { defineWorkload } from "./define-workload.ts";
 import { dirtyRead } from "./dirty-read/dirty-read.ts";
 import { echo } from "./echo/echo.ts";
 import { gCounter } from "./g-counter/g-counter.ts";
@@ -33,6 +37,10 @@ import { uniqueIds } from "./unique-ids/unique-ids.ts";
 import { watch } from "./watch/watch.ts";
 import type { Workload } from "./workload.ts";
 import { writeSkew } from "./write-skew/write-skew.ts";
+
+export { WORKLOAD_REQUESTS } from "./requests.ts";
+export type { Workload, WorkloadOptions } from "./workload.ts";
+export { register };
 
 export const WORKLOADS: readonly Workload[] = [
   register,
@@ -71,3 +79,8 @@ export const WORKLOADS: readonly Workload[] = [
   group,
   configuration,
 ];
+
+/** A workload that generates no operations and only checks them. */
+export function checkOnlyWorkload(name: string, options: CheckerOptions): Workload {
+  return defineWorkload({ name, requests: {}, checkers: checkersFor(options) });
+}

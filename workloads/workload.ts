@@ -1,5 +1,5 @@
-import type { OldWorkloadMembers } from "../harness/api/compat/old-names.ts";
 import type { Client, Session } from "../harness/client/client.ts";
+import type { OldWorkloadMembers } from "../harness/compat/old-names.ts";
 import type { History } from "../harness/core/history/history.ts";
 import type { MockRequest } from "../harness/core/history/mock-calls.ts";
 import type { NodeId } from "../harness/core/ids.ts";

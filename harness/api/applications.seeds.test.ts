@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { clockSpreadMs } from "../../workloads/waiting.ts";
+import { clockSpreadMs } from "../core/faults/fault-bands.ts";
 import { mockCalls } from "../core/history/mock-calls.ts";
 import { isIdle } from "../hunt/run-summary.ts";
 import { simulate as simulatePlan } from "../hunt/simulate.ts";

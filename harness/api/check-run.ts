@@ -1,9 +1,9 @@
 import { realpathSync } from "node:fs";
 import { SYSTEMS } from "../../systems-under-test/registry.ts";
-import type { Workload } from "../../workloads/workload.ts";
-import { type CheckSettings, timeoutMsOf } from "../checkers/file/check-options.ts";
+import type { Workload } from "../../workloads/registry.ts";
+import { type CheckSettings, timeoutMsOf } from "../checkers/check-history.ts";
 import { UsageError } from "../core/errors.ts";
-import { readHistory } from "../history/reading/read-history.ts";
+import { readHistory } from "../history/histories.ts";
 import { afterControlRun } from "../hunt/control-run.ts";
 import { plantedBugDetection } from "../hunt/detection/planted-bugs.ts";
 import { simulate } from "../hunt/simulate.ts";

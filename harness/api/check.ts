@@ -1,16 +1,22 @@
 import { SYSTEMS } from "../../systems-under-test/registry.ts";
-import type { Workload } from "../../workloads/workload.ts";
-import { checkHistory, historyFileAt } from "../checkers/file/check-history.ts";
-import { type CheckSettings, selectsCheckers } from "../checkers/file/check-options.ts";
-import { type Chosen, chosenText } from "../checkers/file/choose-checker.ts";
+import type { Workload } from "../../workloads/registry.ts";
+import { type CheckerOptions, withNamedModel } from "../checkers/catalog.ts";
+import {
+  type CheckSettings,
+  type Chosen,
+  checkHistory,
+  chosenText,
+  selectsCheckers,
+} from "../checkers/check-history.ts";
 import { UsageError } from "../core/errors.ts";
 import { skippedItemText } from "../core/history/skipped.ts";
 import { MOST } from "../core/plans/limits.ts";
 import type { CheckerResult, Validity } from "../core/verdicts/verdict.ts";
+import { historyFileAt } from "../history/histories.ts";
+import { claimsOfRun } from "../run/claims.ts";
 import { isRunFolder } from "../run/folder/run-folder.ts";
 import type { System } from "../system/system.ts";
 import { checkRun } from "./check-run.ts";
-import { type CheckerOptions, withNamedModel } from "./checker-options.ts";
 import { resultOf } from "./run-result.ts";
 
 /** How to read and check a recorded history. */
@@ -48,7 +54,10 @@ export async function check(recorded: string, options: CheckOptions = {}): Promi
     throw new UsageError(`checkerTimeout ${checkerTimeout} is out of range`, {
       hint: `Give a number of seconds above 0 and up to ${MOST.timeLimitS}.`,
     });
-  const named = { ...withNamedModel(options), loadRegistry: async () => SYSTEMS };
+  const named = {
+    ...withNamedModel(options),
+    claimsOfRun: (file: string) => claimsOfRun(file, async () => SYSTEMS),
+  };
   if (isRunFolder(recorded) && !selectsCheckers(named)) {
     const { data, folder } = await checkRun(recorded, options, "options");
     const { summary, valid, verdict } = resultOf(data, folder);

@@ -1,6 +1,6 @@
 import { UsageError } from "../core/errors.ts";
 import { FAULT_NAMES } from "../core/faults/faults.ts";
-import { type CustomFault, stepsOf } from "../nemesis/defined-fault.ts";
+import { type CustomFault, stepsOf } from "./defined-fault.ts";
 
 const NAME = /^[a-z][a-z0-9-]*$/;
 

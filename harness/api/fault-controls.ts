@@ -1,19 +1,23 @@
 import type { Clog, Cluster } from "../cluster/cluster.ts";
 import type { ServerEndpoint } from "../cluster/server/server.ts";
 import { HarnessError } from "../core/errors.ts";
-import type { NodeFault } from "../core/faults/fault-types.ts";
+import {
+  type AcceptedFaultName,
+  displayFaultName,
+  type NodeFault,
+  storedFaultName,
+} from "../core/faults/fault-types.ts";
 import { NEMESIS } from "../core/ids.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { Json } from "../core/values/json.ts";
 import { checkAim } from "../nemesis/aim/aim.ts";
-import { type CustomFault, faultOf } from "../nemesis/defined-fault.ts";
 import { EXPLICIT } from "../nemesis/explicit-values.ts";
 import type { Fault } from "../nemesis/fault.ts";
 import { NodeHolds } from "../nemesis/node-holds.ts";
 import type { Nemesis } from "../nemesis/package.ts";
 import { FAULTS, nemesisOf } from "../nemesis/packages.ts";
 import type { Journal } from "../run/runner/journal.ts";
-import { type AcceptedFaultName, displayFaultName, storedFaultName } from "./compat/old-names.ts";
+import { type CustomFault, faultOf } from "./defined-fault.ts";
 
 type Names = readonly string[];
 

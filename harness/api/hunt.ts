@@ -1,3 +1,4 @@
+import { unmetGoals } from "../core/history/sometimes.ts";
 import type { Validity } from "../core/verdicts/verdict.ts";
 import { huntReport, neverOccurred } from "../hunt/hunt-report.ts";
 import { huntFlagsOf } from "../hunt/hunt-request.ts";
@@ -7,7 +8,6 @@ import { isInThisProcess } from "../hunt/subject.ts";
 import { HUNT_OPTIONS } from "../options/hunt-options.ts";
 import type { InputOf } from "../options/option.ts";
 import { parseOptions } from "../options/parse-options.ts";
-import { unmetGoals } from "../simulator/engine/sometimes.ts";
 import { type CodeOptions, definitionsIn } from "./run-options.ts";
 import { testCommand } from "./run-result.ts";
 

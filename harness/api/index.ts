@@ -2,17 +2,17 @@
 
 import { patchRandomnessEarly } from "../simulator/nodejs/randomness.ts";
 
+export type { CheckerOptions } from "../checkers/catalog.ts";
 export type { CustomModel, RecordedInput } from "../checkers/linearizability/custom-model.ts";
 export { traceparent } from "../client/correlation.ts";
 export type { AimedFault } from "../nemesis/aim/fault-list.ts";
+export { type CheckOptions, type CheckResult, check } from "./check.ts";
+export { defineFault } from "./define-fault.ts";
 export type {
   CustomFault,
   /** @deprecated Use `CustomFault`. */
   FaultDefinition,
-} from "../nemesis/defined-fault.ts";
-export { type CheckOptions, type CheckResult, check } from "./check.ts";
-export type { CheckerOptions } from "./checker-options.ts";
-export { defineFault } from "./define-fault.ts";
+} from "./defined-fault.ts";
 export * from "./definitions.ts";
 export type { FaultControls, FaultValue } from "./fault-controls.ts";
 export {

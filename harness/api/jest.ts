@@ -1,4 +1,5 @@
-import { type LinearizableArguments, matchers } from "./matchers.ts";
+import type { LinearizableArguments } from "../checkers/catalog.ts";
+import { matchers } from "./matchers.ts";
 
 declare global {
   namespace jest {

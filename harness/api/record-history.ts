@@ -1,13 +1,14 @@
+import { checkOnlyWorkload } from "../../workloads/registry.ts";
+import type { CheckerOptions } from "../checkers/catalog.ts";
 import { createRealClock } from "../core/time/real-clock.ts";
 import { unknownName } from "../core/unknown-name.ts";
-import { HistoryWriter } from "../history/history-writer.ts";
+import { HistoryWriter } from "../history/histories.ts";
 import { caseOf } from "../run/case.ts";
 import { finish } from "../run/finish.ts";
 import { createRunFolder } from "../run/folder/run-folder.ts";
 import { ALL_CAPABILITIES, firstSeed, planOf } from "../run/plan/plan.ts";
 import { Journal } from "../run/runner/journal.ts";
 import { unknownSystem } from "../system/user-systems.ts";
-import { type CheckerOptions, checkOnlyWorkload } from "./checker-options.ts";
 import { createRecorder, type Recorder } from "./recorder.ts";
 import { requestOf } from "./run-options.ts";
 import { type RunResult, resultOf, testCommand } from "./run-result.ts";

@@ -1,8 +1,7 @@
 import { SYSTEMS } from "../../systems-under-test/registry.ts";
-import type { Workload } from "../../workloads/workload.ts";
-import { assertStartable } from "../drivers/assert-startable.ts";
+import type { Workload } from "../../workloads/registry.ts";
 import { openDriver } from "../drivers/drivers.ts";
-import { simCapabilities } from "../drivers/sim-driver.ts";
+import { assertStartable } from "../drivers/planning.ts";
 import { commandToReplay } from "../hunt/replay/command-to-replay.ts";
 import { readRecording } from "../hunt/replay/recording.ts";
 import { replayable } from "../hunt/replay/replayable.ts";
@@ -10,6 +9,7 @@ import { runCase } from "../hunt/run-case.ts";
 import { simulateAndSave } from "../hunt/save-run.ts";
 import { subjectOf } from "../hunt/subject.ts";
 import { caseOf } from "../run/case.ts";
+import { simCapabilities } from "../simulator/simulator.ts";
 import { isOnlyHere } from "../system/registry.ts";
 import type { System } from "../system/system.ts";
 import { observersOf } from "./run.ts";

@@ -1,8 +1,9 @@
 import { SYSTEMS } from "../../systems-under-test/registry.ts";
-import type { Workload } from "../../workloads/workload.ts";
+import type { Workload } from "../../workloads/registry.ts";
+import type { OldOptions } from "../compat/old-names.ts";
 import { UsageError } from "../core/errors.ts";
+import type { AcceptedFaultName } from "../core/faults/fault-types.ts";
 import { type AimedFault, faultText, parseFaultList } from "../nemesis/aim/fault-list.ts";
-import { type CustomFault, faultOf } from "../nemesis/defined-fault.ts";
 import type { Fault } from "../nemesis/fault.ts";
 import type { InputOf } from "../options/option.ts";
 import { assertKnown, type Given } from "../options/parse-options.ts";
@@ -14,7 +15,7 @@ import type { DefinedSystem } from "../system/define-system.ts";
 import type { SettingValue } from "../system/definition.ts";
 import { findSystem } from "../system/find-system.ts";
 import type { System } from "../system/system.ts";
-import type { AcceptedFaultName, OldOptions } from "./compat/old-names.ts";
+import { type CustomFault, faultOf } from "./defined-fault.ts";
 import { trackEndpoints } from "./track-endpoints.ts";
 
 type FaultList<Target extends string = string> =

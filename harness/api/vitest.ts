@@ -1,5 +1,6 @@
 import { expect } from "vitest";
-import { type LinearizableArguments, matchers } from "./matchers.ts";
+import type { LinearizableArguments } from "../checkers/catalog.ts";
+import { matchers } from "./matchers.ts";
 
 declare module "vitest" {
   interface Matchers<T> {

@@ -1,5 +1,7 @@
+import { checkOnlyWorkload } from "../../workloads/registry.ts";
+import type { CheckerOptions } from "../checkers/catalog.ts";
 import type { ServerEndpoint } from "../cluster/server/server.ts";
-import { HistoryWriter } from "../history/history-writer.ts";
+import { HistoryWriter } from "../history/histories.ts";
 import { plantedBugDetection } from "../hunt/detection/planted-bugs.ts";
 import { openRuns } from "../hunt/run-case.ts";
 import { finish } from "../run/finish.ts";
@@ -9,7 +11,6 @@ import { LogWatch } from "../run/logs/log-watch.ts";
 import { firstSeed } from "../run/plan/plan.ts";
 import { Journal } from "../run/runner/journal.ts";
 import { RunClock } from "../run/runner/run-clock.ts";
-import { type CheckerOptions, checkOnlyWorkload } from "./checker-options.ts";
 import { type FaultControls, faultControls } from "./fault-controls.ts";
 import { createRecorder, type Recorder } from "./recorder.ts";
 import { type RunOptions, requestOf } from "./run-options.ts";

@@ -2,9 +2,10 @@ import type { Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, test } from "vitest";
 import { BUILT_IN } from "../../systems-under-test/registry.ts";
 import { CHECKERS } from "../checkers/registry.ts";
+import { checkersOf } from "../checkers/run/run-checkers.ts";
 import { renderHtmlReport } from "../report/html-report.tsx";
 import { PageOpener, whyNoBrowser } from "../report/testing/browser.ts";
-import { checkersOf } from "../run/analyze.ts";
+import { checkedRunOf } from "../run/analyze.ts";
 import { RUN_DEFAULTS } from "../run/plan/run-defaults.ts";
 import { builtInCase, builtInPlan } from "../run/testing/built-in.ts";
 import { SIM_CAPABILITIES } from "../simulator/cluster/sim-node-faults.ts";
@@ -30,9 +31,9 @@ function usedByRuns(): readonly string[] {
       const set = Object.entries(settings).map((pair) => pair.join("="));
       const given = { system, workload, set, on: "sim", json: false };
       const flags = parseRunFlags({ ...RUN_DEFAULTS, ...given });
-      return checkersOf(builtInCase(builtInPlan(flags, 1, new Date(0), SIM_CAPABILITIES))).map(
-        ({ name }) => name,
-      );
+      return checkersOf(
+        checkedRunOf(builtInCase(builtInPlan(flags, 1, new Date(0), SIM_CAPABILITIES))),
+      ).map(({ name }) => name);
     });
   });
 }

@@ -1,9 +1,9 @@
+import type { RunPhase } from "../cluster/driver.ts";
 import { faultRecord } from "../core/faults/faults.ts";
 import { harnessNote } from "../core/history/notes.ts";
 import type { Op } from "../core/history/op.ts";
 import { NEMESIS, NS_PER_S } from "../core/ids.ts";
 import { harmless } from "../core/text/visible.ts";
-import type { RunPhase } from "../run/runner/run-options.ts";
 
 const LIVE_INTERVAL_MS = 200;
 const PLAIN_INTERVAL_MS = 5_000;

@@ -1,9 +1,9 @@
-import { displayFaultName } from "../api/compat/old-names.ts";
+import type { Driver } from "../cluster/driver.ts";
+import { displayFaultName } from "../core/faults/fault-types.ts";
 import type { History } from "../core/history/history.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import { countOf } from "../core/text/numbers.ts";
 import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
-import type { Driver } from "../drivers/driver.ts";
 import { runCase } from "../hunt/run-case.ts";
 import { listedFaultText } from "../nemesis/aim/fault-list.ts";
 import type { Case } from "../run/case.ts";

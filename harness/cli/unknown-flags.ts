@@ -1,6 +1,6 @@
 import { closest, distance } from "fastest-levenshtein";
-import { storedFaultName } from "../api/compat/old-names.ts";
 import { UsageError } from "../core/errors.ts";
+import { storedFaultName } from "../core/faults/fault-types.ts";
 import { FAULT_NAMES } from "../core/faults/faults.ts";
 
 /** Adds the closest of the command's flags to the error that yargs gives for an unknown flag. */

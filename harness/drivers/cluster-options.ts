@@ -1,10 +1,10 @@
+import type { NodesFolder } from "../cluster/driver.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import { deriveSeed } from "../core/random.ts";
 import { createRealClock } from "../core/time/real-clock.ts";
-import type { RunFolder } from "../run/folder/run-folder.ts";
 
 /** The options of a cluster of real nodes that follow from the plan, with a new clock. */
-export function clusterOptionsOf(plan: Plan, folder: RunFolder) {
+export function clusterOptionsOf(plan: Plan, folder: NodesFolder) {
   const { bugs, nodes, partitionPorts, seed, settings } = plan;
   const { duplicatePpm, latency, lossPpm, reorderPpm } = plan;
   return {

@@ -1,17 +1,20 @@
+// The entry of the drivers. `openDriver` returns a `Driver`, which says what it supports and sets up clusters.
+// See planning.ts for what is known before that, and machine.ts for preparing and cleaning up.
+
+import type { Driver } from "../cluster/driver.ts";
 import { rolesOf } from "../cluster/server/roles.ts";
 import { assertNever } from "../core/assert.ts";
 import { UsageError } from "../core/errors.ts";
 import { assertPackages } from "../core/optional-packages.ts";
 import type { Plan } from "../core/plans/plan.ts";
-import { outside } from "../simulator/nodejs/sim-process.ts";
+import { outside } from "../simulator/simulator.ts";
 import type { System } from "../system/system.ts";
-import { assertStartable } from "./assert-startable.ts";
 import { openDockerDriver } from "./docker/docker-driver.ts";
-import type { Driver } from "./driver.ts";
 import { openExistingDriver } from "./existing/existing-driver.ts";
 import { openKubernetesDriver, openWorkloadsDriver } from "./kubernetes/kubernetes-driver.ts";
 import { openLocalDriver } from "./local/local-driver.ts";
 import { managedDriver } from "./managed-driver.ts";
+import { assertStartable } from "./planning.ts";
 import { openSimDriver } from "./sim-driver.ts";
 
 export interface DriverOptions {

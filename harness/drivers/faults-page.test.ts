@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { displayFaultName } from "../api/compat/old-names.ts";
 import { capabilitiesOf } from "../cluster/fault-table.ts";
+import { displayFaultName } from "../core/faults/fault-types.ts";
 import { ADMINISTRATIVE_FAULTS } from "../core/faults/faults.ts";
 import { FAULTS } from "../nemesis/faults/registry.ts";
 import { packageRoot } from "../node/compiled-entry.ts";

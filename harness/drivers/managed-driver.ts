@@ -1,4 +1,5 @@
 import type { Cluster, Processes } from "../cluster/cluster.ts";
+import type { ClusterSetup, Driver, RoleVersions } from "../cluster/driver.ts";
 import { Hooks, hasHooks } from "../cluster/server/hooks.ts";
 import { Mocks } from "../cluster/server/mocks.ts";
 import { runOnceHere } from "../cluster/server/once-roles.ts";
@@ -15,8 +16,7 @@ import type { NodeId } from "../core/ids.ts";
 import { faultableNodes } from "../core/plans/plan.ts";
 import { sleep } from "../core/time/waiting.ts";
 import type { System } from "../system/system.ts";
-import type { ClusterSetup, Driver } from "./driver.ts";
-import { expectedVersions, type RoleVersions, runningVersions } from "./server-version.ts";
+import { expectedVersions, runningVersions } from "./server-version.ts";
 
 const PROGRESS_EVERY_MS = 3_000;
 
@@ -50,7 +50,7 @@ export async function managedDriver(
     versions: () => versions,
     stage(testCase, ...others) {
       endpoints.clear();
-      const stage = driver.stage({ ...testCase, system: managed }, ...others);
+      const stage = driver.stage(testCase, ...others);
       const { clock, cluster: inner } = stage;
       const { plan } = testCase;
       versions =

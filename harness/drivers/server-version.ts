@@ -2,6 +2,7 @@
 // plan looks at this machine, the driver at the program that it will start, and finally the ready nodes are asked.
 
 import type { Cluster } from "../cluster/cluster.ts";
+import type { RoleVersions } from "../cluster/driver.ts";
 import {
   installationOf,
   requestedVersionOf,
@@ -27,9 +28,6 @@ import {
 import type { Configuration, Settings, System } from "../system/system.ts";
 
 const REQUEST_TIMEOUT_MS = 10_000;
-
-/** Versions by role name. A system without roles uses its own name. */
-export type RoleVersions = Readonly<Record<string, string | undefined>>;
 export type PlanVersions = Pick<Plan, "roleVersions" | "serverVersion">;
 type Versioned = Pick<System, "name" | "nodes">;
 

@@ -3,9 +3,8 @@ import type { History } from "../core/history/history.ts";
 import type { Op } from "../core/history/op.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import { countOf, countText, momentText } from "../core/text/numbers.ts";
-import type { SimSetupOptions } from "../drivers/sim-driver.ts";
-import { type EventLabel, eventLabel, type World } from "../simulator/engine/world.ts";
-import type { SimObserver } from "../simulator/programs/observer.ts";
+import type { SimSetupOptions } from "../simulator/simulator.ts";
+import { type EventLabel, eventLabel, type SimObserver, type World } from "../simulator/tracing.ts";
 import { traitsOf } from "../system/node-traits.ts";
 import type { Subject } from "./subject.ts";
 

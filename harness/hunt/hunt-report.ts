@@ -1,3 +1,4 @@
+import { unmetGoals } from "../core/history/sometimes.ts";
 import { NS_PER_MS } from "../core/ids.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { Seed } from "../core/random.ts";
@@ -6,7 +7,6 @@ import { countOf, countText, durationText } from "../core/text/numbers.ts";
 import { spanText } from "../core/time/span-text.ts";
 import { isListedAs } from "../core/verdicts/failure-groups.ts";
 import { storyDocument, storyLines } from "../report/stories.ts";
-import { unmetGoals } from "../simulator/engine/sometimes.ts";
 import { isBuiltIn } from "../system/registry.ts";
 import type { Find, HuntResult } from "./hunt.ts";
 import type { HuntFlags } from "./hunt-request.ts";

@@ -5,7 +5,7 @@ import { type FaultlineError, HarnessError, UsageError } from "../core/errors.ts
 import type { Plan } from "../core/plans/plan.ts";
 import { compiledEntry } from "../node/compiled-entry.ts";
 import { WITHOUT_CERTIFICATES } from "../node/without-certificates.ts";
-import { sharedWorkVariable } from "../simulator/servers/shared-work.ts";
+import { sharedWorkVariable } from "../simulator/engines.ts";
 import type { HuntWorker } from "./hunt.ts";
 import { type RunSummary, runSummarySchema } from "./run-summary.ts";
 import {

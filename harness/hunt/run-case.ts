@@ -1,7 +1,7 @@
+import type { Driver } from "../cluster/driver.ts";
 import { UsageError } from "../core/errors.ts";
-import type { Driver } from "../drivers/driver.ts";
 import { openDriver } from "../drivers/drivers.ts";
-import { planVersionsOf, withVersions } from "../drivers/server-version.ts";
+import { planVersionsOf, withVersions } from "../drivers/planning.ts";
 import type { RunData } from "../report/run-data.ts";
 import type { Case } from "../run/case.ts";
 import { execute } from "../run/execute.ts";

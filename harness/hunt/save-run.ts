@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { History } from "../core/history/history.ts";
 import type { Plan } from "../core/plans/plan.ts";
-import { HistoryWriter } from "../history/history-writer.ts";
+import { HistoryWriter } from "../history/histories.ts";
 import type { RunData } from "../report/run-data.ts";
 import { type Story, storyOf, TERMINAL_STORY_ROWS } from "../report/stories.ts";
 import { finish } from "../run/finish.ts";

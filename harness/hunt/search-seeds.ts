@@ -1,7 +1,7 @@
 import { HarnessError } from "../core/errors.ts";
 import { assertWritable } from "../core/files/files.ts";
 import { createRealClock } from "../core/time/real-clock.ts";
-import { keepPatches } from "../drivers/sim-driver.ts";
+import { keepPatches } from "../simulator/simulator.ts";
 import { traitsOf } from "../system/node-traits.ts";
 import { nondeterminismHint } from "./determinism.ts";
 import { type Find, type HuntResult, hunt } from "./hunt.ts";

@@ -1,7 +1,7 @@
+import { modelOutcomesOf } from "../checkers/check-run.ts";
 import { FaultlineError, messageOf } from "../core/errors.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import { traitsOf } from "../system/node-traits.ts";
-import { modelOutcomesOf } from "./model-outcomes.ts";
 import { isIdle, lostRun, type RunSummary } from "./run-summary.ts";
 import { type SimulatedRun, simulate } from "./simulate.ts";
 import type { Subject } from "./subject.ts";

@@ -1,17 +1,21 @@
 import type { IoEvent } from "../cluster/cluster.ts";
+import type { Breach } from "../cluster/driver.ts";
 import type { History } from "../core/history/history.ts";
 import { harnessNotes } from "../core/history/notes.ts";
 import type { Inspection, Trace } from "../core/history/trace.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
-import { type SimSetupOptions, stageSim } from "../drivers/sim-driver.ts";
+import { stageSim } from "../drivers/sim-driver.ts";
 import { analyze, uncheckedVerdict } from "../run/analyze.ts";
 import { runOnCluster } from "../run/execute.ts";
-import type { Breach } from "../run/runner/watch.ts";
-import type { World } from "../simulator/engine/world.ts";
-import type { SimObserver } from "../simulator/programs/observer.ts";
-import { bothObservers } from "../simulator/programs/observer.ts";
-import { createTraceRecorder, type TraceRecorder } from "../simulator/programs/trace-recorder.ts";
+import type { SimSetupOptions } from "../simulator/simulator.ts";
+import {
+  bothObservers,
+  createTraceRecorder,
+  type SimObserver,
+  type TraceRecorder,
+  type World,
+} from "../simulator/tracing.ts";
 import { afterControlRun } from "./control-run.ts";
 import { fingerprintOf, groupOf } from "./fingerprint.ts";
 import { caseFor, type Subject } from "./subject.ts";

@@ -1,10 +1,9 @@
-import type { Workload } from "../../workloads/workload.ts";
+import type { Workload } from "../../workloads/registry.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { Fault } from "../nemesis/fault.ts";
 import { type Case, caseOf, recordedSystem } from "../run/case.ts";
 import { findSystem } from "../system/find-system.ts";
-import type { Registry } from "../system/registry.ts";
-import { isOnlyHere } from "../system/registry.ts";
+import { isOnlyHere, type Registry } from "../system/registry.ts";
 import type { System } from "../system/system.ts";
 
 /** The definitions that a plan only names. A missing workload is looked up by its name. */

@@ -1,7 +1,6 @@
 import type { Seed } from "../core/random.ts";
-import { withoutValues } from "../core/verdicts/failure-groups.ts";
+import { stopsTheSystem, withoutValues } from "../core/verdicts/failure-groups.ts";
 import type { Validity } from "../core/verdicts/verdict.ts";
-import { stopsTheSystem } from "../run/known-failures.ts";
 import type { RunSummary } from "./run-summary.ts";
 
 export interface UnknownRun {

@@ -1,4 +1,3 @@
-import { displayFaultName, storedFaultName } from "../api/compat/old-names.ts";
 import type { Capabilities } from "../cluster/cluster.ts";
 import { UsageError } from "../core/errors.ts";
 import {
@@ -6,6 +5,7 @@ import {
   MAINTENANCE_OPERATIONS,
   type MaintenanceOperation,
 } from "../core/faults/administration.ts";
+import { displayFaultName, storedFaultName } from "../core/faults/fault-types.ts";
 import { ADMINISTRATIVE_FAULTS, FAULT_NAMES, type FaultName } from "../core/faults/faults.ts";
 import { meant, unknownName } from "../core/unknown-name.ts";
 import { isAimed, parseFaultList } from "./aim/fault-list.ts";

@@ -13,3 +13,7 @@ export interface Message {
   readonly dest: NodeId | string;
   readonly body: Body;
 }
+
+/** Maelstrom's services, to which any node can send messages. */
+export const SERVICE_NAMES = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"] as const;
+export type ServiceName = (typeof SERVICE_NAMES)[number];

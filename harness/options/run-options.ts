@@ -1,7 +1,7 @@
 // The options of a run. The section of an entry decides which commands, API functions and suite keys have it.
 
 import { z } from "zod";
-import { currentBugNames } from "../api/compat/old-names.ts";
+import { currentBugNames } from "../compat/old-names.ts";
 import { logPatternSchema } from "../core/history/log-lines.ts";
 import { MOST } from "../core/plans/limits.ts";
 import { DEFAULT_TRANSACTION_SHAPE, KEY_DISTRIBUTIONS } from "../core/plans/plan.ts";

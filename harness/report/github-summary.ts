@@ -1,4 +1,4 @@
-import { displayFaultName } from "../api/compat/old-names.ts";
+import { displayFaultName } from "../core/faults/fault-types.ts";
 import { positionText } from "../core/history/op.ts";
 import { countOf, shareText } from "../core/text/numbers.ts";
 import { anomalyLabelOf, anomalyLabelText, transactionAnomalyIn } from "./facts/anomaly-label.ts";

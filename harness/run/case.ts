@@ -1,6 +1,5 @@
 import { existsSync } from "node:fs";
-import { WORKLOADS } from "../../workloads/registry.ts";
-import type { Workload } from "../../workloads/workload.ts";
+import { WORKLOADS, type Workload } from "../../workloads/registry.ts";
 import { UsageError } from "../core/errors.ts";
 import { findNamed } from "../core/find-named.ts";
 import type { Plan } from "../core/plans/plan.ts";

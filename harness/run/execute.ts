@@ -1,8 +1,10 @@
-import type { Workload, WorkloadOptions } from "../../workloads/workload.ts";
+import type { Workload, WorkloadOptions } from "../../workloads/registry.ts";
 import { broadcastSession } from "../client/broadcast-session.ts";
 import type { Session } from "../client/client.ts";
 import { notifyingOnClose } from "../client/notify-on-close.ts";
 import { retryingSession } from "../client/retrying-session.ts";
+import type { ClusterSetup, Driver, RunPhase } from "../cluster/driver.ts";
+import { bothMessageObservers, type MessageObserver } from "../cluster/message-observer.ts";
 import { longestGracePeriodMs } from "../cluster/server/supervisor.ts";
 import { HarnessError, UsageError } from "../core/errors.ts";
 import type { History } from "../core/history/history.ts";
@@ -12,10 +14,7 @@ import { NEMESIS, type Process, type ProcessId } from "../core/ids.ts";
 import { burstSizeOf, DEFAULT_TRANSACTION_SHAPE, type Plan } from "../core/plans/plan.ts";
 import { deriveSeed } from "../core/random.ts";
 import { createRealClock } from "../core/time/real-clock.ts";
-import type { ClusterSetup, Driver } from "../drivers/driver.ts";
-import { bothMessageObservers, type MessageObserver } from "../drivers/local/message-observer.ts";
-import { MessageRecorder } from "../drivers/local/message-recorder.ts";
-import { HistoryWriter } from "../history/history-writer.ts";
+import { HistoryWriter } from "../history/histories.ts";
 import { traitsOf } from "../system/node-traits.ts";
 import type { Telemetry } from "../telemetry/telemetry.ts";
 import type { Case } from "./case.ts";
@@ -24,11 +23,12 @@ import { logsOf } from "./logs/file-feed.ts";
 import { LogWatch } from "./logs/log-watch.ts";
 import { matchingResponsesNeeded } from "./matching-responses.ts";
 import { guardMemory } from "./memory-guard.ts";
+import { MessageRecorder } from "./message-recorder.ts";
 import { activityOf, triggersOf } from "./run-schedule.ts";
 import type { Journal } from "./runner/journal.ts";
 import type { LivenessOptions } from "./runner/liveness.ts";
 import { runPlan } from "./runner/run.ts";
-import type { RunOptions, RunPhase } from "./runner/run-options.ts";
+import type { RunOptions } from "./runner/run-options.ts";
 import { votersOf } from "./voters.ts";
 
 /** A client that follows redirects makes several calls for one operation. */

@@ -1,4 +1,4 @@
-import type { Leadership } from "../checkers/health/missing-failover.ts";
+import type { Leadership } from "../checkers/check-run.ts";
 import { traitsOf } from "../system/node-traits.ts";
 import { isBuiltIn } from "../system/registry.ts";
 import type { Case } from "./case.ts";

@@ -1,7 +1,7 @@
+import type { MessageObserver } from "../cluster/message-observer.ts";
 import { UsageError } from "../core/errors.ts";
 import { countOf } from "../core/text/numbers.ts";
 import { clip } from "../core/text/visible.ts";
-import type { MessageObserver } from "../drivers/local/message-observer.ts";
 import type { RunFlags } from "./plan/run-request.ts";
 
 const MAX_LINE_CHARS = 10_000;

@@ -1,6 +1,7 @@
-import { clockSpreadMs } from "../../workloads/waiting.ts";
-import type { WorkloadOptions } from "../../workloads/workload.ts";
+import type { WorkloadOptions } from "../../workloads/registry.ts";
 import type { Cluster } from "../cluster/cluster.ts";
+import type { ClusterSetup } from "../cluster/driver.ts";
+import { clockSpreadMs } from "../core/faults/fault-bands.ts";
 import { isFaultRecord } from "../core/faults/faults.ts";
 import type { Schedule } from "../core/faults/schedule.ts";
 import type { LogFeed } from "../core/history/log-lines.ts";
@@ -9,7 +10,6 @@ import { NS_PER_MS, type TimeNs } from "../core/ids.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import { deriveSeed } from "../core/random.ts";
 import type { Clock } from "../core/time/clock.ts";
-import type { ClusterSetup } from "../drivers/driver.ts";
 import type { Generator } from "../generator/generator.ts";
 import { mapAfter, type Spell } from "../generator/index.ts";
 import {

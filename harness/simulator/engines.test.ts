@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { etcd } from "../../systems-under-test/servers/etcd/system.ts";
 import { postgresql } from "../../systems-under-test/servers/postgresql/system.ts";
-import { assertStartable } from "../drivers/assert-startable.ts";
+import { assertStartable } from "../drivers/planning.ts";
 import { replayable } from "../hunt/replay/replayable.ts";
 import { defineSystem } from "../system/define-system.ts";
 import { engineLimits, plannedEngines } from "./engines.ts";

@@ -1,3 +1,5 @@
+// The entry for simulated third-party servers. An engine is one way to run a server, such as PGlite for PostgreSQL.
+
 import {
   installationOf,
   requestedVersionOf,
@@ -13,6 +15,11 @@ import { isPackaged, versionNotInstalled } from "../software/software.ts";
 import type { Settings, System } from "../system/system.ts";
 import type { RoleEngine } from "./cluster/service-processes.ts";
 import { SERVER_ENGINES } from "./servers/registry.ts";
+
+export { whyNoLockstep } from "./servers/lockstep/native-libraries.ts";
+export { sharedWorkVariable } from "./servers/shared-work.ts";
+
+export const SIMULATED_SERVERS: readonly string[] = Object.keys(SERVER_ENGINES);
 
 /** The value of the `engine` setting that selects the first installed engine. */
 const AUTOMATIC = "auto";

@@ -1,8 +1,7 @@
 // Types that turn a misspelled name into a short compile error. A value of the type `string` is always accepted,
 // because only the run can check it.
 
-import type { WORKLOAD_REQUESTS } from "../../workloads/requests.ts";
-import type { Workload } from "../../workloads/workload.ts";
+import type { WORKLOAD_REQUESTS, Workload } from "../../workloads/registry.ts";
 
 /** The names of a client's methods. Any name, if the client is not known. */
 export type MethodsOf<Client> = [keyof Client] extends [never] ? string : keyof Client & string;

@@ -1,9 +1,9 @@
 import { dirname, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
-import { type OldOptions, withStoredFaults } from "../api/compat/old-names.ts";
-import { currentForm, type OldSystemForm } from "../api/compat/old-system-forms.ts";
 import type { Server } from "../cluster/server/server.ts";
+import { type OldOptions, withStoredFaults } from "../compat/old-names.ts";
+import { currentForm, type OldSystemForm } from "../compat/old-system-forms.ts";
 import { UsageError } from "../core/errors.ts";
 import { IN_PLAIN_ENGLISH } from "../core/plain-issues.ts";
 import { MOST } from "../core/plans/limits.ts";
@@ -16,11 +16,12 @@ import {
 import type { InputOf } from "../options/option.ts";
 import { parseOptions } from "../options/parse-options.ts";
 import { SUITE_OPTIONS } from "../options/run-options.ts";
-import { type DefinedSystem, systemOf } from "./define-system.ts";
+import type { DefinedSystem } from "./define-system.ts";
 import type { NodeDefinition, SystemDefinition } from "./definition.ts";
 import { definitionSchema } from "./definition-schema.ts";
 import { strictOptions } from "./strict-options.ts";
 import type { System } from "./system.ts";
+import { systemOf } from "./system-of.ts";
 
 const name = z.string().min(1);
 /** Job ids contain this text, so it must not depend on which name of a fault the user wrote. */

@@ -1,7 +1,7 @@
 import { z } from "zod";
-import type { Workload } from "../../workloads/workload.ts";
-import { whyAmbiguous } from "../api/compat/old-names.ts";
+import type { Workload } from "../../workloads/registry.ts";
 import { isNodeOf } from "../cluster/server/roles.ts";
+import { whyAmbiguous } from "../compat/old-names.ts";
 import { logPatternsSchema } from "../core/history/log-lines.ts";
 import { OVERLOAD_DEFAULTS, type Overload } from "../core/plans/overload.ts";
 import { meant } from "../core/unknown-name.ts";

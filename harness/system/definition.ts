@@ -1,4 +1,3 @@
-import type { AcceptedFaultName, OldConfigurationOptions } from "../api/compat/old-names.ts";
 import type {
   KubernetesWorkloads,
   Role,
@@ -8,6 +7,8 @@ import type {
   ServerEndpoint,
   ServerNode,
 } from "../cluster/server/server.ts";
+import type { OldConfigurationOptions } from "../compat/old-names.ts";
+import type { AcceptedFaultName } from "../core/faults/fault-types.ts";
 import type { ClaimedModel } from "../core/verdicts/consistency.ts";
 import type { MethodsOf, SettingNames, WorkloadFor, WorkloadName } from "./checked-names.ts";
 import type { Configuration, PlantedBug, Setting, Settings, System } from "./system.ts";

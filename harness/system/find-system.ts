@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { RESERVED_SYSTEM_NAMES } from "../api/compat/old-names.ts";
+import { RESERVED_SYSTEM_NAMES } from "../compat/old-names.ts";
 import { UsageError } from "../core/errors.ts";
 import { findNamed } from "../core/find-named.ts";
 import { unknownName } from "../core/unknown-name.ts";

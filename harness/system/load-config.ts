@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { RESERVED_SYSTEM_NAMES } from "../api/compat/old-names.ts";
+import { RESERVED_SYSTEM_NAMES } from "../compat/old-names.ts";
 import { messageOf, UsageError } from "../core/errors.ts";
 import { unknownName } from "../core/unknown-name.ts";
 import { compiledEntry } from "../node/compiled-entry.ts";

@@ -1,10 +1,10 @@
 import { z } from "zod";
-import { type Duration, millisecondsOf } from "../../workloads/waiting.ts";
 import { RELAY_COMMAND } from "../cluster/server/mock-relay.ts";
 import type { Mock, MockResponse } from "../cluster/server/server.ts";
 import { UsageError } from "../core/errors.ts";
 import type { MockRequest } from "../core/history/mock-calls.ts";
 import { MOCK_FAULTS, type MockFault } from "../core/history/notes.ts";
+import { type Duration, millisecondsOf } from "../core/time/duration.ts";
 import { func, strictOptions } from "./strict-options.ts";
 
 /** The options of {@link mockService}. */

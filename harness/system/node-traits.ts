@@ -6,7 +6,7 @@ import { assertNever } from "../core/assert.ts";
 import type { Administration } from "../core/faults/administration.ts";
 import type { NodeId } from "../core/ids.ts";
 import type { Plan } from "../core/plans/plan.ts";
-import { SERVICE_NAMES } from "../drivers/services/service.ts";
+import { SERVICE_NAMES } from "../node/message.ts";
 import type { System } from "./system.ts";
 
 /** What planning, running and checking need to know about a system's nodes. Only drivers look at `nodes.kind`. */

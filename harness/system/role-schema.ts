@@ -1,5 +1,4 @@
 import { z } from "zod";
-import { whyAmbiguous } from "../api/compat/old-names.ts";
 import { listens } from "../cluster/server/listens.ts";
 import type {
   Role,
@@ -8,6 +7,7 @@ import type {
   ServerHook,
   ServerNode,
 } from "../cluster/server/server.ts";
+import { whyAmbiguous } from "../compat/old-names.ts";
 import { UsageError } from "../core/errors.ts";
 import type { MaintenanceOperation } from "../core/faults/administration.ts";
 import { IN_PLAIN_ENGLISH } from "../core/plain-issues.ts";

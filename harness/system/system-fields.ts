@@ -1,6 +1,7 @@
 import { z } from "zod";
-import { storedFaultName, withCurrentNames } from "../api/compat/old-names.ts";
+import { withCurrentNames } from "../compat/old-names.ts";
 import { UsageError } from "../core/errors.ts";
+import { storedFaultName } from "../core/faults/fault-types.ts";
 import { FAULT_NAMES, type FaultName } from "../core/faults/faults.ts";
 import { IN_PLAIN_ENGLISH } from "../core/plain-issues.ts";
 import { MOST } from "../core/plans/limits.ts";

@@ -1,4 +1,4 @@
-import type { Workload } from "../../workloads/workload.ts";
+import type { Workload } from "../../workloads/registry.ts";
 import type { Server } from "../cluster/server/server.ts";
 import type { Administration } from "../core/faults/administration.ts";
 import type { FaultName } from "../core/faults/faults.ts";

@@ -1,11 +1,12 @@
 import type { Client, Session } from "../../harness/client/client.ts";
 import { directRoute, perform, type Route } from "../../harness/client/exchange.ts";
+import { clockSpreadMs } from "../../harness/core/faults/fault-bands.ts";
 import { faultWindows } from "../../harness/core/faults/faults.ts";
 import { mockCalls } from "../../harness/core/history/mock-calls.ts";
 import { type Completion, errorName } from "../../harness/core/history/op.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
 import { plural } from "../../harness/core/values/plural.ts";
-import { clockSpreadMs, poll, runningTest } from "../waiting.ts";
+import { poll, runningTest } from "../waiting.ts";
 import type { RunningTest, WorkloadOptions } from "../workload.ts";
 import { type Delivery, SETTLE, type Settlement, taskIdOf } from "./checker.ts";
 

@@ -1,8 +1,8 @@
 import { UsageError } from "../../harness/core/errors.ts";
 import type { MockRequest } from "../../harness/core/history/mock-calls.ts";
+import { type Duration, millisecondsOf } from "../../harness/core/time/duration.ts";
 import { unknownName } from "../../harness/core/unknown-name.ts";
 import { clients, emit, emitEach } from "../../harness/generator/index.ts";
-import { type Duration, millisecondsOf } from "../waiting.ts";
 import type { WorkloadCalling } from "../workload.ts";
 import { DELIVERIES, type Delivery, SETTLE, tasksChecker } from "./checker.ts";
 import { openTasksClient } from "./client.ts";

@@ -1,8 +1,8 @@
+import { unknownName } from "../../core/unknown-name.ts";
 import type { Json } from "../../core/values/json.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
+import { CONSISTENCY_MODELS, type ConsistencyModel } from "../../core/verdicts/consistency.ts";
 import type { KeyIn } from "../../history/reading/keys.ts";
-import { parseClaims } from "../../run/claims.ts";
-import type { Registry } from "../../system/registry.ts";
 import { transactionModelsNamed } from "../transactions/transaction-models.ts";
 import { type GivenOptions, modelNamed } from "./given-options.ts";
 
@@ -45,8 +45,8 @@ export interface HistoryOptions extends CheckSettings {
   readonly checkers?: readonly (Checker | string)[] | undefined;
   readonly model?: string | undefined;
   readonly initial?: Json | undefined;
-  /** The built-in systems, for the claims of a run. Other files do not need them, and they are slow to load. */
-  readonly loadRegistry: () => Promise<Registry>;
+  /** The default of `claims` for a file. */
+  readonly claimsOfRun: (file: string) => Promise<readonly ConsistencyModel[] | null>;
 }
 
 /** Whether the options replace the checkers of a run's plan. */
@@ -74,4 +74,32 @@ export function givenIn(options: HistoryOptions): GivenOptions {
 
 export function timeoutMsOf({ checkerTimeout = 60 }: CheckSettings): number {
   return Math.ceil(checkerTimeout * 1_000);
+}
+
+/** The consistency models that a history must satisfy. */
+export interface Claims {
+  /** Null if unspecified. */
+  readonly models: readonly ConsistencyModel[] | null;
+  /** Where the models came from. */
+  readonly source: "--claims" | "plan.json" | "none";
+}
+
+/** @throws UsageError for an unknown model. */
+export function parseClaims(text: string): readonly ConsistencyModel[] {
+  return text.split(",").map((part) => {
+    const name = part.trim();
+    const model = CONSISTENCY_MODELS.find((each) => each === name);
+    if (model === undefined) throw unknownName("consistency model", name, CONSISTENCY_MODELS);
+    return model;
+  });
+}
+
+/** @param file null if the history is read from stdin. */
+export async function claimsOn(
+  file: string | null,
+  { claims, claimsOfRun }: HistoryOptions,
+): Promise<Claims> {
+  if (claims !== undefined) return { models: parseClaims(claims.join(",")), source: "--claims" };
+  const models = file === null ? null : await claimsOfRun(file);
+  return { models, source: models === null ? "none" : "plan.json" };
 }

@@ -7,14 +7,19 @@ import type { Json } from "../../core/values/json.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
 import { withLines } from "../../core/verdicts/render.ts";
 import { type CheckerResult, type Validity, withSkipped } from "../../core/verdicts/verdict.ts";
-import { type Claims, claimsOn } from "../../run/claims.ts";
 import { composeCheckers, overall } from "../compose.ts";
 import { withoutNilReads } from "../consistency/register-history/nil-reads.ts";
 import { explained } from "../explained.ts";
 import { checkWithinLimits } from "../limits.ts";
 import type { NamedChecker } from "../named-checker.ts";
 import { CHECKERS } from "../registry.ts";
-import { givenIn, type HistoryOptions, timeoutMsOf } from "./check-options.ts";
+import {
+  type Claims,
+  claimsOn,
+  givenIn,
+  type HistoryOptions,
+  timeoutMsOf,
+} from "./check-options.ts";
 import { type Chosen, chooseChecker, isOfRegisters, selectionFor } from "./choose-checker.ts";
 import type { DataType } from "./data-type.ts";
 import { choiceOf, unusedOptions } from "./given-options.ts";
@@ -83,9 +88,7 @@ export async function selectCheckers(
     ...unusedNilReads(selections.some(isOfRegisters), options),
   ];
   const usesClaims = named.some(({ uses }) => uses?.includes("claims"));
-  const claims = usesClaims
-    ? await claimsOn(file, options.claims?.join(","), options.loadRegistry)
-    : null;
+  const claims = usesClaims ? await claimsOn(file, options) : null;
   const choice = choiceOf({ ...given, claims: claims?.models ?? undefined }, model);
   const onlyMeasures = named.every((it) => it.onlyMeasures?.(choice));
   const budget = { timeoutMs: timeoutMsOf(options), memoryMb: CHECKER_MEMORY_MB, allowUndecided };

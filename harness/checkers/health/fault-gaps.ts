@@ -1,5 +1,5 @@
-import { displayFaultName } from "../../api/compat/old-names.ts";
 import { faultCover } from "../../core/faults/fault-cover.ts";
+import { displayFaultName } from "../../core/faults/fault-types.ts";
 import {
   type FaultAim,
   type FaultWindow,

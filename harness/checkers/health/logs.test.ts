@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { History } from "../../core/history/history.ts";
+import { crashIn } from "../../core/history/log-signatures.ts";
 import { noteOp } from "../../core/history/notes.ts";
-import { crashIn } from "./log-signatures.ts";
 import { logs } from "./logs.ts";
 
 test.each([

@@ -1,13 +1,13 @@
-import { displayFaultName } from "../../api/compat/old-names.ts";
+import { displayFaultName } from "../../core/faults/fault-types.ts";
 import { ADMINISTRATIVE_FAULTS, faultRecords } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
+import { environmentErrorIn } from "../../core/history/log-signatures.ts";
 import { type HarnessNote, harnessNotes, notedLines } from "../../core/history/notes.ts";
 import type { Op } from "../../core/history/op.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
 import { withoutValues } from "../../core/verdicts/failure-groups.ts";
 import type { NotTested } from "../../core/verdicts/not-tested.ts";
 import type { Finding } from "../../core/verdicts/verdict.ts";
-import { environmentErrorIn } from "./log-signatures.ts";
 
 export interface LogsOptions {
   /** The faults that the system does not claim to tolerate. Default: none. */

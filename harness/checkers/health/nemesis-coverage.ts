@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { displayFaultName } from "../../api/compat/old-names.ts";
 import { okDuring } from "../../core/faults/fault-cover.ts";
+import { displayFaultName } from "../../core/faults/fault-types.ts";
 import {
   ADMINISTRATIVE_FAULTS,
   type FaultAim,

@@ -1,11 +1,9 @@
 import { z } from "zod";
-import type { HistoryOptions } from "../../checkers/file/check-options.ts";
+import type { HistoryOptions } from "../../checkers/check-history.ts";
 import { UsageError } from "../../core/errors.ts";
 import { MOST } from "../../core/plans/limits.ts";
 import type { Json } from "../../core/values/json.ts";
-import { FORMATS } from "../../history/formats/index.ts";
-import { jsonIn } from "../../history/reading/json-entry.ts";
-import { KEY_PLACES } from "../../history/reading/keys.ts";
+import { FORMAT_NAMES, jsonIn, KEY_PLACES } from "../../history/histories.ts";
 import {
   ANY_NUMBER,
   BOOLEAN,
@@ -17,8 +15,7 @@ import {
 } from "../../options/kinds.ts";
 import { inGroup, option, toggle, type ValuesOf } from "../../options/option.ts";
 import { JSON_FLAG } from "../../options/run-options.ts";
-
-const FORMAT_NAMES: readonly string[] = FORMATS.map(({ name }) => name);
+import { claimsOfRun } from "../../run/claims.ts";
 
 /** A repeatable flag of the form `NAME=VALUE`. Only the name `listed` may occur twice: its values are joined with commas. */
 function mapping(example: string, listed?: string): Kind<never, Record<string, string>> {
@@ -112,7 +109,11 @@ export function optionsIn(flags: CheckFlags): HistoryOptions {
     consistencyModels: consistencyModels?.split(","),
     fields: field,
     ops: op,
-    loadRegistry: async () => (await import("../../../systems-under-test/registry.ts")).SYSTEMS,
+    claimsOfRun: (file) =>
+      claimsOfRun(
+        file,
+        async () => (await import("../../../systems-under-test/registry.ts")).SYSTEMS,
+      ),
     initial: initial === undefined ? undefined : parseInitial(initial),
   };
 }

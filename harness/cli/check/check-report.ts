@@ -1,5 +1,4 @@
-import { chosenText } from "../../checkers/file/choose-checker.ts";
-import type { HistoryReport } from "../../checkers/file/selected-checkers.ts";
+import { type Claims, chosenText, type HistoryReport } from "../../checkers/check-history.ts";
 import { skippedItemText } from "../../core/history/skipped.ts";
 import { asJson } from "../../core/text/as-json.ts";
 import { countOf } from "../../core/text/numbers.ts";
@@ -7,7 +6,6 @@ import { plural } from "../../core/values/plural.ts";
 import { type Ladder, ladderIn } from "../../core/verdicts/ladder.ts";
 import { ladderText, strongestText } from "../../core/verdicts/ladder-text.ts";
 import type { CheckerResult, Finding } from "../../core/verdicts/verdict.ts";
-import type { Claims } from "../../run/claims.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { print, printStatus } from "../output.ts";
 

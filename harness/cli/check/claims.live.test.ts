@@ -3,11 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, test } from "vitest";
+import { claimsOn } from "../../checkers/file/check-options.ts";
 import { CHECKERS } from "../../checkers/registry.ts";
 import { CONSISTENCY_MODELS } from "../../core/verdicts/consistency.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 import { PLAN } from "../../report/testing/run-fixture.ts";
-import { claimsOn } from "../../run/claims.ts";
 
 const MAIN = compiledEntry("harness/cli/main.js");
 
@@ -99,5 +99,5 @@ test("every consistency model is a checker of that name", () => {
 });
 
 test("a history from stdin has no claims", async () => {
-  expect(await claimsOn(null, undefined)).toEqual({ models: null, source: "none" });
+  expect(await claimsOn(null, {})).toEqual({ models: null, source: "none" });
 });

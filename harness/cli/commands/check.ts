@@ -1,7 +1,7 @@
-import { checkHistory, checkInput, historyFileAt } from "../../checkers/file/check-history.ts";
-import { selectsCheckers } from "../../checkers/file/check-options.ts";
+import { checkHistory, checkInput, selectsCheckers } from "../../checkers/check-history.ts";
 import { skippedItemText } from "../../core/history/skipped.ts";
 import { asJson } from "../../core/text/as-json.ts";
+import { historyFileAt } from "../../history/histories.ts";
 import { flagsOf } from "../../options/parse-options.ts";
 import { isRunFolder } from "../../run/folder/run-folder.ts";
 import { CHECK_FLAGS, type CheckFlags, optionsIn } from "../check/check-flags.ts";

@@ -1,11 +1,7 @@
 import { UsageError } from "../../core/errors.ts";
 import { asJson } from "../../core/text/as-json.ts";
 import { plural } from "../../core/values/plural.ts";
-import { connectDaemon } from "../../drivers/docker/daemon.ts";
-import { removeImages } from "../../drivers/docker/images/images.ts";
-import { type HealReport, healDaemon } from "../../drivers/docker/sweep.ts";
-import { healNamespaces, healPods } from "../../drivers/kubernetes/heal.ts";
-import { connectKubectl } from "../../drivers/kubernetes/kubectl.ts";
+import { cleanUpDocker, cleanUpKubernetes } from "../../drivers/machine.ts";
 import type { Command } from "../command.ts";
 import { print } from "../output.ts";
 
@@ -45,10 +41,8 @@ export const healCommand: Command = {
   handler: async (argv) => {
     if (argv.context !== undefined || argv.namespace !== undefined || argv.dryRun)
       return healKubernetes(argv);
-    const daemon = await connectDaemon();
-    const healed = await healDaemon(daemon, { all: argv.all === true });
-    const images = argv.images ? await removeImages(daemon) : [];
-    print(argv.json ? asJson({ ...healed, images }) : asText(healed, images));
+    const healed = await cleanUpDocker({ all: argv.all === true, images: argv.images === true });
+    print(argv.json ? asJson(healed) : asText(healed));
     if (healed.problems.length > 0) process.exitCode = 255;
   },
 };
@@ -58,13 +52,9 @@ async function healKubernetes(argv: Readonly<Record<string, unknown>>): Promise<
     throw new UsageError("--images applies only to Docker", {
       hint: "Run `faultline heal --images` on its own.",
     });
-  const kubectl = await connectKubectl(argv.context?.toString());
   const options = { all: argv.all === true, dryRun: argv.dryRun === true };
   const namespace = argv.namespace?.toString();
-  const report =
-    namespace === undefined
-      ? await healNamespaces(kubectl, options)
-      : await healPods(kubectl, namespace, options);
+  const report = await cleanUpKubernetes(argv.context?.toString(), namespace, options);
   const { namespaces, pods, problems, spared } = report;
   const healed = [...namespaces, ...pods].join(", ");
   const what =
@@ -85,8 +75,8 @@ async function healKubernetes(argv: Readonly<Record<string, unknown>>): Promise<
   if (problems.length > 0) process.exitCode = 255;
 }
 
-function asText(healed: HealReport, images: readonly string[]): string {
-  const { runs, spared, containers, networks, volumes, problems } = healed;
+function asText(healed: Awaited<ReturnType<typeof cleanUpDocker>>): string {
+  const { runs, spared, containers, networks, volumes, images, problems } = healed;
   const lines = [
     `Removed ${plural(runs.length, "run")}: ${plural(containers, "container")}, ${plural(networks, "network")}, ${plural(volumes, "volume")}.`,
     ...(images.length > 0 ? [`Removed images: ${images.join(", ")}.`] : []),

@@ -1,10 +1,9 @@
 import { existsSync } from "node:fs";
 import { CATALOGUE, SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { WORKLOADS } from "../../../workloads/registry.ts";
-import { displayFaultName } from "../../api/compat/old-names.ts";
-import { MODELS } from "../../checkers/linearizability/models.ts";
-import { CHECKERS } from "../../checkers/registry.ts";
+import { CHECKERS, MODELS } from "../../checkers/catalog.ts";
 import { messageOf } from "../../core/errors.ts";
+import { displayFaultName } from "../../core/faults/fault-types.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import { FAULTS } from "../../nemesis/packages.ts";
 import { CONFIG_FILE, loadConfig } from "../../system/load-config.ts";

@@ -1,9 +1,8 @@
 import type { Argv } from "yargs";
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
+import type { Driver } from "../../cluster/driver.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { asJson } from "../../core/text/as-json.ts";
-import type { Driver } from "../../drivers/driver.ts";
-import type { KubernetesDriver } from "../../drivers/kubernetes/kubernetes-driver.ts";
 import { openRuns } from "../../hunt/run-case.ts";
 import { RUN_FLAGS } from "../../options/run-options.ts";
 import { firstSeed } from "../../run/plan/plan.ts";
@@ -70,11 +69,7 @@ async function runTests(
   return worstExitCode(runs.map(({ code }) => code));
 }
 
-function dryRun(
-  plan: Plan,
-  driver: Driver & Partial<KubernetesDriver>,
-  { json }: RunFlags,
-): ExitCode {
+function dryRun(plan: Plan, driver: Driver, { json }: RunFlags): ExitCode {
   const { faults, nodes } = plan;
   const lines = driver.describe?.(plan) ?? [];
   printSkippedFaults(plan, printStatus);

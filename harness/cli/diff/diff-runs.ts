@@ -5,7 +5,7 @@ import { messageOf, UsageError } from "../../core/errors.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import { canonicalJson, type Json } from "../../core/values/json.ts";
 import { median } from "../../core/values/statistics.ts";
-import { readHistoryFile } from "../../history/history-file.ts";
+import { readHistoryFile } from "../../history/histories.ts";
 
 const counts = z.object({
   invoked: z.number(),

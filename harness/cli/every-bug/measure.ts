@@ -1,8 +1,8 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
+import type { Driver } from "../../cluster/driver.ts";
 import { asJson } from "../../core/text/as-json.ts";
 import { plural } from "../../core/values/plural.ts";
-import type { Driver } from "../../drivers/driver.ts";
 import { untilQuiet } from "../../hunt/detection/quiet-machine.ts";
 import { ratesOf } from "../../hunt/detection/rates.ts";
 import { detectionTable } from "../../hunt/detection/table.ts";

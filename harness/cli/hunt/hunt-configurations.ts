@@ -1,12 +1,7 @@
-import { weakerThan } from "../../checkers/consistency/ladder/lattice.ts";
-import { modelsImpliedBy } from "../../checkers/transactions/models.ts";
+import { impliedBy } from "../../checkers/catalog.ts";
 import { asJson } from "../../core/text/as-json.ts";
 import { plural } from "../../core/values/plural.ts";
-import {
-  type ClaimedModel,
-  type ConsistencyModel,
-  TRANSACTION_MODELS,
-} from "../../core/verdicts/consistency.ts";
+import type { ClaimedModel } from "../../core/verdicts/consistency.ts";
 import type { Validity } from "../../core/verdicts/verdict.ts";
 import type { Find } from "../../hunt/hunt.ts";
 import type { ModelCount, Tally } from "../../hunt/tally.ts";
@@ -128,13 +123,6 @@ function heldIn({ claimed, tally }: ConfigurationRow): readonly string[] {
     .map(([model]) => model as ClaimedModel);
   const implied = new Set(held.flatMap((model) => [...impliedBy(model)]));
   return held.filter((model) => !implied.has(model));
-}
-
-function impliedBy(model: string): Iterable<ClaimedModel> {
-  const ofTransactions = TRANSACTION_MODELS.find((each) => each === model);
-  return ofTransactions === undefined
-    ? weakerThan(model as ConsistencyModel)
-    : modelsImpliedBy(ofTransactions);
 }
 
 function isHeld({ broken, held }: ModelCount): boolean {

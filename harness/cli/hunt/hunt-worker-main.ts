@@ -1,13 +1,13 @@
 import { setFlagsFromString } from "node:v8";
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { FaultlineError, messageOf } from "../../core/errors.ts";
-import { keepPatches } from "../../drivers/sim-driver.ts";
 import { errorResponse, type WorkerRequest, type WorkerResponse } from "../../hunt/hunt-worker.ts";
 import { lostRun } from "../../hunt/run-summary.ts";
 import { REJECTED, simulateCandidate } from "../../hunt/shrink/candidate.ts";
 import { simulateAndSummarize } from "../../hunt/simulate-and-summarize.ts";
 import { type Subject, subjectOf } from "../../hunt/subject.ts";
 import { exitWithParent } from "../../node/exit-with-parent.ts";
+import { keepPatches } from "../../simulator/simulator.ts";
 
 // A run spends its time in thousands of functions, and most never become hot. So skip V8's interpreter, halve the
 // inlining budget to compile less, and optimize a little sooner. Together that saves about 8% of the CPU time. A V8

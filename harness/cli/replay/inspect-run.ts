@@ -8,7 +8,7 @@ import { unknownName } from "../../core/unknown-name.ts";
 import { simulate } from "../../hunt/simulate.ts";
 import type { Subject } from "../../hunt/subject.ts";
 import { traceLine, traceRows } from "../../report/stories.ts";
-import { prepareForDebugger } from "../../simulator/nodejs/debugger.ts";
+import { prepareForDebugger } from "../../simulator/tracing.ts";
 import { type ExitCode, exitCodeOf } from "../exit-code.ts";
 import { print, printStatus } from "../output.ts";
 import type { ReplayFlags } from "./replay-flags.ts";

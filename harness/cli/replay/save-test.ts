@@ -3,12 +3,12 @@ import { dirname } from "node:path";
 import { UsageError } from "../../core/errors.ts";
 import { assertWritable } from "../../core/files/files.ts";
 import type { Plan } from "../../core/plans/plan.ts";
-import { keepPatches } from "../../drivers/sim-driver.ts";
 import type { ScheduledPlan } from "../../hunt/regression/nearby.ts";
 import { regressionTest } from "../../hunt/regression/write-test.ts";
 import type { Recording } from "../../hunt/replay/recording.ts";
 import type { SimulatedRun } from "../../hunt/simulate.ts";
 import type { Subject } from "../../hunt/subject.ts";
+import { keepPatches } from "../../simulator/simulator.ts";
 import { printStatus } from "../output.ts";
 import type { ReplayFlags } from "./replay-flags.ts";
 

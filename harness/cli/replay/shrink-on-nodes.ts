@@ -1,11 +1,11 @@
-import { displayFaultName } from "../../api/compat/old-names.ts";
+import type { Driver } from "../../cluster/driver.ts";
 import { UsageError } from "../../core/errors.ts";
+import { displayFaultName } from "../../core/faults/fault-types.ts";
 import { type FaultWindow, faultWindows } from "../../core/faults/faults.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { asJson } from "../../core/text/as-json.ts";
 import { countOf } from "../../core/text/numbers.ts";
-import type { Driver } from "../../drivers/driver.ts";
 import {
   faultsIn,
   longestHealMs,

@@ -3,7 +3,7 @@ import { relative } from "node:path";
 import { History } from "../../core/history/history.ts";
 import { harnessNotes } from "../../core/history/notes.ts";
 import { momentText } from "../../core/text/numbers.ts";
-import { readHistoryFile } from "../../history/history-file.ts";
+import { readHistoryFile } from "../../history/histories.ts";
 import { renderRun } from "../../report/report.ts";
 import type { UncheckedState } from "../../report/run-data.ts";
 import { uncheckedVerdict } from "../../run/analyze.ts";

@@ -8,7 +8,7 @@ import type { SuiteRunResult } from "../../core/suites/suite-run-result.ts";
 import { asJson } from "../../core/text/as-json.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { plural } from "../../core/values/plural.ts";
-import { prepareDaemon } from "../../drivers/docker/docker-driver.ts";
+import { prepareDaemon } from "../../drivers/machine.ts";
 import { annotations, renderSuiteSummary, renderSuiteText } from "../../report/suite-report.ts";
 import { concludeSuite } from "../../suite/conclude-suite.ts";
 import { type JobExecutor, redisJobExecutor } from "../../suite/redis/redis-job-executor.ts";

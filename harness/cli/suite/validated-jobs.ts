@@ -1,10 +1,9 @@
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
-import { currentBugNames } from "../../api/compat/old-names.ts";
 import { nodesByRole } from "../../cluster/server/roles.ts";
+import { currentBugNames } from "../../compat/old-names.ts";
 import { FaultlineError, UsageError } from "../../core/errors.ts";
 import { findNamed } from "../../core/find-named.ts";
-import { assertStartable } from "../../drivers/assert-startable.ts";
-import { configurationsOn } from "../../drivers/server-version.ts";
+import { assertStartable, configurationsOn } from "../../drivers/planning.ts";
 import { ALL_CAPABILITIES, planOf } from "../../run/plan/plan.ts";
 import { runFlagsOf } from "../../run/plan/run-request.ts";
 import { jobOptions } from "../../suite/job-command.ts";

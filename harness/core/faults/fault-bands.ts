@@ -33,3 +33,14 @@ function injectionTimes({ nemesisOps }: History): readonly TimeNs[] {
   }
   return times;
 }
+
+/** A lock or a delay that was set under a wrong clock ends later by up to the distance between the run's clocks. */
+export function clockSpreadMs(history: History): number {
+  const offsets = faultRecords(history)
+    .filter(({ record }) => record.fault === "clock")
+    .flatMap(({ record }) =>
+      Object.values<{ offsetMs?: number }>(Object(record.effect).disturbances ?? {}),
+    )
+    .map(({ offsetMs = 0 }) => offsetMs);
+  return Math.ceil(Math.max(0, ...offsets) - Math.min(0, ...offsets));
+}

@@ -140,3 +140,15 @@ export interface FileCorruption {
  * Recovery for Consensus-Based Storage", FAST 2018).
  */
 export type CorruptionBound = "found-out" | "none";
+
+/** A name from `faultline list faults`. `hand-over` is the earlier name of `leader-transfer`. */
+export type AcceptedFaultName = FaultName | "leader-transfer";
+
+/** Stored files and `--json` keep the name `hand-over`. */
+export function storedFaultName<Name>(name: Name | "leader-transfer"): Name | "hand-over" {
+  return name === "leader-transfer" ? "hand-over" : name;
+}
+
+export function displayFaultName(name: string): string {
+  return name === "hand-over" ? "leader-transfer" : name;
+}

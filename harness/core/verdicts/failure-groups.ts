@@ -33,3 +33,8 @@ export function withoutValues(message: string): string {
   const general = VALUES.reduce((text, value) => text.replace(value, "*"), line);
   return general.slice(0, MAX_CHARS).trim();
 }
+
+/** Whether a failure of this group explains why the system served no more requests in the run. */
+export function stopsTheSystem(group: string): boolean {
+  return /^(nodes|invariants|availability)\//.test(group);
+}

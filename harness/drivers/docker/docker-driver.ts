@@ -1,10 +1,10 @@
+import type { Driver } from "../../cluster/driver.ts";
 import { capabilitiesOf } from "../../cluster/fault-table.ts";
 import { assert } from "../../core/assert.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { plural } from "../../core/values/plural.ts";
 import type { System } from "../../system/system.ts";
 import { clusterOptionsOf } from "../cluster-options.ts";
-import type { Driver } from "../driver.ts";
 import { probeDocker } from "./capabilities.ts";
 import { whyNoServerClocks } from "./clock/server-clock.ts";
 import { connectDaemon, type Daemon } from "./daemon.ts";

@@ -1,9 +1,9 @@
+import type { Driver } from "../../cluster/driver.ts";
 import { capabilitiesOf } from "../../cluster/fault-table.ts";
 import type { ExistingServer, Server } from "../../cluster/server/server.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { prepareDaemon } from "../docker/docker-driver.ts";
 import { PROJECT_FAULTS, ProjectNodes } from "../docker/project/project-nodes.ts";
-import type { Driver } from "../driver.ts";
 import { ADDRESS_FAULTS, nodesAt } from "./addresses.ts";
 import { ExistingCluster } from "./existing-cluster.ts";
 

@@ -1,3 +1,4 @@
+import type { Driver } from "../../cluster/driver.ts";
 import { capabilitiesOf } from "../../cluster/fault-table.ts";
 import type { KubernetesWorkloads, Server } from "../../cluster/server/server.ts";
 import { assert } from "../../core/assert.ts";
@@ -5,7 +6,6 @@ import { UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import type { System } from "../../system/system.ts";
 import { clusterOptionsOf } from "../cluster-options.ts";
-import type { Driver } from "../driver.ts";
 import { ExistingCluster } from "../existing/existing-cluster.ts";
 import { agentContainer } from "./agent/agent-container.ts";
 import { listAll, podsPath } from "./api.ts";
@@ -30,11 +30,6 @@ import { assignPods } from "./workloads/find-pods.ts";
 import { findServices, type Service } from "./workloads/services.ts";
 import { WorkloadNodes } from "./workloads/workload-nodes.ts";
 
-export interface KubernetesDriver extends Driver {
-  /** What a run of this plan would touch, as lines of text. */
-  describe(plan: Plan): readonly string[];
-}
-
 export interface KubernetesOptions {
   /** The context of the kubeconfig. There is no default. */
   readonly context?: string | undefined;
@@ -51,7 +46,7 @@ export interface KubernetesOptions {
 export async function openKubernetesDriver(
   { name, nodes }: Pick<System, "name" | "nodes">,
   { context, registry, printStatus, settings }: KubernetesOptions,
-): Promise<KubernetesDriver> {
+): Promise<Driver> {
   const kubectl = await connectKubectl(context);
   const missing = await missingPermissions(kubectl, null, CLUSTER_PERMISSIONS);
   if (missing.length > 0) throw permissionError(kubectl, null, missing);
@@ -102,7 +97,7 @@ export async function openWorkloadsDriver(
   server: Server,
   workloads: KubernetesWorkloads,
   { context = workloads.context, registry, printStatus }: KubernetesOptions,
-): Promise<KubernetesDriver> {
+): Promise<Driver> {
   const { namespace, roles } = workloads;
   if (context !== workloads.context)
     throw new UsageError(`--context ${context}: the system's pods are in ${workloads.context}`, {

@@ -1,4 +1,5 @@
 import type { Capabilities } from "../../cluster/cluster.ts";
+import type { Driver } from "../../cluster/driver.ts";
 import { capabilitiesOf } from "../../cluster/fault-table.ts";
 import { assert, assertNever } from "../../core/assert.ts";
 import type { Plan } from "../../core/plans/plan.ts";
@@ -7,7 +8,6 @@ import { WITHOUT_CERTIFICATES } from "../../node/without-certificates.ts";
 import type { System } from "../../system/system.ts";
 import { clusterOptionsOf } from "../cluster-options.ts";
 import { whyNoClockSkew } from "../common/vdso/probe-clocks.ts";
-import type { Driver } from "../driver.ts";
 import { createLocalCluster } from "./local-cluster.ts";
 import { BINARY_FAULTS, PROGRAM_FAULTS, SERVER_FAULTS } from "./local-faults.ts";
 import { type LocalServer, localServer, serverNodes, tidyUpNodes } from "./local-server.ts";

@@ -1,11 +1,11 @@
 import path from "node:path";
+import type { MessageObserver } from "../../cluster/message-observer.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Body } from "../../node/message.ts";
 import { NODE_SETTINGS_VARIABLE, type NodeSettings } from "../../node/node-settings.ts";
 import { stderrFileOf } from "../common/node-notes.ts";
 import type { CommonSettings, RealClusterOptions } from "../common/real-cluster.ts";
 import type { Command, ProcessSpec } from "./launch.ts";
-import type { MessageObserver } from "./message-observer.ts";
 import type { ListeningPorts } from "./own-networks.ts";
 import { RUN_VARIABLE } from "./reaper.ts";
 

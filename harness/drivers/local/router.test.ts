@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Latency, type LinkConditions, PERFECT_LINKS } from "../../cluster/cluster.ts";
+import type { MessageObserver } from "../../cluster/message-observer.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
-import type { MessageObserver } from "./message-observer.ts";
 import { type Inlet, Router } from "./router.ts";
 
 const NODES = ["n1", "n2", "n3"];

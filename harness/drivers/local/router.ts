@@ -7,13 +7,13 @@ import {
 } from "../../cluster/cluster.ts";
 import { type Cloggable, Clogs } from "../../cluster/common/clogs.ts";
 import { isPerfect, messageOutcomeOf } from "../../cluster/common/message-outcome.ts";
+import type { MessageObserver } from "../../cluster/message-observer.ts";
 import { assert } from "../../core/assert.ts";
 import { type NodeId, NS_PER_MS } from "../../core/ids.ts";
 import type { Seed } from "../../core/random.ts";
 import { deriveSeed } from "../../core/random.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { Flights } from "./flights.ts";
-import type { MessageObserver } from "./message-observer.ts";
 
 /** The input of a node or service. */
 export interface Inlet {

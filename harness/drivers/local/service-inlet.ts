@@ -1,7 +1,7 @@
 import { deriveSeed, type Seed } from "../../core/random.ts";
 import { hideLongIntegers, showLongIntegers } from "../../core/values/long-integers.ts";
-import type { Message } from "../../node/message.ts";
-import { SERVICE_NAMES, type Service } from "../services/service.ts";
+import { type Message, SERVICE_NAMES } from "../../node/message.ts";
+import type { Service } from "../services/service.ts";
 import { createServices } from "../services/services.ts";
 import type { Inlet } from "./router.ts";
 

@@ -6,9 +6,6 @@ export interface Service {
   answer(client: string, request: Body): Body;
 }
 
-export const SERVICE_NAMES = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"] as const;
-export type ServiceName = (typeof SERVICE_NAMES)[number];
-
 /** The error for an unsupported request. Maelstrom sends no response, which leaves programs waiting forever. */
 export function notSupported({ type }: Body): Body {
   return { type: "error", code: 10, text: `this service does not support '${type}'` };

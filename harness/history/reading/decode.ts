@@ -2,8 +2,8 @@ import { isAscii } from "node:buffer";
 import { pipeline, Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { UsageError } from "../../core/errors.ts";
+import { encodingOf } from "../../core/files/encoding.ts";
 import { refuseBinary } from "./binary-files.ts";
-import { encodingOf } from "./encoding.ts";
 
 /**
  * Decodes a file to chunks of text. Handles gzip, byte order marks, UTF-16, and bare carriage returns as line ends.

@@ -1,16 +1,14 @@
-import { register } from "../../../workloads/register/register.ts";
-import type { Workload } from "../../../workloads/workload.ts";
+import { register, type Workload } from "../../../workloads/registry.ts";
 import type { Session } from "../../client/client.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import type { Seed } from "../../core/random.ts";
 import type { Json } from "../../core/values/json.ts";
-import { setUpSim } from "../../drivers/sim-driver.ts";
 import { caseOf } from "../../run/case.ts";
 import { runOnCluster } from "../../run/execute.ts";
 import { planOf } from "../../run/plan/plan.ts";
 import { runFlagsOf } from "../../run/plan/run-request.ts";
-import { SIM_CAPABILITIES } from "../../simulator/cluster/sim-node-faults.ts";
+import { setUpSim, simCapabilities } from "../../simulator/simulator.ts";
 import type { BuiltIn, Settings } from "../../system/system.ts";
 import {
   CALL_TIMEOUT_MS,
@@ -75,7 +73,7 @@ function planFor({ settings, system, workload }: Candidate, seed: Seed): Plan {
     nodeCount: NODES.length,
   });
   return {
-    ...planOf(flags, seed, new Date(0), SIM_CAPABILITIES, system),
+    ...planOf(flags, seed, new Date(0), simCapabilities(system), system),
     concurrency: CLIENT_COUNT,
     callTimeoutMs: CALL_TIMEOUT_MS,
     latency: { kind: "constant", meanMs: LATENCY_MS },

@@ -1,7 +1,4 @@
-import { isAmbiguous } from "../../checkers/consistency/register-history/register-history.ts";
-import { registerHistoryOf } from "../../checkers/consistency/register-history/register-history-of.ts";
-import { stalenessOfReads } from "../../checkers/consistency/staleness/staleness.ts";
-import { assert } from "../../core/assert.ts";
+import { stalenessIn } from "../../checkers/catalog.ts";
 import type { History } from "../../core/history/history.ts";
 import { type NodeId, NS_PER_MS } from "../../core/ids.ts";
 import {
@@ -87,9 +84,7 @@ function writeOnceOutcomes(history: History): readonly ("kept" | "lost" | "unrea
 }
 
 function stalenessMs(history: History): readonly number[] {
-  const registers = registerHistoryOf(history, null);
-  assert(!isAmbiguous(registers), () => "the written values are unique");
-  return stalenessOfReads(registers)
+  return stalenessIn(history)
     .filter(({ read }) => read.callNs < FINAL_READS_MS * NS_PER_MS)
     .map(({ ms }) => ms);
 }

@@ -1,9 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { TimeNs } from "../../core/ids.ts";
-import { NS_PER_MS } from "../../core/ids.ts";
+import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
-import { readHistoryFile } from "../../history/history-file.ts";
+import { readHistoryFile } from "../../history/histories.ts";
 
 /**
  * Returns the time at which the earliest counterexample of a run was complete, in milliseconds since the run started.

@@ -1,5 +1,5 @@
+import type { Driver } from "../../cluster/driver.ts";
 import type { Plan } from "../../core/plans/plan.ts";
-import type { Driver } from "../../drivers/driver.ts";
 import { planOf } from "../../run/plan/plan.ts";
 import type { RunFlags } from "../../run/plan/run-request.ts";
 import { runArguments } from "../../run/plan/run-request.ts";

@@ -1,11 +1,11 @@
 import { mkdtempSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import type { Driver } from "../../cluster/driver.ts";
 import { HarnessError, messageOf, UsageError } from "../../core/errors.ts";
 import { faultWindows } from "../../core/faults/faults.ts";
 import { makeFolder } from "../../core/files/files.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
-import type { Driver } from "../../drivers/driver.ts";
 import type { RunData } from "../../report/run-data.ts";
 import { analyze } from "../../run/analyze.ts";
 import { type Execution, execute } from "../../run/execute.ts";

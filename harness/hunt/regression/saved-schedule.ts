@@ -3,11 +3,11 @@ import type { ScheduledFault, ScheduledOperation } from "../../core/faults/sched
 import { planSchema } from "../../core/plans/plan.ts";
 import { groupName, isListedAs } from "../../core/verdicts/failure-groups.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
-import { simCapabilities } from "../../drivers/sim-driver.ts";
 import type { Given } from "../../options/parse-options.ts";
 import { normalizePlan } from "../../run/normalize-schedule.ts";
 import { planOf } from "../../run/plan/plan.ts";
 import { runFlagsOf } from "../../run/plan/run-request.ts";
+import { simCapabilities } from "../../simulator/simulator.ts";
 import { replayable } from "../replay/replayable.ts";
 import type { Subject } from "../subject.ts";
 import { type ScheduledPlan, SETTLE_MS, timesOf } from "./nearby.ts";

@@ -5,7 +5,7 @@ import { UsageError } from "../../core/errors.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
-import { readHistoryFile } from "../../history/history-file.ts";
+import { readHistoryFile } from "../../history/histories.ts";
 import { readPlanFile } from "../../run/folder/plan-file.ts";
 import { fingerprintOf } from "../fingerprint.ts";
 

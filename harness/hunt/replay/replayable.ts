@@ -1,6 +1,6 @@
 import type { Capabilities } from "../../cluster/cluster.ts";
 import { type Plan, SIMULATED_GRACE_PERIOD } from "../../core/plans/plan.ts";
-import { expectedVersions, planVersionsOf, withVersions } from "../../drivers/server-version.ts";
+import { expectedVersions, planVersionsOf, withVersions } from "../../drivers/planning.ts";
 import { plannedEngines } from "../../simulator/engines.ts";
 import type { System } from "../../system/system.ts";
 import type { Recording } from "./recording.ts";

@@ -2,7 +2,7 @@ import { FaultlineError, messageOf } from "../../core/errors.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import type { Clock } from "../../core/time/clock.ts";
-import { keepPatches } from "../../drivers/sim-driver.ts";
+import { keepPatches } from "../../simulator/simulator.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import { commandToReplay } from "../replay/command-to-replay.ts";
 import { type SavedRun, saveRun } from "../save-run.ts";

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { displayFaultName } from "../../api/compat/old-names.ts";
 import { UsageError } from "../../core/errors.ts";
+import { displayFaultName } from "../../core/faults/fault-types.ts";
 import type { FaultAim } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";

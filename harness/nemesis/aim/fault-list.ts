@@ -1,6 +1,10 @@
-import { type AcceptedFaultName, storedFaultName } from "../../api/compat/old-names.ts";
 import { UsageError } from "../../core/errors.ts";
-import type { CRASH_MOMENTS, FAILING_CALLS } from "../../core/faults/fault-types.ts";
+import {
+  type AcceptedFaultName,
+  type CRASH_MOMENTS,
+  type FAILING_CALLS,
+  storedFaultName,
+} from "../../core/faults/fault-types.ts";
 import type { FaultAim } from "../../core/faults/faults.ts";
 import {
   isPatternLiteral,

@@ -1,4 +1,4 @@
-import { displayFaultName } from "../../api/compat/old-names.ts";
+import { displayFaultName } from "../../core/faults/fault-types.ts";
 import type { FaultWindow } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
 import { positionText } from "../../core/history/op.ts";

@@ -1,4 +1,4 @@
-import { displayFaultName } from "../../api/compat/old-names.ts";
+import { displayFaultName } from "../../core/faults/fault-types.ts";
 import type { NotTested } from "../../core/verdicts/not-tested.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 

@@ -1,4 +1,4 @@
-import { displayFaultName } from "../../api/compat/old-names.ts";
+import { displayFaultName } from "../../core/faults/fault-types.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import { durationText } from "../../core/text/numbers.ts";
 import { oneLine } from "../../core/text/visible.ts";

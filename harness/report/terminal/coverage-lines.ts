@@ -1,4 +1,4 @@
-import { displayFaultName } from "../../api/compat/old-names.ts";
+import { displayFaultName } from "../../core/faults/fault-types.ts";
 import { faultWindows } from "../../core/faults/faults.ts";
 import { countOf, countText, shareText } from "../../core/text/numbers.ts";
 import { oneLine } from "../../core/text/visible.ts";

@@ -21,7 +21,7 @@ import type { History } from "../../core/history/history.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { asJson } from "../../core/text/as-json.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
-import { readHistory } from "../../history/reading/read-history.ts";
+import { readHistory } from "../../history/histories.ts";
 import { renderBugReport, renderRun } from "../../report/report.ts";
 import type { RunData } from "../../report/run-data.ts";
 import { loadConfig } from "../../system/load-config.ts";

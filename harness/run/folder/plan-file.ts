@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { z } from "zod";
-import { currentBugNames } from "../../api/compat/old-names.ts";
+import { currentBugNames } from "../../compat/old-names.ts";
 import { messageOf, UsageError } from "../../core/errors.ts";
+import { textOf } from "../../core/files/encoding.ts";
 import { type Plan, planSchema } from "../../core/plans/plan.ts";
-import { textOf } from "../../history/reading/encoding.ts";
 
 const CURRENT_SCHEMA: Plan["schema"] = 1;
 

@@ -1,11 +1,11 @@
 import { basename, join } from "node:path";
 import { z } from "zod";
 import { LOG_LIMIT_BYTES } from "../../cluster/common/log-limit.ts";
+import type { ClusterSetup } from "../../cluster/driver.ts";
 import { logFilesOf } from "../../cluster/server/definition.ts";
 import { roleOf } from "../../cluster/server/roles.ts";
 import { type LogFeed, type LogListener, noteLine } from "../../core/history/log-lines.ts";
 import type { NodeId } from "../../core/ids.ts";
-import type { ClusterSetup } from "../../drivers/driver.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import type { Case } from "../case.ts";
 import type { RunFolder } from "../folder/run-folder.ts";

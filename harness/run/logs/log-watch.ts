@@ -1,10 +1,10 @@
-import { crashIn } from "../../checkers/health/log-signatures.ts";
 import {
   type LogAnomaly,
   type LogFeed,
   logPattern,
   templateOf,
 } from "../../core/history/log-lines.ts";
+import { crashIn } from "../../core/history/log-signatures.ts";
 import type { HarnessNote } from "../../core/history/notes.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";

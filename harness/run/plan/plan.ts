@@ -1,8 +1,6 @@
 import { randomInt } from "node:crypto";
-import { register } from "../../../workloads/register/register.ts";
-import { WORKLOADS } from "../../../workloads/registry.ts";
-import type { Workload } from "../../../workloads/workload.ts";
-import { claimedModelsNamed } from "../../checkers/transactions/transaction-models.ts";
+import { register, WORKLOADS, type Workload } from "../../../workloads/registry.ts";
+import { claimedModelsNamed } from "../../checkers/catalog.ts";
 import type { Capabilities } from "../../cluster/cluster.ts";
 import { plannedMockFaults } from "../../cluster/server/mocks.ts";
 import { rolesOf } from "../../cluster/server/roles.ts";
@@ -11,8 +9,12 @@ import { UsageError } from "../../core/errors.ts";
 import { FAULT_NAMES } from "../../core/faults/faults.ts";
 import { findNamed } from "../../core/find-named.ts";
 import { MOST } from "../../core/plans/limits.ts";
-import type { Plan, TransactionShape } from "../../core/plans/plan.ts";
-import { faultableNodes, SIMULATED_GRACE_PERIOD } from "../../core/plans/plan.ts";
+import {
+  faultableNodes,
+  type Plan,
+  SIMULATED_GRACE_PERIOD,
+  type TransactionShape,
+} from "../../core/plans/plan.ts";
 import { durationMs } from "../../core/plans/thresholds.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import {
@@ -20,7 +22,7 @@ import {
   expectedVersions,
   planVersionsOf,
   serverVersionOf,
-} from "../../drivers/server-version.ts";
+} from "../../drivers/planning.ts";
 import { packageVersion } from "../../node/compiled-entry.ts";
 import { faultlineCommand } from "../../options/command-line.ts";
 import { plannedEngines } from "../../simulator/engines.ts";

@@ -1,6 +1,6 @@
 import type { Cluster } from "../../cluster/cluster.ts";
+import type { RunConnections, Watch } from "../../cluster/driver.ts";
 import type { History } from "../../core/history/history.ts";
-import type { Op } from "../../core/history/op.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Overload } from "../../core/plans/overload.ts";
 import type { Plan } from "../../core/plans/plan.ts";
@@ -11,20 +11,10 @@ import type { NemesisPackage } from "../../nemesis/package.ts";
 import type { Journal } from "./journal.ts";
 import type { LivenessOptions } from "./liveness.ts";
 import type { RecoveryOptions } from "./recovery-wait.ts";
-import type { LogObserver, Watch } from "./watch.ts";
+import type { LogObserver } from "./watch.ts";
 import type { OpenClient } from "./workers.ts";
 
-export const RUN_PHASES = [
-  "starting",
-  "faults",
-  "healing",
-  "liveness",
-  "final",
-  "stopping",
-] as const;
-export type RunPhase = (typeof RUN_PHASES)[number];
-
-export interface RunOptions {
+export interface RunOptions extends RunConnections {
   readonly clock: Clock;
   /** Decides which free client gets each operation. The generators have their own seeds. */
   readonly seed: Seed;
@@ -76,16 +66,8 @@ export interface RunOptions {
   readonly waitingOperations?: readonly string[] | undefined;
   /** Called before the cluster starts. */
   readonly onJournal?: (journal: Journal) => void;
-  /** Stops the workload and the faults. Active faults are healed. */
-  readonly interrupt: AbortSignal;
-  /** Ends the workload and the faults early. Unlike after `interrupt`, recovery and the final operations follow. */
-  readonly memoryShort?: AbortSignal | undefined;
-  /** Receives each history entry as it is recorded. */
-  readonly sink: (op: Op) => void;
   /** The wall-clock time in milliseconds since 1970. Omitted for simulated runs. */
   readonly realtime?: (() => number) | undefined;
-  readonly onPhase: (phase: RunPhase) => void;
-  readonly log: (message: string) => void;
 }
 
 export function homeOf({ clientNodes, cluster }: RunOptions, thread: number): NodeId {

@@ -1,8 +1,8 @@
 import { expect } from "vitest";
 import { parseRunFlags } from "../../cli/run-flags.ts";
+import type { Driver } from "../../cluster/driver.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
-import type { Driver } from "../../drivers/driver.ts";
 import { RUN_DEFAULTS } from "../plan/run-defaults.ts";
 import { builtInCase, builtInPlan } from "./built-in.ts";
 import { runForHistory } from "./run-for-history.ts";

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import { parseRunFlags } from "../../cli/run-flags.ts";
+import type { Driver } from "../../cluster/driver.ts";
 import { BLOCKING_CHECKER, blockingIn } from "../../core/verdicts/blocking.ts";
-import type { Driver } from "../../drivers/driver.ts";
 import { renderHtmlReport } from "../../report/html-report.tsx";
 import type { RunData } from "../../report/run-data.ts";
 import { renderTerminalSummary } from "../../report/terminal/terminal-summary.ts";

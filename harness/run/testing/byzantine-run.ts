@@ -1,8 +1,8 @@
 import { expect } from "vitest";
 import { pbftKv } from "../../../systems-under-test/consensus/pbft-kv/system.ts";
 import { parseRunFlags } from "../../cli/run-flags.ts";
+import type { Driver } from "../../cluster/driver.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
-import type { Driver } from "../../drivers/driver.ts";
 import { analyze } from "../analyze.ts";
 import { RUN_DEFAULTS } from "../plan/run-defaults.ts";
 import { builtInCase, builtInPlan } from "./built-in.ts";

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { Driver } from "../../cluster/driver.ts";
 import type { History } from "../../core/history/history.ts";
-import type { Driver } from "../../drivers/driver.ts";
 import type { Case } from "../case.ts";
 import { execute } from "../execute.ts";
 import { createRunFolder } from "../folder/run-folder.ts";

@@ -1,5 +1,4 @@
-import { whyNoLockstep } from "../../simulator/servers/lockstep/native-libraries.ts";
-import { SERVER_ENGINES } from "../../simulator/servers/registry.ts";
+import { SIMULATED_SERVERS, whyNoLockstep } from "../../simulator/engines.ts";
 import { isProgramHere } from "../../software/software.ts";
 import type { System } from "../../system/system.ts";
 import type { Finding } from "./finding.ts";
@@ -26,5 +25,5 @@ export function missingCompilerPackages(systems: readonly System[]): readonly st
 }
 
 function needsLibrary(systems: readonly System[]): boolean {
-  return systems.some(({ name }) => name in SERVER_ENGINES);
+  return systems.some(({ name }) => SIMULATED_SERVERS.includes(name));
 }

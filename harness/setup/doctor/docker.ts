@@ -1,42 +1,40 @@
-import { capabilitiesOf } from "../../cluster/fault-table.ts";
 import { FaultlineError, messageOf } from "../../core/errors.ts";
-import { probeDocker } from "../../drivers/docker/capabilities.ts";
-import { connectDaemon, type Daemon } from "../../drivers/docker/daemon.ts";
-import { DOCKER_FAULTS } from "../../drivers/docker/docker-faults.ts";
-import { findImages } from "../../drivers/docker/images/images.ts";
+import { inspectDocker } from "../../drivers/machine.ts";
 import { faultsOn } from "./faults.ts";
 import type { Finding } from "./finding.ts";
+
+type Docker = Awaited<ReturnType<typeof inspectDocker>>;
 
 const NEEDED_FOR = "only --on docker needs it";
 
 /** Checks the Docker daemon, the images, and which faults the docker driver can inject with them. */
 export async function examineDocker(): Promise<readonly Finding[]> {
-  const daemon = await connectDaemon().catch((thrown: unknown) => unusable("docker", thrown));
-  if ("state" in daemon) return [daemon];
-  return [daemonFound(daemon), ...(await examineImages(daemon))];
+  const docker = await inspectDocker().catch((thrown: unknown) => unusable("docker", thrown));
+  if ("state" in docker) return [docker];
+  return [daemonFound(docker), ...(await examineImages(docker))];
 }
 
-function daemonFound(daemon: Daemon): Finding {
+function daemonFound({ daemon }: Docker): Finding {
   const { apiVersion, cgroupVersion, endpoint, isPodman, isRootless, kernel, version } = daemon;
   const kind = `${isPodman ? "Podman" : "Docker"} ${version}${isRootless ? ", rootless" : ""}`;
   const message = `${kind} (API ${apiVersion}) at ${endpoint}, kernel ${kernel}, cgroups v${cgroupVersion}`;
   return { name: "docker", state: "ok", message };
 }
 
-async function examineImages(daemon: Daemon): Promise<readonly Finding[]> {
+async function examineImages(docker: Docker): Promise<readonly Finding[]> {
   try {
-    const { base, image } = await findImages(daemon);
+    const { base, image } = await docker.images();
     if (image === null) return [notBuilt(base)];
     const built: Finding = { name: "images", state: "ok", message: `${image}, based on ${base}` };
-    return [built, await examineFaults(daemon, image)];
+    return [built, await examineFaults(docker, image)];
   } catch (thrown) {
     return [unusable("images", thrown)];
   }
 }
 
-async function examineFaults(daemon: Daemon, image: string): Promise<Finding> {
+async function examineFaults(docker: Docker, image: string): Promise<Finding> {
   try {
-    return faultsOn("docker", capabilitiesOf(DOCKER_FAULTS, await probeDocker(daemon, image)));
+    return faultsOn("docker", await docker.capabilities(image));
   } catch (thrown) {
     return unusable("faults, docker", thrown);
   }

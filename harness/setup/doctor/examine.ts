@@ -1,10 +1,6 @@
 import { messageOf } from "../../core/errors.ts";
-import { connectDaemon } from "../../drivers/docker/daemon.ts";
-import { repairImages } from "../../drivers/docker/images/repair-images.ts";
-import { ensurePackagedImage } from "../../drivers/docker/in-images.ts";
-import { missingNetworkPackages } from "../../drivers/local/probe-networks.ts";
+import { buildImages, missingNetworkPackages } from "../../drivers/machine.ts";
 import {
-  findInstallation,
   installPackages,
   installVersion,
   isProgramHere,
@@ -24,13 +20,7 @@ import { examineDocker } from "./docker.ts";
 import { localFaults } from "./faults.ts";
 import type { Finding } from "./finding.ts";
 import { examineMachine } from "./machine.ts";
-import {
-  defaultServers,
-  examineServers,
-  missingPackages,
-  serversInVersions,
-  type WantedServer,
-} from "./servers.ts";
+import { defaultServers, examineServers, missingPackages, serversInVersions } from "./servers.ts";
 
 export interface DoctorRequest extends Progress {
   /** The systems that the user wants to run. Empty for all. */
@@ -95,20 +85,4 @@ function systemNamed(
   return findSystem({ config, system: name }, registry).catch(
     (thrown) => shipped ?? Promise.reject(thrown),
   );
-}
-
-/** Does nothing without a Docker daemon; the findings report that afterwards. */
-async function buildImages(
-  servers: readonly WantedServer[],
-  { onProgress, signal }: Progress,
-): Promise<void> {
-  signal.throwIfAborted();
-  const daemon = await connectDaemon().catch(() => null);
-  if (daemon === null) return;
-  const building = { daemon, onProgress, signal };
-  const { base } = await repairImages(building);
-  for (const { role, version } of servers) {
-    const installation = process.platform === "linux" ? findInstallation(role, version) : null;
-    await ensurePackagedImage({ ...building, base }, role.packages, installation);
-  }
 }

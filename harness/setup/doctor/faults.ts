@@ -1,8 +1,7 @@
-import { displayFaultName } from "../../api/compat/old-names.ts";
 import type { Capabilities } from "../../cluster/cluster.ts";
-import { capabilitiesOf } from "../../cluster/fault-table.ts";
+import { displayFaultName } from "../../core/faults/fault-types.ts";
 import { FAULT_NAMES } from "../../core/faults/faults.ts";
-import { PROGRAM_FAULTS } from "../../drivers/local/local-faults.ts";
+import { localCapabilities } from "../../drivers/machine.ts";
 import type { Finding } from "./finding.ts";
 
 /** Reports which faults a driver can inject on this machine. */
@@ -20,5 +19,5 @@ export function faultsOn(driver: "local" | "docker", faults: Capabilities): Find
 }
 
 export function localFaults(): Finding {
-  return faultsOn("local", capabilitiesOf(PROGRAM_FAULTS));
+  return faultsOn("local", localCapabilities());
 }

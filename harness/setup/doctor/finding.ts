@@ -1,5 +1,5 @@
-import { displayFaultName } from "../../api/compat/old-names.ts";
 import type { Capabilities } from "../../cluster/cluster.ts";
+import { displayFaultName } from "../../core/faults/fault-types.ts";
 
 /** One requirement of runs, and its state on this machine. */
 export interface Finding {

@@ -1,8 +1,7 @@
+import type { ClusterSetup, Watch } from "../../cluster/driver.ts";
 import type { Server } from "../../cluster/server/server.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { deriveSeed } from "../../core/random.ts";
-import type { ClusterSetup } from "../../drivers/driver.ts";
-import type { Watch } from "../../run/runner/watch.ts";
 import { Assertions } from "../engine/assertions.ts";
 import type { World } from "../engine/world.ts";
 import { enginesOf } from "../engines.ts";

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { inspect } from "node:util";
+import { goalMark, goalsIn } from "../../core/history/sometimes.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { deriveSeed, drawBelow, type Seed } from "../../core/random.ts";
 import { outside, running, type SimProcess } from "../nodejs/sim-process.ts";
 import { callerOf } from "../nodejs/stacks.ts";
-import { goalMark, goalsIn } from "./sometimes.ts";
 import type { World } from "./world.ts";
 
 /** FoundationDB's rates: a site is enabled in one of this many runs, and then fires on one of this many calls. */

@@ -1,23 +1,23 @@
-import { displayFaultName } from "../api/compat/old-names.ts";
-import { unsupportedKinds } from "../checkers/health/unsupported.ts";
-import { usualError } from "../checkers/health/usual-error.ts";
-import { faultRecords } from "../core/faults/faults.ts";
-import { finalPhaseIndex } from "../core/history/final-phase.ts";
-import type { History } from "../core/history/history.ts";
-import { harnessNotes, notedLines } from "../core/history/notes.ts";
-import { wasExecuted } from "../core/history/served.ts";
-import { NS_PER_S } from "../core/ids.ts";
-import type { Plan } from "../core/plans/plan.ts";
-import { plural } from "../core/values/plural.ts";
-import type { NotTested } from "../core/verdicts/not-tested.ts";
-import type { CheckerResult } from "../core/verdicts/verdict.ts";
-import { engineLimits } from "../simulator/engines.ts";
+import { displayFaultName } from "../../core/faults/fault-types.ts";
+import { faultRecords } from "../../core/faults/faults.ts";
+import { finalPhaseIndex } from "../../core/history/final-phase.ts";
+import type { History } from "../../core/history/history.ts";
+import { harnessNotes, notedLines } from "../../core/history/notes.ts";
+import { wasExecuted } from "../../core/history/served.ts";
+import { NS_PER_S } from "../../core/ids.ts";
+import type { Plan } from "../../core/plans/plan.ts";
+import { plural } from "../../core/values/plural.ts";
+import type { NotTested } from "../../core/verdicts/not-tested.ts";
+import type { CheckerResult } from "../../core/verdicts/verdict.ts";
+import { unsupportedKinds } from "../health/unsupported.ts";
+import { usualError } from "../health/usual-error.ts";
 
 /** Everything that a run did not exercise: what its checkers noticed, and then what its plan left out. */
 export function notTestedIn(
   plan: Plan,
   history: History,
   results: Readonly<Record<string, CheckerResult>>,
+  limits: readonly NotTested[] = [],
 ): readonly NotTested[] {
   // A violated invariant ends the run at once, which explains every gap.
   if (harnessNotes(history).some(({ note }) => note === "invariant")) return [];
@@ -34,7 +34,7 @@ export function notTestedIn(
     ...unfinishedFinalReads(history, plan),
     ...[...unsupportedKinds(history)].map(unsupported),
     ...plan.leftOutFaults.map(unavailable),
-    ...engineLimits(plan),
+    ...limits,
     ...programLimits(history),
     ...caughtRefusals(history),
   ];

@@ -1,4 +1,4 @@
-import type { LogAnomaly } from "../../core/history/log-lines.ts";
+import type { LogAnomaly } from "./log-lines.ts";
 
 /**
  * What runtimes and servers print when they crash or an assertion fails. Words such as `ERROR`, `FATAL`, `Exception` or

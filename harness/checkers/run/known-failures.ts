@@ -1,6 +1,6 @@
-import { namedReason } from "../checkers/findings.ts";
-import { groupName, isListedAs } from "../core/verdicts/failure-groups.ts";
-import type { CheckerResult } from "../core/verdicts/verdict.ts";
+import { groupName, isListedAs, stopsTheSystem } from "../../core/verdicts/failure-groups.ts";
+import type { CheckerResult } from "../../core/verdicts/verdict.ts";
+import { namedReason } from "../findings.ts";
 
 type Results = Readonly<Record<string, CheckerResult>>;
 
@@ -33,9 +33,4 @@ export function withoutKnownFailures(
   if (availability?.valid === false && [...known].some(stopsTheSystem))
     results.availability = { valid: "unknown", reason: `${availability.reason}` };
   return { results, known: [...known] };
-}
-
-/** Whether a failure of this group explains why the system served no more requests in the run. */
-export function stopsTheSystem(group: string): boolean {
-  return /^(nodes|invariants|availability)\//.test(group);
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { always, buggify, sometimes } from "../../api/assert.ts";
-import "./assertions.ts";
+import "../../simulator/engine/assertions.ts";
 import { goalsIn } from "./sometimes.ts";
 
 test("finds the literal messages of sometimes calls", () => {

@@ -1,12 +1,23 @@
+// The entry for planning: whether a driver can start a system, with how many nodes, and in which version.
+
 import { rolesOf } from "../cluster/server/roles.ts";
 import type { Server } from "../cluster/server/server.ts";
 import { UsageError } from "../core/errors.ts";
 import type { Plan } from "../core/plans/plan.ts";
-import { serverNameOf } from "../simulator/engines.ts";
-import { SERVER_ENGINES } from "../simulator/servers/registry.ts";
+import { SIMULATED_SERVERS, serverNameOf } from "../simulator/engines.ts";
 import { isPackaged } from "../software/software.ts";
 import { isBuiltIn } from "../system/registry.ts";
 import type { System } from "../system/system.ts";
+
+export { countPods } from "./kubernetes/workloads/find-pods.ts";
+export {
+  assertVersionApplies,
+  configurationsOn,
+  expectedVersions,
+  planVersionsOf,
+  serverVersionOf,
+  withVersions,
+} from "./server-version.ts";
 
 /** @throws UsageError if the system does not define how to start it on this driver. */
 export function assertStartable({ config, name, nodes }: System, on: Plan["driver"]): void {
@@ -27,7 +38,10 @@ export function assertStartable({ config, name, nodes }: System, on: Plan["drive
     if (!nodes.existing) assertSimulatedServers(name, nodes);
     // The simulator checks each command when it knows the settings.
     const hasCommand = nodes.command !== undefined && !isBuiltIn(nodes);
-    if (!nodes.existing && (nodes.roles !== undefined || hasCommand || name in SERVER_ENGINES))
+    if (
+      !nodes.existing &&
+      (nodes.roles !== undefined || hasCommand || SIMULATED_SERVERS.includes(name))
+    )
       return;
     const isLocal = nodes.command !== undefined || nodes.existing !== undefined;
     const drivers = [...(isLocal ? ["local"] : []), ...(isInContainers ? ["docker"] : [])];
@@ -52,9 +66,9 @@ export function assertStartable({ config, name, nodes }: System, on: Plan["drive
 function assertSimulatedServers(system: string, server: Server): void {
   for (const role of rolesOf(server)) {
     const name = serverNameOf(server, role, system);
-    if (name === null || name in SERVER_ENGINES) continue;
+    if (name === null || SIMULATED_SERVERS.includes(name)) continue;
     throw new UsageError(`The simulator cannot run the server ${name}`, {
-      hint: `It runs Node.js programs and these servers: ${Object.keys(SERVER_ENGINES).join(", ")}. Run ${system} with --on ${role.command ? "local" : "docker"}.`,
+      hint: `It runs Node.js programs and these servers: ${SIMULATED_SERVERS.join(", ")}. Run ${system} with --on ${role.command ? "local" : "docker"}.`,
     });
   }
 }

@@ -1,13 +1,13 @@
-import { factsOf } from "../../cluster/common/trace-facts.ts";
-import { TraceLog } from "../../cluster/common/trace-log.ts";
-import { type FaultRecord, faultRecord } from "../../core/faults/faults.ts";
-import { harnessNote } from "../../core/history/notes.ts";
-import type { Op } from "../../core/history/op.ts";
-import type { Trace, TraceEvent } from "../../core/history/trace.ts";
-import type { NodeId, ProcessId, TimeNs } from "../../core/ids.ts";
-import type { Clock } from "../../core/time/clock.ts";
-import type { Message } from "../../node/message.ts";
-import type { MessageObserver } from "./message-observer.ts";
+import { factsOf } from "../cluster/common/trace-facts.ts";
+import { TraceLog } from "../cluster/common/trace-log.ts";
+import type { MessageObserver } from "../cluster/message-observer.ts";
+import { type FaultRecord, faultRecord } from "../core/faults/faults.ts";
+import { harnessNote } from "../core/history/notes.ts";
+import type { Op } from "../core/history/op.ts";
+import type { Trace, TraceEvent } from "../core/history/trace.ts";
+import type { NodeId, ProcessId, TimeNs } from "../core/ids.ts";
+import type { Clock } from "../core/time/clock.ts";
+import type { Message } from "../node/message.ts";
 
 export interface MessageRecorderOptions {
   readonly clock: Clock;

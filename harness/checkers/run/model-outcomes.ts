@@ -1,16 +1,16 @@
 import { z } from "zod";
-import { weakerThan } from "../checkers/consistency/ladder/lattice.ts";
-import { type AnomalyName, PLAIN_ANOMALIES } from "../checkers/transactions/anomalies/anomaly.ts";
-import { CYCLE_NAMES } from "../checkers/transactions/cycles/classify.ts";
-import { modelsBrokenBy, modelsImpliedBy } from "../checkers/transactions/models.ts";
 import {
   type ClaimedModel,
   CONSISTENCY_MODELS,
+  type ConsistencyModel,
   TRANSACTION_MODELS,
-} from "../core/verdicts/consistency.ts";
-import { LADDER_CHECKER, ladderIn } from "../core/verdicts/ladder.ts";
-import type { CheckerResult } from "../core/verdicts/verdict.ts";
-import type { RunSummary } from "./run-summary.ts";
+} from "../../core/verdicts/consistency.ts";
+import { LADDER_CHECKER, ladderIn } from "../../core/verdicts/ladder.ts";
+import type { CheckerResult, Validity } from "../../core/verdicts/verdict.ts";
+import { weakerThan } from "../consistency/ladder/lattice.ts";
+import { type AnomalyName, PLAIN_ANOMALIES } from "../transactions/anomalies/anomaly.ts";
+import { CYCLE_NAMES } from "../transactions/cycles/classify.ts";
+import { modelsBrokenBy, modelsImpliedBy } from "../transactions/models.ts";
 
 /** Anomalies that are defined in the literature come first, because they are more informative. */
 const ANOMALIES: readonly AnomalyName[] = [
@@ -32,11 +32,12 @@ const anomaliesSchema = z.object({ anomalies: z.record(z.string(), z.number()) }
  * The result of a run for each consistency model, whether claimed or not. It combines the `ladder` checker, the
  * per-model checkers, and transaction anomalies. A transaction model holds if no anomaly rules it out.
  */
-export function modelOutcomesOf(
-  results: Readonly<Record<string, CheckerResult>>,
-): Pick<RunSummary, "models" | "brokenBy"> {
+export function modelOutcomesOf(results: Readonly<Record<string, CheckerResult>>): {
+  readonly models: Record<string, Validity>;
+  readonly brokenBy: Record<string, string>;
+} {
   const rungs = ladderIn(results[LADDER_CHECKER]?.details)?.rungs ?? [];
-  const models: Record<string, RunSummary["models"][string]> = Object.fromEntries(
+  const models: Record<string, Validity> = Object.fromEntries(
     rungs.map(({ model, holds }) => [model, holds]),
   );
   const brokenBy: Record<string, string> = {};
@@ -70,10 +71,15 @@ export function modelOutcomesOf(
 
 /** A model and all that imply it. */
 function withStronger(broken: string): readonly ClaimedModel[] {
-  const isBroken = (model: string, implied: Iterable<string>): boolean =>
-    model === broken || [...implied].includes(broken);
-  return [
-    ...TRANSACTION_MODELS.filter((model) => isBroken(model, modelsImpliedBy(model))),
-    ...CONSISTENCY_MODELS.filter((model) => isBroken(model, weakerThan(model))),
-  ];
+  return [...TRANSACTION_MODELS, ...CONSISTENCY_MODELS].filter(
+    (model) => model === broken || [...impliedBy(model)].some((it) => it === broken),
+  );
+}
+
+/** The weaker models that hold wherever this one does. */
+export function impliedBy(model: string): Iterable<ClaimedModel> {
+  const ofTransactions = TRANSACTION_MODELS.find((each) => each === model);
+  return ofTransactions === undefined
+    ? weakerThan(model as ConsistencyModel)
+    : modelsImpliedBy(ofTransactions);
 }

@@ -1,21 +1,9 @@
+// Translates the names of earlier releases. Only the places where input arrives import it: flags, the API,
+// configurations and stored plans.
+
 import type { z } from "zod";
-import type { Json, JsonObject } from "../../core/values/json.ts";
-// Translates between the names of earlier releases and today's. It imports only core, so any layer can use it.
-
-import { UsageError } from "../../core/errors.ts";
-import type { FaultName } from "../../core/faults/faults.ts";
-
-/** A name from `faultline list faults`. `hand-over` is the earlier name of `leader-transfer`. */
-export type AcceptedFaultName = FaultName | "leader-transfer";
-
-/** Stored files and `--json` keep the name `hand-over`. */
-export function storedFaultName<Name>(name: Name | "leader-transfer"): Name | "hand-over" {
-  return name === "leader-transfer" ? "hand-over" : name;
-}
-
-export function displayFaultName(name: string): string {
-  return name === "hand-over" ? "leader-transfer" : name;
-}
+import { UsageError } from "../core/errors.ts";
+import type { Json, JsonObject } from "../core/values/json.ts";
 
 /** The built-in systems of the first release. Users may have given their own systems any other name. */
 export const RESERVED_SYSTEM_NAMES: readonly string[] = [

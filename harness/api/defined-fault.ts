@@ -1,11 +1,11 @@
-import { type OldFaultSteps, optionNamed } from "../api/compat/old-names.ts";
 import type { Verification } from "../cluster/cluster.ts";
 import type { ServerEndpoint } from "../cluster/server/server.ts";
+import { type OldFaultSteps, optionNamed } from "../compat/old-names.ts";
 import { UsageError } from "../core/errors.ts";
 import type { FaultRecord } from "../core/faults/faults.ts";
 import type { NodeId } from "../core/ids.ts";
 import { random } from "../core/random.ts";
-import { attempt, type TargetSpec } from "./attempt.ts";
+import { attempt, type TargetSpec } from "../nemesis/attempt.ts";
 import {
   type Effect,
   type EffectLabels,
@@ -13,11 +13,11 @@ import {
   nodesWith,
   recordOfStart,
   recordOfStop,
-} from "./effects.ts";
-import { type ExplicitNodes, NODES_FORMAT } from "./explicit-values.ts";
-import type { Fault, NemesisContext } from "./fault.ts";
-import { FaultNemesis, startAndStop } from "./fault-nemesis.ts";
-import { NODE_SHRINKING } from "./shrinking.ts";
+} from "../nemesis/effects.ts";
+import { type ExplicitNodes, NODES_FORMAT } from "../nemesis/explicit-values.ts";
+import type { Fault, NemesisContext } from "../nemesis/fault.ts";
+import { FaultNemesis, startAndStop } from "../nemesis/fault-nemesis.ts";
+import { NODE_SHRINKING } from "../nemesis/shrinking.ts";
 import {
   chooseNodes,
   firstNodeTargets,
@@ -25,7 +25,7 @@ import {
   NODE_TARGETS,
   type NodeTarget,
   withBothLeaderTargets,
-} from "./targets.ts";
+} from "../nemesis/targets.ts";
 
 /** A user can aim a custom fault at any of these, whatever its own `targets` are. */
 const ALL_TARGETS = withBothLeaderTargets(NODE_TARGETS);

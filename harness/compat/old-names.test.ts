@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { defineWorkload } from "../../../workloads/define-workload.ts";
-import { faultOf } from "../../nemesis/defined-fault.ts";
-import { parseFaults } from "../../nemesis/parse-faults.ts";
-import { parseConfig } from "../../system/config.ts";
-import { traitsOf } from "../../system/node-traits.ts";
-import * as faultline from "../index.ts";
-import * as parts from "../parts.ts";
-import { requestOf } from "../run-options.ts";
+import { defineWorkload } from "../../workloads/define-workload.ts";
+import { faultOf } from "../api/defined-fault.ts";
+import * as faultline from "../api/index.ts";
+import * as parts from "../api/parts.ts";
+import { requestOf } from "../api/run-options.ts";
+import { parseFaults } from "../nemesis/parse-faults.ts";
+import { parseConfig } from "../system/config.ts";
+import { traitsOf } from "../system/node-traits.ts";
 
 const { defineFault, defineSystem } = faultline;
 

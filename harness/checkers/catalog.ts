@@ -1,14 +1,29 @@
-import { defineWorkload } from "../../workloads/define-workload.ts";
-import type { Workload } from "../../workloads/workload.ts";
-import { choiceOf, modelNamed, unusedOptions } from "../checkers/file/given-options.ts";
-import { type AnyModel, completeModel } from "../checkers/linearizability/custom-model.ts";
-import { linearizable } from "../checkers/linearizability/linearizable.ts";
-import type { LinearizableModelName } from "../checkers/linearizability/models.ts";
-import { CHECKERS } from "../checkers/registry.ts";
+// The entry for looking up checkers and models, by name or by the options that a user gives.
+
+import { assert } from "../core/assert.ts";
 import { UsageError } from "../core/errors.ts";
 import { findNamed } from "../core/find-named.ts";
+import type { History } from "../core/history/history.ts";
 import type { Json } from "../core/values/json.ts";
 import type { Checker } from "../core/verdicts/checker.ts";
+import { isAmbiguous } from "./consistency/register-history/register-history.ts";
+import { registerHistoryOf } from "./consistency/register-history/register-history-of.ts";
+import { stalenessOfReads } from "./consistency/staleness/staleness.ts";
+import { choiceOf, modelNamed, unusedOptions } from "./file/given-options.ts";
+import { type AnyModel, completeModel } from "./linearizability/custom-model.ts";
+import { linearizable } from "./linearizability/linearizable.ts";
+import type { LinearizableModelName } from "./linearizability/models.ts";
+import { CHECKERS } from "./registry.ts";
+
+export { MODELS } from "./linearizability/models.ts";
+export {
+  type LinearizableArguments,
+  linearizabilityOf,
+  type Recorded,
+} from "./linearizability/recorded.ts";
+export { impliedBy } from "./run/model-outcomes.ts";
+export { claimedModelsNamed } from "./transactions/transaction-models.ts";
+export { CHECKERS };
 
 /** How a recorded history is checked. */
 export interface CheckerOptions {
@@ -37,18 +52,19 @@ export function withNamedModel<Options extends CheckerOptions>(
   return { ...others, checkers: checkers.map((it) => (it === "linearizable" ? checker : it)) };
 }
 
-/** A workload that generates no operations and only checks them. */
-export function checkOnlyWorkload(name: string, options: CheckerOptions): Workload {
+/** The checkers that the options select. Emits a warning for each option that none of them uses. */
+export function checkersFor(options: CheckerOptions): readonly Checker[] {
   const { checkers = ["linearizable"], initial, model } = withNamedModel(options);
   const given = { model: modelNamed(model), initial };
   const find = (checker: string) => findNamed("checker", checker, CHECKERS);
   const named = checkers.filter((it) => typeof it === "string").map(find);
   for (const warning of unusedOptions(named, given)) process.emitWarning(warning);
-  return defineWorkload({
-    name,
-    requests: {},
-    checkers: checkers.map((it) =>
-      typeof it === "string" ? find(it).create(choiceOf(given)) : it,
-    ),
-  });
+  return checkers.map((it) => (typeof it === "string" ? find(it).create(choiceOf(given)) : it));
+}
+
+/** How stale each read was, in a history of registers whose written values are unique. */
+export function stalenessIn(history: History): ReturnType<typeof stalenessOfReads> {
+  const registers = registerHistoryOf(history, null);
+  assert(!isAmbiguous(registers), () => "the written values are unique");
+  return stalenessOfReads(registers);
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { noteOp } from "../../core/history/notes.ts";
+import { noteOp } from "../core/history/notes.ts";
 import { MessageRecorder } from "./message-recorder.ts";
 
 const line = (type, more = {}) => JSON.stringify({ src: "", dest: "", body: { type, ...more } });

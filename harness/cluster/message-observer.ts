@@ -1,4 +1,4 @@
-import type { Loss } from "../../cluster/cluster.ts";
+import type { Loss } from "./cluster.ts";
 
 /** Observes messages as they are routed. It is called synchronously for every message, so it must be fast. */
 export interface MessageObserver {

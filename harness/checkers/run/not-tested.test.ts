@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { defineSystem } from "../api/define-system.ts";
-import { redis } from "../api/servers.ts";
-import { History } from "../core/history/history.ts";
-import { SERVICE_CAPABILITIES } from "../simulator/cluster/service-faults.ts";
-import { leadershipOf } from "./leadership.ts";
+import { defineSystem } from "../../api/define-system.ts";
+import { redis } from "../../api/servers.ts";
+import { History } from "../../core/history/history.ts";
+import { leadershipOf } from "../../run/leadership.ts";
+import { ALL_CAPABILITIES, planOf } from "../../run/plan/plan.ts";
+import { runFlagsOf } from "../../run/plan/run-request.ts";
+import { SERVICE_CAPABILITIES } from "../../simulator/cluster/service-faults.ts";
 import { notTestedIn } from "./not-tested.ts";
-import { ALL_CAPABILITIES, planOf } from "./plan/plan.ts";
-import { runFlagsOf } from "./plan/run-request.ts";
 
 const client = { open: () => ({ read: async () => null, write: async () => {} }) };
 const api = { command: ["node", "api.mjs"], client };

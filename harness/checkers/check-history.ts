@@ -1,35 +1,23 @@
-import { existsSync, realpathSync, statSync } from "node:fs";
-import type { Readable } from "node:stream";
-import { UsageError } from "../../core/errors.ts";
-import type { History } from "../../core/history/history.ts";
-import { withPollResults } from "../../history/formats/jepsen/poll-results.ts";
-import { historyFileIn } from "../../history/formats/jepsen/store-folder.ts";
-import { jsonl } from "../../history/formats/jsonl.ts";
-import type { Names } from "../../history/reading/format.ts";
-import { type ReadOptions, readHistory } from "../../history/reading/read-history.ts";
-import { isRunFolder, openRunFolder } from "../../run/folder/run-folder.ts";
-import { LINEARIZABLE } from "../linearizability/linearizable.ts";
-import { checkAllReadings, commandNames } from "./all-readings.ts";
-import { givenIn, type HistoryOptions, timeoutMsOf } from "./check-options.ts";
-import { checkStream } from "./check-stream.ts";
-import { REGISTERS } from "./data-type.ts";
-import { namesOf } from "./given-options.ts";
-import { type HistoryReport, namedCheckers, selectCheckers } from "./selected-checkers.ts";
-import { type CheckedHistory, surveyFile, surveyFor } from "./survey-file.ts";
+// The entry for checking a history from any tool: read it, choose the checker that fits its operations, and check it.
 
-/**
- * The history file at a path, which can also be the folder of a run or of a Jepsen test.
- * @throws UsageError if there is none.
- */
-export function historyFileAt(given: string): string {
-  if (!existsSync(given))
-    throw new UsageError(`There is no history at ${given}`, {
-      hint: "Give a run folder, such as results/latest, or a history file.",
-    });
-  const path = realpathSync(given);
-  if (isRunFolder(path)) return openRunFolder(path).file("history.jsonl");
-  return statSync(path).isDirectory() ? historyFileIn(path) : path;
-}
+import type { Readable } from "node:stream";
+import type { History } from "../core/history/history.ts";
+import { withPollResults } from "../history/formats/jepsen/poll-results.ts";
+import { jsonl } from "../history/formats/jsonl.ts";
+import type { Names } from "../history/reading/format.ts";
+import { type ReadOptions, readHistory } from "../history/reading/read-history.ts";
+import { checkAllReadings, commandNames } from "./file/all-readings.ts";
+import { givenIn, type HistoryOptions, timeoutMsOf } from "./file/check-options.ts";
+import { checkStream } from "./file/check-stream.ts";
+import { REGISTERS } from "./file/data-type.ts";
+import { namesOf } from "./file/given-options.ts";
+import { type HistoryReport, namedCheckers, selectCheckers } from "./file/selected-checkers.ts";
+import { type CheckedHistory, surveyFile, surveyFor } from "./file/survey-file.ts";
+import { LINEARIZABLE } from "./linearizability/linearizable.ts";
+
+export { type CheckSettings, type Claims, selectsCheckers } from "./file/check-options.ts";
+export { type Chosen, chosenText } from "./file/choose-checker.ts";
+export { type HistoryOptions, type HistoryReport, timeoutMsOf };
 
 /**
  * Checks a history file. `faultline check` and the API's `check` both end here.

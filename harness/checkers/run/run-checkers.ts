@@ -1,0 +1,85 @@
+import type { Plan } from "../../core/plans/plan.ts";
+import type { Checker } from "../../core/verdicts/checker.ts";
+import type { NotTested } from "../../core/verdicts/not-tested.ts";
+import { availability } from "../health/availability.ts";
+import { blocking } from "../health/blocking.ts";
+import { exceptions } from "../health/exceptions.ts";
+import { invariants } from "../health/invariants.ts";
+import { type CoverageOptions, nemesisCoverage } from "../health/nemesis-coverage.ts";
+import { nodeIncidents } from "../health/node-incidents.ts";
+import { partitionSides } from "../health/partition-sides.ts";
+import { recovery } from "../health/recovery.ts";
+import { servedShare } from "../health/served-share.ts";
+import { stats } from "../health/stats.ts";
+import { thresholds } from "../health/thresholds.ts";
+
+/** What the checkers need to know about a run, besides its history. */
+export interface CheckedRun {
+  readonly plan: Plan;
+  /** The workload's checkers. Its `remarks` only inform, and never make a run invalid. */
+  readonly checkers: readonly Checker[];
+  readonly remarks: readonly Checker[];
+  /** See `NodeTraits`. */
+  readonly traits: Readonly<
+    Record<"isOpaque" | "asserts" | "hasInvariants" | "notesBlocking", boolean>
+  >;
+  /** Clients that send each request to all nodes are on no side of a partition. */
+  readonly clientsAskAllNodes: boolean;
+  readonly failsWithoutFaults: boolean;
+  readonly coverage: CoverageOptions;
+  /** What the driver cannot show. */
+  readonly limits: readonly NotTested[];
+}
+
+/** Stands in for the checkers of a workload that has none, because health checks alone cannot make a history valid. */
+const NO_CHECKER: Checker = {
+  name: "workload",
+  check: async () => ({
+    valid: "unknown",
+    reason:
+      "The workload has no checker, so the history was not checked. Give it `checkers` or a `finalCheck`.",
+  }),
+};
+
+/** All checkers that apply to a run. */
+export function checkersOf(run: CheckedRun, hasFailedAssertion = false): readonly Checker[] {
+  const { checkers, failsWithoutFaults, plan, traits } = run;
+  const { isOneOfMany = false } = plan;
+  const checksInvariants = !plan.ignoresInvariants && plan.driver === "sim" && traits.hasInvariants;
+  // The workload may bring a recovery checker with other options.
+  const addsRecovery = plan.overload && checkers.every(({ name }) => name !== "recovery");
+  const own = [
+    ...(addsRecovery ? [recovery()] : []),
+    ...(plan.thresholds === undefined ? [] : [thresholds(plan.thresholds)]),
+    ...(plan.availability === undefined ? [] : [servedShare(plan.availability)]),
+    ...checkers,
+  ];
+  return [
+    ...(own.length === 0 ? [NO_CHECKER] : own),
+    ...run.remarks,
+    ...(hasFailedAssertion || checksInvariants ? [invariants()] : []),
+    stats({ mayBeFruitless: isOneOfMany }),
+    exceptions(),
+    availability({
+      failsWithoutFaults,
+      byType: !isOneOfMany,
+      hasOwnClient: plan.service !== undefined,
+      nodes: plan.nodes,
+      roles: plan.roles,
+    }),
+    nemesisCoverage(run.coverage),
+    ...(!isOneOfMany && traits.notesBlocking ? [blocking()] : []),
+    ...(isOneOfMany || run.clientsAskAllNodes
+      ? []
+      : [partitionSides({ nodes: plan.nodes, roundTripMs: roundTripMsOf(plan) })]),
+    nodeIncidents({
+      isProof: plan.driver === "sim",
+      asserts: traits.asserts,
+    }),
+  ];
+}
+
+/** The round-trip time between nodes, or null if the run adds no latency. */
+function roundTripMsOf({ latency }: Plan): number | null {
+  return latency.kind === "none" ? null : 2 * latency.meanMs;
+}

@@ -1,0 +1,114 @@
+import { UsageError } from "../core/errors.ts";
+import { installedVersion, versionProblem } from "../core/optional-packages.ts";
+import { unknownName } from "../core/unknown-name.ts";
+import type { RoleDefinition, SystemDefinition } from "./definition.ts";
+import { roleSchema } from "./role-schema.ts";
+import type { System } from "./system.ts";
+import { nodeFieldsOf } from "./system-of.ts";
+
+/** The definition behind `system.with(options)`. */
+export function withOptions(
+  own: SystemDefinition,
+  options: Partial<SystemDefinition>,
+): SystemDefinition {
+  const settings = mergedSettings(own, options.settings);
+  const roles = (own.roles ?? options.roles) && { ...own.roles, ...options.roles };
+  const { checkSettings } = own;
+  const ownNames = Object.keys(settingsByName(own.settings));
+  return {
+    ...merged(own, options),
+    ...(settings && { settings }),
+    ...(roles && { roles }),
+    ...(own.asRole && { asRole: options.asRole ?? { ...own.asRole, ...probesIn(options) } }),
+    // The system's own check does not know the added settings.
+    ...(checkSettings &&
+      !options.checkSettings && {
+        checkSettings: (given, version) =>
+          checkSettings(
+            Object.fromEntries(Object.entries(given).filter(([key]) => ownNames.includes(key))),
+            version,
+          ),
+      }),
+  };
+}
+
+function probesIn({ isLeader, ready, setup }: Partial<SystemDefinition>) {
+  return { ...(isLeader && { isLeader }), ...(ready && { ready }), ...(setup && { setup }) };
+}
+
+function merged<Own extends RoleDefinition>(own: Own, options: Partial<Own>): Own {
+  const { port, ports, ...others } = own;
+  const added = (["env", "files"] as const).flatMap((field): [string, unknown][] => {
+    const [first, extra] = [own[field], options[field]];
+    if (first === undefined || typeof extra !== "object") return [];
+    if (typeof first === "object") return [[field, { ...first, ...extra }]];
+    return [[field, (node: never) => ({ ...first(node), ...extra })]];
+  });
+  const keepsPorts = options.port === undefined && options.ports === undefined;
+  return { ...(keepsPorts ? own : (others as Own)), ...options, ...Object.fromEntries(added) };
+}
+
+type SettingsByName = Exclude<SystemDefinition["settings"], readonly unknown[] | undefined>;
+
+function mergedSettings(
+  own: SystemDefinition,
+  added: SystemDefinition["settings"],
+): SettingsByName | undefined {
+  if (added === undefined) return undefined;
+  const known = settingsByName(own.settings);
+  const changes = Object.entries(settingsByName(added)).map(([name, setting]) => {
+    const before = known[name];
+    if (typeof before !== "object" || typeof setting === "object") return [name, setting];
+    own.checkSettings?.({ [name]: String(setting) });
+    return [name, { ...before, default: setting }];
+  });
+  return { ...known, ...Object.fromEntries(changes) };
+}
+
+function settingsByName(settings: SystemDefinition["settings"] = {}): SettingsByName {
+  if (!Array.isArray(settings)) return settings as SettingsByName;
+  return Object.fromEntries(
+    settings.map(({ initial, name, summary }) => [name, { default: initial, summary }]),
+  );
+}
+
+/** The definition behind `system.role(options)`. @throws UsageError for an unknown option. */
+export function asRole(
+  system: System,
+  definition: SystemDefinition,
+  options: object,
+): RoleDefinition {
+  const { name, nodeCount } = system;
+  if (definition.roles ?? definition.existing)
+    throw new UsageError(`${name} cannot be a role, because it has roles or existing nodes`, {
+      hint: `To reuse its roles, write roles: { ...system.definition.roles }.`,
+    });
+  const settingNames = system.settings.map((it) => it.name);
+  const known = [...settingNames, ...Object.keys(roleSchema.shape)];
+  const entries = Object.entries(options);
+  for (const [key] of entries)
+    if (!known.includes(key)) throw unknownName(`setting or role option of ${name}`, key, known);
+  const given = Object.fromEntries(
+    entries.filter(([key]) => settingNames.includes(key)).map(([key, it]) => [key, String(it)]),
+  );
+  system.checkSettings(given);
+  const defaults = Object.fromEntries(system.settings.map((it) => [it.name, it.initial]));
+  const { client, count: _, ...all } = nodeFieldsOf(definition);
+  const needsClient = !definition.asRole || (client && Reflect.get(options, "client") === client);
+  const fields = needsClient ? all : withoutClientPackages(all, definition.asRole);
+  const own: RoleDefinition = {
+    ...fields,
+    ...(!(fields.port ?? fields.ports) && { port: 8_080 }),
+    origin: { system: name, settings: { ...defaults, ...given }, count: nodeCount ?? 1 },
+  };
+  return merged(own, Object.fromEntries(entries.filter(([key]) => !settingNames.includes(key))));
+}
+
+/** Packages that are there stay listed: in the simulator, a hook can import only the packages that were loaded before. */
+function withoutClientPackages(
+  { clientPackages = [], setup: _, ...fields }: RoleDefinition,
+  probes: SystemDefinition["asRole"],
+): RoleDefinition {
+  const usable = clientPackages.filter((name) => installedVersion(name) && !versionProblem(name));
+  return { ...fields, ...probes, ...(usable.length > 0 && { clientPackages: usable }) };
+}
