@@ -22,7 +22,7 @@ test("a run starts with the version, the claim and its source", () => {
 
 test("the servers that have never run are experimental", () => {
   const names = SERVERS.filter((system) => system.experimental).map(({ name }) => name);
-  expect(names.sort()).toEqual(["cassandra", "cockroachdb", "kafka"]);
+  expect(names.sort()).toEqual(["cassandra", "cockroachdb"]);
 });
 
 test("MariaDB claims snapshot isolation only if innodb_snapshot_isolation is on", () => {

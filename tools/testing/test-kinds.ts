@@ -93,6 +93,10 @@ export const TEST_KINDS: Readonly<Record<string, TestKind>> = {
         : "no Valkey: install it with `npx faultline doctor valkey-cluster --fix`",
     mayBeMissing: MAY_LACK_CONDA,
   },
+  maven: {
+    needs: "Java, and Maven to download a server",
+    programs: { java: "default-jre-headless", mvn: "maven" },
+  },
   browser: {
     needs: "Chromium",
     programs: { "chromium-headless-shell|chromium": "chromium-headless-shell" },

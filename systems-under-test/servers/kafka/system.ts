@@ -1,81 +1,132 @@
-import type { ServerNode } from "../../../harness/cluster/server/server.ts";
-import { FAULT_NAMES } from "../../../harness/core/faults/faults.ts";
+import type { ServerCluster, ServerEndpoint } from "../../../harness/cluster/server/server.ts";
+import { FAULT_NAMES, type FaultName } from "../../../harness/core/faults/faults.ts";
+import type { ClaimedModel } from "../../../harness/core/verdicts/consistency.ts";
 import { type DefinedSystem, defineSystem } from "../../../harness/system/define-system.ts";
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";
+import { pollUntil } from "../poll-until.ts";
 import { KafkaClient } from "./client.ts";
-import { SETTINGS } from "./settings.ts";
+import { metadataOf } from "./metadata.ts";
+import { checkSettings, SETTINGS } from "./settings.ts";
+import { brokerIdOf, environmentOf, START_SCRIPT } from "./start.ts";
 
-/** Uses the vendor's image and its default command. */
+/** Kafka leaves syncing to the operating system, and a replica that has lost data can still become the leader. */
+const DATA_LOSS: readonly FaultName[] = ["power-loss", "crash-point", "corruption", "stale-chunk"];
+const RETRYING_WORKLOADS = ["consumer-group", "log-transactions"];
+
+/** Each node is both a broker and a KRaft controller. */
 export const kafka: DefinedSystem = defineSystem({
   name: "kafka",
   summary: "Kafka: a replicated log, without ZooKeeper",
-  experimental: "the definition has never run against a real Kafka server",
   count: 3,
-  image: "apache/kafka:3.9.0",
+  mavenArtifacts: [
+    "org.apache.kafka:kafka_2.13:4.4.0",
+    "org.slf4j:slf4j-api:2.0.20",
+    "org.slf4j:slf4j-simple:2.0.20",
+  ],
   clientPackages: ["@platformatic/kafka"],
-  ports: { broker: 9092, controller: 9093 },
-  dataFolder: "/var/lib/kafka/data",
-  diskMegabytes: 1_024,
+  command: ({ dataFolder }) => ["sh", `${dataFolder}/start`],
+  files: { start: START_SCRIPT },
   env: environmentOf,
-  ready: async (endpoint) => {
-    const client = new KafkaClient(endpoint);
+  ports: { broker: 9092, controller: 9093, peer: 9094 },
+  dataFolder: "/var/lib/kafka/data",
+  diskMegabytes: 256,
+  // Loading the library takes a second, which would otherwise delay the first operations.
+  ready: (endpoint) => import("@platformatic/kafka").then(() => isReady(endpoint)),
+  readyTimeout: 90,
+  isLeader,
+  setup,
+  asRole: { ready: isReady },
+  client: KafkaClient,
+  callTimeout: 3,
+  // If the failed broker was also the active controller, its session starts over at the next controller.
+  failoverTime: 8,
+  rejoinTime: 3,
+  runDefaults: { faultInterval: 10, rate: 50, timeLimit: 55 },
+  settings: SETTINGS.list,
+  checkSettings,
+  workloads: ["messages", "kafka", ...RETRYING_WORKLOADS, "set"],
+  claims,
+  configurations: [
+    {
+      name: "all replicas acknowledge",
+      workload: "messages",
+      rationale: "no lost writes: only a replica with all acknowledged messages becomes the leader",
+    },
+    {
+      name: "the leader acknowledges",
+      settings: { acks: "1" },
+      workload: "messages",
+      shows: "lost-write",
+      rationale: "an isolated leader acknowledges messages, and discards them when it rejoins",
+    },
+    {
+      name: "retries without idempotence",
+      settings: { idempotence: "false" },
+      workload: "consumer-group",
+      breaks: ["sequential"],
+      rationale: "a retry after a timeout appends the message again",
+    },
+    {
+      name: "transactions",
+      workload: "log-transactions",
+      rationale: "read committed: consumers see each committed message once, and no aborted one",
+    },
+  ],
+});
+
+/** A broker is ready when it is registered and in sync. It cannot catch up with a partition that has no leader. */
+async function isReady(endpoint: ServerEndpoint): Promise<boolean> {
+  const id = brokerIdOf(endpoint);
+  const { brokers, partitions } = await metadataOf(endpoint);
+  const own = partitions.filter(({ leader, replicas }) => leader >= 0 && replicas.includes(id));
+  return brokers.includes(id) && own.every(({ inSync }) => inSync.includes(id));
+}
+
+/** Every partition has a leader. Faults target that of the first partition of the first topic by name. */
+async function isLeader(endpoint: ServerEndpoint): Promise<boolean> {
+  const { partitions } = await metadataOf(endpoint);
+  const [first] = partitions
+    .filter(({ index, isInternal }) => index === 0 && !isInternal)
+    .sort((a, b) => (a.topic < b.topic ? -1 : 1));
+  return first?.leader === brokerIdOf(endpoint);
+}
+
+/** Brokers create the coordinators' topics on first use, which is slow, and fails while a node is down. */
+async function setup({ nodes, signal }: ServerCluster): Promise<void> {
+  const warmUp = async (node: ServerEndpoint) => {
+    const client = new KafkaClient(node);
+    const key = `warm-up-${node.name}`;
+    const steps = [
+      () => client.enqueue(key, 0),
+      () => client.dequeue(key),
+      async () => {
+        await client.produce({ key, msg: 0, producer: key, transaction: key });
+        await client.end_transaction({ transaction: key, commit: true });
+      },
+    ];
     try {
-      await client.dequeue("ready");
-      return true;
+      for (const step of steps) await pollUntil(`${node.name} to serve clients`, signal, step);
     } finally {
       client.close();
     }
-  },
-  readyTimeout: 90,
-  client: KafkaClient,
-  runDefaults: { faultInterval: 10, timeLimit: 55 },
-  settings: SETTINGS.list,
-  checkSettings: SETTINGS.read,
-  workloads: ["messages"],
-  claims,
-});
-
-/** The image turns each variable into a property: `KAFKA_NODE_ID` becomes `node.id`. */
-function environmentOf({
-  dataFolder,
-  host,
-  name,
-  nodes,
-  ports,
-}: ServerNode): ServerNode["settings"] {
-  const voters = nodes.map((node, at) => `${at + 1}@${node.host}:${node.ports.controller}`);
-  return {
-    CLUSTER_ID: Buffer.from("faultline-kafka!").toString("base64url"),
-    KAFKA_NODE_ID: String(1 + nodes.findIndex((node) => node.name === name)),
-    KAFKA_PROCESS_ROLES: "broker,controller",
-    KAFKA_CONTROLLER_QUORUM_VOTERS: voters.join(),
-    KAFKA_CONTROLLER_LISTENER_NAMES: "CONTROLLER",
-    KAFKA_INTER_BROKER_LISTENER_NAME: "PLAINTEXT",
-    KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT",
-    KAFKA_LISTENERS: `PLAINTEXT://:${ports.broker},CONTROLLER://:${ports.controller}`,
-    KAFKA_ADVERTISED_LISTENERS: `PLAINTEXT://${host}:${ports.broker}`,
-    KAFKA_LOG_DIRS: `${dataFolder}/logs`,
-    KAFKA_DEFAULT_REPLICATION_FACTOR: "3",
-    KAFKA_MIN_INSYNC_REPLICAS: "2",
-    KAFKA_OFFSETS_TOPIC_NUM_PARTITIONS: "1",
-    // Detect a failed broker after 3 seconds, instead of the default 9 or 30.
-    KAFKA_BROKER_SESSION_TIMEOUT_MS: "3000",
-    KAFKA_BROKER_HEARTBEAT_INTERVAL_MS: "500",
-    KAFKA_REPLICA_LAG_TIME_MAX_MS: "3000",
-    KAFKA_HEAP_OPTS: "-Xmx384m",
   };
+  await Promise.all(nodes.map(warmUp));
 }
 
-/** Kafka leaves syncing to the operating system, so power loss can lose messages that all replicas had. */
-function claims(given: Settings): ClaimDefinition {
-  const isSafe = SETTINGS.read(given).acks === "all";
+function claims(given: Settings, workload = "messages"): ClaimDefinition {
+  const { acks, idempotence, minInsyncReplicas, uncleanElection } = SETTINGS.read(given);
+  const isDurable = acks === "all" && minInsyncReplicas > 1 && !uncleanElection;
+  const models: ClaimedModel[] = ["no-lost-writes"];
+  if (workload === "set") models.push("convergence");
+  if (idempotence && RETRYING_WORKLOADS.includes(workload)) models.push("sequential");
+  if (workload === "log-transactions") models.push("read-committed");
   return {
-    models: isSafe ? ["no-lost-writes"] : null,
+    models: isDurable ? models : null,
     sources: ["https://docs.confluent.io/kafka/design/replication.html"],
-    tolerates: FAULT_NAMES.filter((name) => name !== "power-loss"),
-    assumptions: isSafe
-      ? "A message that two replicas have is delivered at least once."
-      : "No other replica becomes the leader.",
+    tolerates: FAULT_NAMES.filter((name) => !DATA_LOSS.includes(name)),
+    assumptions: isDurable
+      ? "No replica loses data that it has written: brokers do not sync before they acknowledge."
+      : "A replica that lacks acknowledged messages can become the leader, and those messages are then lost.",
   };
 }

@@ -1,9 +1,17 @@
 import { execa } from "execa";
 import type { VerdictDocument } from "../../../harness/core/verdicts/verdict-document.ts";
 import { compiledEntry } from "../../../harness/node/compiled-entry.ts";
+import { defaultVersionOf, installVersion } from "../../../harness/software/software.ts";
+import type { DefinedSystem } from "../../../harness/system/define-system.ts";
 import type { Configuration, System } from "../../../harness/system/system.ts";
 
 const MAIN = compiledEntry("harness/cli/main.js");
+
+/** Installs a server's default version if it is missing. Unlike `doctor --fix`, this builds no image. */
+export function installDefaultVersion({ name, nodes }: DefinedSystem): Promise<void> {
+  const progress = { onProgress: () => {}, signal: new AbortController().signal };
+  return installVersion(name, nodes, defaultVersionOf(nodes) ?? "", progress);
+}
 
 /** Returns the command-line arguments that run a system in one of its configurations. */
 export function argumentsOf(
