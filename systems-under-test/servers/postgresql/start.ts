@@ -13,7 +13,13 @@ ${FIND_PROGRAMS}
 rm -f database/postmaster.pid
 `;
 
-/** Passes its arguments to `postgres`. */
+/**
+ * On SIGTERM, the server would wait for its clients to leave, until it is killed. This runs a command and sends it SIGINT
+ * instead, which starts a fast shutdown and is the stop signal of the official image.
+ */
+const WITH_FAST_SHUTDOWN = `sh -c '"$@" & trap "kill -INT $!; wait $!; exit" TERM; wait $!' sh`;
+
+/** Passes its arguments to `postgres`. A role's `postgresql.conf` adds settings, and its `pg_hba.conf` replaces the rules. */
 export const START_SCRIPT = `
 cd "$(dirname "$0")"
 ${AS_POSTGRES}
@@ -21,10 +27,12 @@ if [ ! -e whole ]; then
   rm -rf database
   $as "$bin/initdb" -D "$PWD/database" -U postgres -A trust --locale=C -E UTF8 || exit
   echo "host all all all trust" >>database/pg_hba.conf
-  # initdb has synced its files. The marker must not reach the disk before this change.
-  sync database/pg_hba.conf && touch whole && sync whole .
+  [ ! -e pg_hba.conf ] || cat pg_hba.conf >database/pg_hba.conf
+  [ ! -e postgresql.conf ] || cat postgresql.conf >>database/postgresql.conf
+  # initdb has synced its files. The marker must not reach the disk before these changes.
+  sync database/*.conf && touch whole && sync whole .
 fi
 since14="-c recovery_init_sync_method=syncfs -c client_connection_check_interval=200"
 [ "$(cut -d . -f 1 database/PG_VERSION)" -ge 14 ] || since14=
-exec $as "$bin/postgres" -D "$PWD/database" -c unix_socket_directories= -c max_wal_size=64MB $since14 "$@"
+exec $as ${WITH_FAST_SHUTDOWN} "$bin/postgres" -D "$PWD/database" -c unix_socket_directories= -c max_wal_size=64MB $since14 "$@"
 `;
