@@ -74,6 +74,16 @@ test("a Node.js program that the simulator refuses runs outside it", async () =>
   expect((await runOn("sim", system)).valid).toBe(true);
 });
 
+test.each(["dbfilename own.rdb", "appendonly yes\nappenddirname own"])(
+  "what a program outside the simulator wrote reaches a server with %j",
+  async (conf) => {
+    const system = systemWith({ command: node("spawns") }, "spawns,seed");
+    const cache = redis.role({ files: { "redis.conf": conf } });
+    const roles = { ...system.definition.roles, cache };
+    expect((await runOn("sim", system.with({ roles }))).valid).toBe(true);
+  },
+);
+
 test("a program that connects to an outside host is refused, not run outside the simulator", async () => {
   const outside = { command: node("migrate"), env: { REDIS_URL: "redis://production.invalid" } };
   await expect(runOn("sim", systemWith(outside))).rejects.toMatchObject({

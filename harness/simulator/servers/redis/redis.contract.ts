@@ -169,6 +169,65 @@ export function redisContract(engine: "redis" | "valkey"): void {
     expect(evidence.lostData).toEqual(loss ? expect.stringMatching(loss) : undefined);
   });
 
+  const conf = (text: string, others = {}) => ({ files: { "redis.conf": text, ...others } });
+  const ALWAYS = "appendonly yes\nappendfsync always\n";
+  test.each([
+    ["a manual rewrite", ALWAYS, "BGREWRITEAOF", true],
+    ["automatic rewrites", `${ALWAYS}auto-aof-rewrite-min-size 1`, "PING", true],
+    ["a snapshot", ALWAYS, "BGSAVE", true],
+    [
+      "a log that is turned on",
+      "",
+      "CONFIG SET appendonly yes appendfsync always; CONFIG REWRITE",
+      true,
+    ],
+    ["syncs that are turned off", ALWAYS, "CONFIG SET appendfsync no", false],
+    ["another file name", 'appendonly yes\nappendfsync no\nappendfilename "a"', "PING", false],
+    ["another folder", "appendonly yes\nappendfsync no\nappenddirname a", "BGREWRITEAOF", false],
+  ])(
+    "a power loss keeps exactly the synced writes with %s",
+    async (_, text, commands, keepsAll) => {
+      const drive = async ({ cluster, connect, wait }: RedisScenario) => {
+        const client = connect();
+        for (const [name = "", ...args] of commands.split("; ").map((it) => it.split(" ")))
+          await client.call(name, ...args);
+        for (let count = 0; count < 20; count++) await wait(60).then(() => client.incr("count"));
+        await cluster.processes.losePower(NODE);
+        await cluster.processes.restart(NODE);
+        return connect().get("count");
+      };
+      expect((await simulateRedis({ engine }, drive, 1, conf(text))) === "20").toBe(keepsAll);
+    },
+  );
+
+  const USERS = "user default off\nuser app on >secret ~* +@all";
+  test.each([
+    ["requirepass", "default", conf('requirepass secret\nrename-command SHUTDOWN ""')],
+    ["an included file", "default", conf("include a.conf", { "a.conf": "requirepass secret" })],
+    ["the command", "default", { command: ["redis-server", "--requirepass", "secret"] }],
+    ["ACL users", "app", conf(USERS)],
+    ["an ACL file", "app", conf("aclfile /data/a.acl", { "a.acl": USERS })],
+  ])(
+    "with a password from %s, terminate saves and a kill is explained",
+    async (_, username, role) => {
+      const drive = async ({ cluster: { processes }, connect }: RedisScenario) => {
+        const increment = () => connect({ username, password: "secret" }).incr("count");
+        const anonymous = await connect()
+          .ping()
+          .catch(() => "refused");
+        await increment();
+        await processes.terminate(NODE);
+        await processes.restart(NODE);
+        return { anonymous, count: await increment(), kill: (await processes.kill(NODE)).evidence };
+      };
+      expect(await simulateRedis({ engine }, drive, 1, role)).toMatchObject({
+        anonymous: "refused",
+        count: 2,
+        kill: { lostData: expect.stringContaining("appendonly no") },
+      });
+    },
+  );
+
   test("a snapshot and a rewritten append-only file survive a power loss", async () => {
     const survive = (command: "bgsave" | "bgrewriteaof", settings: object) =>
       simulate(async ({ cluster, connect, wait }) => {

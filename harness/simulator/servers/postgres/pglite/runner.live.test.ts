@@ -57,6 +57,24 @@ test("an eviction makes the run inconclusive, whatever follows", { timeout: 120_
   expect(verdict.notTested.map(({ kind }) => kind)).toContain("simulator-limit");
 });
 
+test("unlogged rows survive a shutdown, but not a kill", { timeout: 120_000 }, async () => {
+  const program = `await a.query("create unlogged table t as select 1");
+    for (let client = a, stops = 0; stops < 2; stops++) {
+      const { code } = await new Promise((resolve) => client.once("error", resolve));
+      client = await open();
+      print(code, await one(client, "select count(*)::int from t"));
+    }`;
+  const drive = async ({ processes }, wait) => {
+    for (const fault of ["terminate", "kill"]) {
+      await wait(1_000);
+      await processes[fault]("db1");
+      await processes.restart("db1");
+    }
+  };
+  const { printed } = await runWithPostgres(program, { drive, engine: "pglite" });
+  expect(printed).toEqual(["57P01", 1, null, 0]);
+});
+
 test("a refusal points to the real server", { timeout: 120_000 }, async () => {
   await expect(
     runWithPostgres(`await a.query("select pg_sleep(1)");`, { engine: "pglite" }),

@@ -143,6 +143,74 @@ test("a kill keeps commits and rolls back open transactions", async () => {
   expect(await printedBy(program, { drive })).toEqual([[0, 0, 1]]);
 });
 
+test.each([
+  ["terminate", ["57P01", 1, 2]],
+  ["kill", [null, 0, 1]],
+])("%s leaves this error, unlogged rows and asynchronous commits: %j", async (fault, expected) => {
+  const program = `await a.query("create unlogged table u as select 1; create table t (id int)");
+    await sleep(1950 - Date.now() % 60_000);
+    // The first commit wakes the WAL writer, which then pauses.
+    for (const id of [1, 2]) await a.query("set synchronous_commit = off; insert into t select " + id);
+    print((await new Promise((resolve) => a.once("error", resolve))).code);
+    for (const table of ["u", "t"]) print(await one(await open(), "select count(*)::int from " + table));`;
+  const drive = async ({ processes }, wait) => {
+    await wait(2_000 - (Date.now() % 60_000));
+    await processes[fault]("db1");
+    await processes.restart("db1");
+  };
+  expect((await runWithPostgres(program, { drive })).printed).toEqual(expected);
+});
+
+const KEEP_ALIVE = [
+  "tcp_keepalives_idle=10",
+  "tcp_keepalives_interval=5",
+  "tcp_keepalives_count=2",
+];
+const FLAGS = KEEP_ALIVE.flatMap((it) => ["-c", it]);
+const statements = (verb) => KEEP_ALIVE.map((it) => `${verb} ${it};`).join("");
+
+test.each([
+  ["Linux's defaults", 7_875, {}],
+  [
+    "postgresql.conf",
+    20,
+    { role: { files: () => ({ "postgresql.conf": KEEP_ALIVE.join("\n") }) } },
+  ],
+  ["the command", 20, { role: { command: () => ["postgres", ...FLAGS] } }],
+  ["the connection's options", 20, { options: FLAGS.join(" ") }],
+  ["ALTER ROLE", 20, { before: statements("alter role postgres set") }],
+  ["SET", 20, { sql: statements("set") }],
+  ["a user timeout for probes", 40, { sql: `${statements("set")} set tcp_user_timeout = '40s'` }],
+  ["a user timeout for a reply", 32, { sql: "set tcp_user_timeout = '30s'; select pg_sleep(2)" }],
+])("with %s, an unreachable client keeps its lock for %d s", async (_, seconds, given) => {
+  const { before = "", options = "", role, sql = "" } = given;
+  // The waiter's own connection must outlast the partition, to report when it got the lock.
+  const program = `await a.query("set tcp_keepalives_idle = 30000; set tcp_user_timeout = '1d'; ${before}");
+    const holder = await open({ options: "${options}" });
+    await holder.query("select pg_advisory_lock(1)");
+    one(holder, "${sql}");
+    print(await one(a, "select extract(epoch from clock_timestamp() - now())::float from pg_advisory_lock(1)"));`;
+  const drive = async ({ network }, wait) => {
+    await wait(1_000);
+    await network.partition(
+      new Map([
+        ["db1", new Set(["app1"])],
+        ["app1", new Set(["db1"])],
+      ]),
+    );
+    await wait(9_000_000);
+    await network.heal();
+  };
+  const [waited] = await printedBy(program, { drive, role });
+  // The kernel's timers are late by a few percent.
+  expect(waited / seconds).toBeCloseTo(1, 1);
+});
+
+test("the server sees the simulated addresses", async () => {
+  const sql = "select concat_ws(' ', inet_client_addr(), inet_server_addr(), inet_server_port())";
+  expect(await printedBy(`print(await one(a, "${sql}"));`)).toEqual(["10.0.0.2 10.0.0.1 5432"]);
+});
+
 test("a seed repeats its ids, times and random values, and leaves nothing behind", async () => {
   const program = `${TABLE}
     await a.query('create role someone; create extension "uuid-ossp"');

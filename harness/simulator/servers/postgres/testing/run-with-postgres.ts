@@ -28,6 +28,8 @@ export interface PostgresScenario {
   /** Default: the real server. */
   readonly engine?: string;
   readonly initialData?: string;
+  /** The command and the files of the database's role. */
+  readonly role?: Pick<Role, "command" | "files">;
   /** Runs while the program does. */
   readonly drive?: (cluster: Cluster, wait: (ms: number) => Promise<void>) => Promise<unknown>;
 }
@@ -54,7 +56,7 @@ export async function runWithPostgres(
 ): Promise<PostgresOutcome> {
   const { drive, initialData, seed = 1 } = scenario;
   const folder = writeProject({ "main.mjs": `${PRELUDE}{\n${program}\n}\nconsole.log("[]");` });
-  const db: Role = { ports: { client: 5432 }, ready: () => true };
+  const db: Role = { ports: { client: 5432 }, ready: () => true, ...scenario.role };
   const app: Role = { command: () => ["node", "main.mjs"], ports: {}, ready: () => true };
   const { engine, options } = engineNamed(scenario.engine);
   const world = new World();

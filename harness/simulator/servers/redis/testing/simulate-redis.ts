@@ -1,4 +1,4 @@
-import { Redis } from "ioredis";
+import { Redis, type RedisOptions } from "ioredis";
 import { redis } from "../../../../../systems-under-test/servers/redis/system.ts";
 import { type Cluster, PERFECT_LINKS } from "../../../../cluster/cluster.ts";
 import { sleep } from "../../../../core/time/waiting.ts";
@@ -11,7 +11,7 @@ export const NODE = "n1";
 export interface RedisScenario {
   readonly cluster: Cluster;
   /** Opens a connection that never reconnects. */
-  connect(): Redis;
+  connect(login?: Pick<RedisOptions, "password" | "username">): Redis;
   wait(ms: number): Promise<void>;
   nowMs(): number;
   eventCount(): number;
@@ -22,9 +22,10 @@ export async function simulateRedis<T>(
   settings: Readonly<Record<string, string>>,
   drive: (scenario: RedisScenario) => Promise<T>,
   seed = 1,
+  definition: Parameters<typeof redis.with>[0] = {},
 ): Promise<T> {
   const world = new World();
-  const server = redis.nodes;
+  const server = redis.with(definition).nodes;
   const cluster = new ServiceCluster({
     world,
     server,
@@ -40,7 +41,8 @@ export async function simulateRedis<T>(
     await cluster.start();
     return drive({
       cluster,
-      connect: () => new Redis(6379, NODE, { retryStrategy: () => null }).on("error", () => {}),
+      connect: (login) =>
+        new Redis(6379, NODE, { ...login, retryStrategy: () => null }).on("error", () => {}),
       wait: (ms) => sleep(world.clock, ms),
       nowMs: () => world.nowUs / 1_000,
       eventCount: () => world.eventCount,
