@@ -57,6 +57,8 @@ export function installSpecOf(name: string): string {
 }
 
 function rangeToInstall(name: string): string | null {
+  // Version 7 cannot connect to MongoDB 4.2.
+  if (name === "mongodb") return "6";
   const [oldest, before] = VERSIONS[name] ?? [];
   // Version 2 of the Kafka client needs Node.js 22.
   return before !== undefined || name === "@platformatic/kafka" ? `~${oldest}` : null;

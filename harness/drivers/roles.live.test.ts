@@ -78,6 +78,16 @@ test("roles start in order, hooks run, and only the role with a client gets requ
   );
 });
 
+test("a run reports the version that its nodes state, and stops if another was requested", async () => {
+  const own = { name: "stating", count: 1, client: Client, runningVersion: () => "server v2.5.1" };
+  const system = defineSystem(events("version").role(own, { OPEN: "yes" }));
+  const runOf = (version) =>
+    run({ system, workload, out, nemesis: "none", timeLimit: 1, settings: { version } });
+  const { folder } = await runOf("2.5");
+  expect(JSON.parse(readFileSync(join(folder, "plan.json"), "utf8")).serverVersion).toBe("2.5.1");
+  await expect(runOf("2.4")).rejects.toThrow("states version 2.5.1");
+});
+
 test("recover runs if nothing is served after healing, and can restart a node with other variables", async () => {
   const system = defineSystem({
     ...events("recover").role({ name: "stuck", count: 1, client: Client }),

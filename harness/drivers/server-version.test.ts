@@ -92,4 +92,16 @@ test("each role has its own version, which the run's setting cannot change", () 
   });
   expect(planned("sim", { db: { name: "pglite", version: "0.6.4" } })).toEqual({});
   expect(() => assertVersionApplies(shop, { version: "12.3" }, "local")).toThrow("role db");
+  const old = defineSystem({ name: "old", roles: { db: db.role({ version: "12.3" }) } });
+  expect(() => assertLocalVersion("old", old.nodes.roles.db, {})).toThrow(
+    "db 12.3 is not installed",
+  );
+});
+
+test("the run's version is for the roles that have several", () => {
+  const proxy = { command: ["proxy"], packages: ["proxy"], versionCommand: ["echo", "2.6"] };
+  const db = { command: ["db"], goModule: "example.com/db" };
+  const { roles } = defineSystem({ name: "shop", roles: { proxy, db } }).nodes;
+  assertLocalVersion("shop", roles.proxy, { version: "1.5" });
+  expect(() => assertLocalVersion("shop", roles.db, { version: "1.5" })).toThrow("not installed");
 });

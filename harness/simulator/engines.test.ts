@@ -77,4 +77,6 @@ test("a requested version selects an installation, and nothing else runs in its 
   const planned = (version) => plannedEngines(systemWith(postgresql.role({ version })), {});
   expect(planned("15").engines.db.version).toBe("15.4");
   expect(() => planned("16.99")).toThrow("postgresql 16.99 is not installed");
+  const pinned = systemWith(postgresql.role({ condaPackage: "postgresql=16.99" }));
+  expect(() => plannedEngines(pinned, {})).toThrow("postgresql 16.99 is not installed");
 });

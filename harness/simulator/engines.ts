@@ -11,7 +11,7 @@ import { UsageError } from "../core/errors.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import { matchesVersion } from "../core/values/version-order.ts";
 import type { NotTested } from "../core/verdicts/not-tested.ts";
-import { isPackaged, versionNotInstalled } from "../software/software.ts";
+import { defaultVersionOf, isPackaged, versionNotInstalled } from "../software/software.ts";
 import type { Settings, System } from "../system/system.ts";
 import type { RoleEngine } from "./cluster/service-processes.ts";
 import { SERVER_ENGINES } from "./servers/registry.ts";
@@ -65,10 +65,13 @@ export function enginesOf(
     const allowed = all.filter((engine) => wanted === undefined || engine.name === wanted);
     const folder = installationOf(role, given)?.folder ?? null;
     // A plan of an earlier release can have run another version than it requested.
-    const requested = recorded ? undefined : requestedVersionOf(role, given);
+    const requested = recorded
+      ? undefined
+      : (requestedVersionOf(role, given) ?? defaultVersionOf(role));
+    const folders = recorded && folder ? [folder, null] : [folder];
     for (const engine of allowed) {
-      const found = engine
-        .installations(folder)
+      const found = folders
+        .flatMap((it) => engine.installations(it))
         .filter(({ version }) => !requested || matchesVersion(version, requested));
       const installation = found.find(({ version }) => version === planned?.version) ?? found[0];
       if (installation) return [[role, { engine, options: { installation, settings } }]];

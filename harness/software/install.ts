@@ -48,7 +48,7 @@ export function versionNotInstalled(
 ): UsageError {
   const install = `Run \`${installCommand(name, version)}\``;
   if (version === undefined)
-    return new UsageError(`${name} is not installed, and no version is selected`, {
+    return new UsageError(`No version of ${name} is selected, and it has no default`, {
       hint: `${install}, and pass --set version=VERSION.${software.image ? " Or run its image with --on docker." : ""}`,
     });
   const otherwise = software.image

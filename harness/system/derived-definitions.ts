@@ -83,7 +83,7 @@ export function asRole(
     throw new UsageError(`${name} cannot be a role, because it has roles or existing nodes`, {
       hint: `To reuse its roles, write roles: { ...system.definition.roles }.`,
     });
-  const settingNames = system.settings.map((it) => it.name);
+  const settingNames = [...new Set([...system.settings.map((it) => it.name), "version"])];
   const known = [...settingNames, ...Object.keys(roleSchema.shape)];
   const entries = Object.entries(options);
   for (const [key] of entries)

@@ -6,7 +6,7 @@ import { evidentRequestsOf, requestsOf } from "../cluster/server/server-requests
 import { assert } from "../core/assert.ts";
 import { UsageError } from "../core/errors.ts";
 import { FAULT_NAMES } from "../core/faults/faults.ts";
-import { isPackaged } from "../software/software.ts";
+import { hasAnyVersion, isPackaged } from "../software/software.ts";
 import { inDependencyOrder, type ParsedDefinition } from "./definition-schema.ts";
 import { NODE_FIELDS, type ParsedRole, roleFrom } from "./role-schema.ts";
 import { anyText, defineSettings } from "./settings.ts";
@@ -88,11 +88,16 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
 function serverOf(definition: ParsedDefinition, defaults: Settings): Server {
   const { existing: given, recover, setup, sharesNetwork } = definition;
   const named = namedRolesOf(definition);
+  const offersVersions = (it: ParsedRole): boolean => it.image !== undefined || hasAnyVersion(it);
+  const hasVersionedRole = Object.values(named ?? {}).some(
+    (it) => !it.origin && offersVersions(it),
+  );
   const all =
     named &&
     inDependencyOrder(named).map((name): [string, Role] => {
       const role = named[name] as ParsedRole;
-      return [name, roleFrom(role, role.client !== undefined, defaults)];
+      const keepsVersion = hasVersionedRole && !role.origin && !offersVersions(role);
+      return [name, { ...roleFrom(role, role.client !== undefined, defaults), keepsVersion }];
     });
   const onceRoles = all?.filter(([name]) => named?.[name]?.once) ?? [];
   const roles = all?.filter(([name]) => !named?.[name]?.once);

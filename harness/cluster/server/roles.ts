@@ -20,7 +20,7 @@ import { addressOf } from "./server.ts";
 
 type Settings = ServerNode["settings"];
 type WithRoles = Pick<Server, "onceRoles" | "roles">;
-type WithSettings = Pick<Role, "defaultSettings" | "origin">;
+type WithSettings = Pick<Role, "defaultSettings" | "keepsVersion" | "origin">;
 
 /** The definition of a node's role. Without named roles, that is the server itself. */
 export function roleOf<S extends WithRoles>(server: S, node: NodeId): S | Role {
@@ -87,7 +87,7 @@ export const INSTALLED = "installed";
 /** The version that the settings ask of a role. Undefined for its default. */
 export function requestedVersionOf(role: WithSettings, given: Settings): string | undefined {
   const { version } = settingsOf(role, given);
-  return version && version !== INSTALLED ? version : undefined;
+  return version && version !== INSTALLED && !role.keepsVersion ? version : undefined;
 }
 
 /** The folder that a role runs from. Null if it has none, or if its version is not in the cache. */

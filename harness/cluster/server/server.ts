@@ -243,6 +243,8 @@ export interface Role extends Software {
   readonly readyTimeoutMs?: number | undefined;
   /** Whether the node is the leader, so that faults can target leaders. Default: the leader is unknown. */
   readonly isLeader?: ((endpoint: ServerEndpoint) => boolean | Promise<boolean>) | undefined;
+  /** The run's `version` setting is meant for another role. */
+  readonly keepsVersion?: boolean | undefined;
   /** Returns a text with the version that a ready node states. */
   readonly runningVersion?:
     | ((endpoint: ServerEndpoint) => Promise<string | undefined> | string | undefined)

@@ -91,7 +91,7 @@ function namesProjectFile(words: readonly string[], folder: string): boolean {
     const isClassPath = /^-(cp|classpath|-class-path)$/.test(words[at - 1] ?? "");
     return [word, ...word.split(/[\s:=,;"']+/)].some((part) => {
       const file = path.resolve(folder, part.replace(/[^/]*\*.*$/, ""));
-      const isInside = `${file}${path.sep}`.startsWith(folder + path.sep);
+      const isInside = file.startsWith(folder + path.sep) || (isClassPath && file === folder);
       return (isClassPath || /[./]/.test(part)) && isInside && existsSync(file);
     });
   });

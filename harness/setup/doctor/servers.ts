@@ -34,7 +34,7 @@ export function serversInVersions(
   const hint = "For example: faultline doctor etcd --fix --server-version 3.5.0";
   const all = systems.flatMap(serversOf).filter(({ role }) => role.image ?? isPackaged(role));
   // The `version` setting does not reach a role that has its own settings.
-  const servers = all.filter(({ role }) => !role.origin);
+  const servers = all.filter(({ role }) => !role.origin && !role.keepsVersion);
   return versions.flatMap((version) => {
     if (systems.length !== 1 || servers.length === 0)
       throw new UsageError(
@@ -44,7 +44,9 @@ export function serversInVersions(
     const pattern = servers.some(({ role }) => isPackaged(role)) ? /^v?\d[\w.+-]*$/ : /^\w[\w.-]*$/;
     if (!pattern.test(version))
       throw new UsageError(`--server-version ${version}: expected a version number`, { hint });
-    return servers.map((it) => ({ ...it, version }));
+    // Of several roles, the version means those that have it as their default, if there are any.
+    const meant = servers.filter((it) => it.version === version);
+    return meant.length > 0 ? meant : servers.map((it) => ({ ...it, version }));
   });
 }
 

@@ -1,3 +1,12 @@
+/** Prints each member's state and peer URL. `etcdctl` is not part of the server's Go module, but Node.js is always there. */
+const LIST_MEMBERS = `
+const request = { method: "POST", body: "{}", signal: AbortSignal.timeout(2000) };
+const lines = async (url) => (await (await fetch(url + "/v3/cluster/member/list", request)).json()).members
+  .map((it) => (it.name ? "started " : "unstarted ") + it.peerURLs[0] + ",");
+Promise.any(process.env.CLIENT_URLS.split(",").map(lines))
+  .then((all) => fs.writeSync(1, all.join(os.EOL))).finally(() => process.exit());
+`;
+
 /**
  * Starts etcd. A removed member exits and cannot reuse its data, so the script waits until the member is added again
  * and then joins with an empty data folder. The script can be killed at any time, so it records each step on disk
@@ -7,9 +16,9 @@ export const START_SCRIPT = `
 cd "$(dirname "$0")"
 while :; do
   if [ -e removed ]; then
-    until members=$(ETCDCTL_API=3 etcdctl --endpoints "$CLIENT_URLS" member list) &&
+    until members=$(node -e '${LIST_MEMBERS}') &&
       echo "$members" | grep -q "unstarted.*$ETCD_INITIAL_ADVERTISE_PEER_URLS,"; do
-      sleep 0.1
+      sleep 0.3
     done
     cluster=
     for node in $(echo "$ETCD_INITIAL_CLUSTER" | tr , ' '); do

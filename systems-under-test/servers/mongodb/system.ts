@@ -1,4 +1,7 @@
 import type { ServerCluster } from "../../../harness/cluster/server/server.ts";
+import { UsageError } from "../../../harness/core/errors.ts";
+import { installedVersion } from "../../../harness/core/optional-packages.ts";
+import { isAtLeast } from "../../../harness/core/values/version-order.ts";
 import { type DefinedSystem, defineSystem } from "../../../harness/system/define-system.ts";
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";
@@ -7,7 +10,7 @@ import { MongodbClient } from "./client.ts";
 import { roleOf, withClient } from "./connection.ts";
 import { SETTINGS } from "./settings.ts";
 
-/** Uses the conda-forge build for local processes, and the vendor's image for containers. */
+/** Uses conda-forge's builds. In containers, the vendor's image comes first if Docker has it. */
 export const mongodb: DefinedSystem = defineSystem({
   name: "mongodb",
   summary: "MongoDB: a replicated document store (conda-forge; public image not run yet)",
@@ -38,10 +41,22 @@ export const mongodb: DefinedSystem = defineSystem({
   runningVersion: (node) =>
     withClient(node, async (client) => (await client.db().admin().buildInfo()).version),
   settings: SETTINGS.list,
-  checkSettings: SETTINGS.read,
+  checkSettings,
   workloads: ["register", "set", "queue", "sessions"],
   claims,
 });
+
+function checkSettings(given: Settings, version?: string): void {
+  SETTINGS.read(given);
+  const client = installedVersion("mongodb");
+  if (version && !isAtLeast(version, "4.4") && client && isAtLeast(client, "7"))
+    throw new UsageError(
+      `MongoDB ${version} needs version 6 of the package mongodb, but ${client} is installed`,
+      {
+        hint: "Install it in the same project as Faultline: npm install --save-dev mongodb@6",
+      },
+    );
+}
 
 /** Initiates the replica set, and waits until each node knows the primary. */
 async function setup({ nodes, signal }: ServerCluster): Promise<void> {
