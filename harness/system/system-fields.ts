@@ -16,6 +16,12 @@ export const faultsSchema = z.array(
   z.enum([...FAULT_NAMES, "leader-transfer"]).transform((it) => storedFaultName<FaultName>(it)),
 );
 
+/** Such as `kill` or `kill:target=all`. The run validates the options. */
+const faultWithOptionsSchema = z.union(
+  [faultsSchema.element, z.templateLiteral([z.enum(FAULT_NAMES), ":", z.string()])],
+  "expected a name from `faultline list faults`, as in kill or kill:target=all",
+);
+
 const bugSchema = z.looseObject({ name: nameSchema, summary: nameSchema });
 
 /** The fields that describe a system as a whole, whatever its nodes are made of. */
@@ -43,7 +49,7 @@ export const SYSTEM_FIELDS = {
           workload: nameSchema,
           breaks: modelsSchema.default([]),
           shows: nameSchema.exactOptional(),
-          faults: faultsSchema.exactOptional(),
+          faults: z.array(faultWithOptionsSchema).exactOptional(),
           timeLimit: secondsSchema.exactOptional(),
           versions: strictOptions({
             from: nameSchema.exactOptional(),

@@ -81,8 +81,11 @@ export interface Configuration {
    * guarantee holds.
    */
   readonly shows?: string;
-  /** The faults to inject even if they are not tolerated, so no guarantee applies. Default: all tolerated faults. */
-  readonly faults?: readonly FaultName[];
+  /**
+   * The faults to inject even if they are not tolerated, so no guarantee applies. They can have options, as in
+   * `kill:target=all`. Default: all tolerated faults.
+   */
+  readonly faults?: readonly (FaultName | `${FaultName}:${string}`)[];
   /** The seconds that a real (not simulated) run needs to show the predicted result. Default: the usual limit. */
   readonly timeLimit?: number;
   /** The server versions to which the prediction applies, such as those before a fix. Default: all versions. */
