@@ -22,7 +22,7 @@ test("a run starts with the version, the claim and its source", () => {
 
 test("the servers that have never run are experimental", () => {
   const names = SERVERS.filter((system) => system.experimental).map(({ name }) => name);
-  expect(names.sort()).toEqual(["cassandra", "cockroachdb"]);
+  expect(names.sort()).toEqual(["cockroachdb"]);
 });
 
 test("MariaDB claims snapshot isolation only if innodb_snapshot_isolation is on", () => {
@@ -48,5 +48,8 @@ test("no server claims more than its vendor documents", () => {
   expect(nats.claimOf({}).models).not.toContain("linearizable");
   expect(nats.claimOf({}).tolerates).not.toContain("power-loss");
   expect(postgresql.claimOf({}).models).not.toContain("strict-serializable");
-  expect(cassandra.claimOf({}).tolerates).not.toContain("kill");
+  expect(cassandra.claimOf({}).tolerates).toEqual(expect.arrayContaining(["kill", "power-loss"]));
+  expect(cassandra.claimOf({ "commitlog-sync": "periodic" }).tolerates).not.toContain("kill");
+  expect(cassandra.claimOf({ operations: "quorum" }).tolerates).not.toContain("clock");
+  expect(cassandra.claimOf({}, "counter").models).not.toContain("linearizable");
 });

@@ -3,10 +3,12 @@ import { createServer } from "node:net";
 import { afterAll, expect, test } from "vitest";
 import { addressOf, reachedAt } from "../../../harness/cluster/server/server.ts";
 import { CassandraClient } from "./client.ts";
+import { connectTo } from "./connection.ts";
 
 /** A mock server with one in-memory table. It implements the part of protocol v4 that the client uses. */
 const rows = new Map();
 let refusal = null;
+const requests = [];
 const server = createServer((socket) => {
   let read = Buffer.alloc(0);
   socket.on("error", () => {});
@@ -39,6 +41,9 @@ function response(opcode, body) {
   const length = body.readInt32BE(0);
   const text = body.toString("utf8", 4, 4 + length);
   if (text.includes("system.local")) return found({ data_center: "datacenter1", rack: "rack1" });
+  if (text.includes("system.peers")) return found({ rpc_address: "127.0.0.2" });
+  const hasTimestamp = (body[6 + length] & 0x20) !== 0;
+  requests.push({ text, level: body.readUInt16BE(4 + length), hasTimestamp });
   if (!text.includes("faultline.kv")) return found(null);
   if (refusal !== null) return refusal;
   return carryOut(text, valuesIn(body.subarray(4 + length)));
@@ -47,8 +52,9 @@ function response(opcode, body) {
 function valuesIn(parameters) {
   const values = [];
   for (let at = 5; values.length < parameters.readUInt16BE(3); ) {
-    const end = at + 4 + parameters.readInt32BE(at);
-    values.push(parameters.toString("utf8", at + 4, end));
+    const length = parameters.readInt32BE(at);
+    const end = at + 4 + Math.max(length, 0);
+    values.push(length < 0 ? undefined : parameters.toString("utf8", at + 4, end));
     at = end;
   }
   return values;
@@ -58,9 +64,7 @@ function carryOut(text, values) {
   const [first, second, third] = values;
   if (text.startsWith("SELECT")) return found(rows.has(first) ? { value: rows.get(first) } : null);
   const before = rows.get(second);
-  const isApplied = text.includes("IF NOT EXISTS")
-    ? before === undefined
-    : !text.includes("IF value") || before === third;
+  const isApplied = !text.includes("IF value =") || before === third;
   if (isApplied) rows.set(second, first);
   if (!text.includes(" IF ")) return [0x08, int(1)];
   return found({ "[applied]": isApplied, ...(!isApplied && before && { value: before }) });
@@ -87,9 +91,13 @@ function found(row) {
 await once(server.listen(0, "127.0.0.1"), "listening");
 const { port } = server.address();
 const node = reachedAt(addressOf("n1", "127.0.0.1", { cql: port }), "127.0.0.1", port);
-const client = new CassandraClient({ ...node, nodes: [node], settings: {} });
+const open = (settings, workload) =>
+  new CassandraClient({ ...node, nodes: [node], settings, workload });
+const client = open({});
+const plain = open({ operations: "quorum", consistency: "one" });
+const counter = open({}, "counter");
 afterAll(() => {
-  client.close();
+  for (const each of [client, plain, counter]) each.close();
   server.close();
 });
 
@@ -114,12 +122,38 @@ test("add appends to the existing elements", async () => {
   expect(await client.read("set")).toEqual([1, 2]);
 });
 
+test("concurrent adds overwrite each other unless they are conditional", async () => {
+  await Promise.all([1, 2].flatMap((it) => [client.add("kept", it), plain.add("lost", it)]));
+  expect(await client.read("kept")).toHaveLength(2);
+  expect(await client.read("lost")).toHaveLength(1);
+});
+
+test("requests have the configured consistency level, and no timestamp", async () => {
+  requests.length = 0;
+  await client.add("levels", 1);
+  await plain.add("levels", 2);
+  await counter.read("levels");
+  await counter.add("levels", 3);
+  const [one, quorum, serial] = [1, 4, 8];
+  expect(requests.map((it) => it.level)).toEqual([serial, quorum, one, one, quorum, quorum]);
+  expect(requests.at(-1).text).toContain("value + 3");
+  expect(requests.filter((it) => it.hasTimestamp)).toEqual([]);
+});
+
+test("the driver never learns an address that a node advertises", async () => {
+  const driver = await connectTo(node);
+  const known = driver.hosts.keys();
+  await driver.shutdown();
+  expect(known).toEqual([`127.0.0.1:${port}`]);
+});
+
 test("only an UNAVAILABLE error outside a conditional write is a definite failure", async () => {
   refusal = errorOf(0x1000, "Cannot achieve consistency level QUORUM");
   refusal[1] = Buffer.concat([refusal[1], short(4), int(2), int(1)]);
-  await expect(client.write("a", 4)).rejects.toMatchObject({ definite: true });
+  await expect(plain.write("a", 4)).rejects.toMatchObject({ definite: true });
+  await expect(client.write("a", 4)).rejects.not.toHaveProperty("definite");
   await expect(client.cas("a", 3, 4, false)).rejects.not.toHaveProperty("definite");
   refusal = errorOf(0x0000, "something else");
-  await expect(client.write("a", 4)).rejects.not.toHaveProperty("definite");
+  await expect(plain.write("a", 4)).rejects.not.toHaveProperty("definite");
   refusal = null;
 });

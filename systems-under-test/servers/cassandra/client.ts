@@ -4,6 +4,7 @@ import {
   type ServerClient,
   type ServerEndpoint,
 } from "../../../harness/cluster/server/server.ts";
+import { messageOf } from "../../../harness/core/errors.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
 import { connectTo } from "./connection.ts";
 import { SETTINGS } from "./settings.ts";
@@ -12,51 +13,53 @@ import { SETTINGS } from "./settings.ts";
 const MAX_TRIES = 5;
 /** The error code for too few live replicas to start the operation. */
 const UNAVAILABLE = 0x1000;
-/** A read at this level first completes any lightweight transactions in progress on its key. */
-const SERIAL = 0x0008;
-const QUORUM = 0x0004;
+/** The codes of consistency levels. A serial read first completes the lightweight transactions in progress on its key. */
+const LEVELS = { one: 1, quorum: 4, all: 5, serial: 8 };
 
 const READ = "SELECT value FROM faultline.kv WHERE k = ?";
 const WRITE = "UPDATE faultline.kv SET value = ? WHERE k = ?";
+/** An expected value of null matches a missing row. */
 const REPLACE = `${WRITE} IF value = ?`;
-const CREATE = "INSERT INTO faultline.kv (value, k) VALUES (?, ?) IF NOT EXISTS";
+/** The condition always holds. Mixed with lightweight transactions, a plain write can be ordered before one that it followed. */
+const OVERWRITE = `${WRITE} IF value != ''`;
+const READ_COUNTER = "SELECT value FROM faultline.counters WHERE k = ?";
 
-/** Stores each key as a row with a JSON value. Conditional updates use lightweight transactions. */
+/** Stores each key as a row with a JSON value, or with a counter column in the `counter` workload. */
 export class CassandraClient implements ServerClient {
   readonly #endpoint: ServerEndpoint;
+  readonly #isCounter: boolean;
   readonly #isConditional: boolean;
+  readonly #level: number;
   #client: Promise<Client> | null = null;
 
   constructor(endpoint: ServerEndpoint) {
+    const { consistency, operations } = SETTINGS.read(endpoint.settings);
     this.#endpoint = endpoint;
-    this.#isConditional = SETTINGS.read(endpoint.settings).operations === "conditional";
+    this.#isCounter = endpoint.workload === "counter";
+    this.#isConditional = operations === "conditional" && !this.#isCounter;
+    this.#level = LEVELS[consistency];
   }
 
   async read(key: string): Promise<Json> {
-    const text = await this.#find(key, this.#isConditional ? SERIAL : QUORUM);
-    return text === null ? null : JSON.parse(text);
+    return JSON.parse((await this.#find(key)) ?? "null");
   }
 
   async write(key: string, value: Json): Promise<void> {
-    const text = JSON.stringify(value);
-    // Mixed with lightweight transactions, a plain write can be ordered before a write that it followed.
-    if (this.#isConditional) await this.#change(key, () => text);
-    else await this.#execute(WRITE, [text, key]);
+    await this.#execute(this.#isConditional ? OVERWRITE : WRITE, [JSON.stringify(value), key]);
   }
 
   async cas(key: string, from: Json, to: Json, createIfMissing: boolean): Promise<boolean> {
     const text = JSON.stringify(to);
-    const swapped = await this.#execute(REPLACE, [text, key, JSON.stringify(from)]);
-    if (swapped.wasApplied()) return true;
-    // If the row exists, the response includes its value.
-    if (!createIfMissing || (swapped.first()?.get("value") ?? null) !== null) return false;
-    return (await this.#execute(CREATE, [text, key])).wasApplied();
+    const result = await this.#execute(REPLACE, [text, key, JSON.stringify(from)]);
+    if (result.wasApplied()) return true;
+    if (!createIfMissing || valueIn(result) !== null) return false;
+    return (await this.#execute(REPLACE, [text, key, null])).wasApplied();
   }
 
-  async add(key: string, element: Json): Promise<void> {
-    await this.#change(key, (found) =>
-      JSON.stringify([...(found === null ? [] : JSON.parse(found)), element]),
-    );
+  async add(key: string, value: Json): Promise<void> {
+    if (!this.#isCounter) return this.#append(key, value);
+    const increment = `UPDATE faultline.counters SET value = value + ${Number(value)} WHERE k = ?`;
+    await this.#execute(increment, [key]);
   }
 
   close(): void {
@@ -64,37 +67,50 @@ export class CassandraClient implements ServerClient {
     this.#client = null;
   }
 
-  async #change(key: string, next: (found: string | null) => string): Promise<void> {
+  /** Reads the list and writes it back. Without a condition, that overwrites concurrent appends. */
+  async #append(key: string, element: Json): Promise<void> {
+    let found = await this.#find(key).catch(failWithoutEffect);
     for (let tries = 1; tries <= MAX_TRIES; tries++) {
-      const found = await this.#find(key, SERIAL);
-      const done = await (found === null
-        ? this.#execute(CREATE, [next(found), key])
-        : this.#execute(REPLACE, [next(found), key, found]));
-      if (done.wasApplied()) return;
+      const list = [...JSON.parse(found ?? "[]"), element];
+      if (!this.#isConditional) return this.write(key, list);
+      const result = await this.#execute(REPLACE, [JSON.stringify(list), key, found]);
+      if (result.wasApplied()) return;
+      found = valueIn(result);
     }
-    throw new DefiniteFailure("too many conflicting writes");
+    throw new DefiniteFailure("too many conflicting writes", { served: true });
   }
 
-  async #find(key: string, consistency: number): Promise<string | null> {
-    return (await this.#execute(READ, [key], consistency)).first()?.get("value") ?? null;
+  async #find(key: string): Promise<string | null> {
+    const level = this.#isConditional ? LEVELS.serial : this.#level;
+    return valueIn(await this.#execute(this.#isCounter ? READ_COUNTER : READ, [key], level));
   }
 
   async #execute(
     text: string,
-    values: readonly string[],
-    consistency = QUORUM,
+    values: readonly (string | null)[],
+    consistency = this.#level,
   ): Promise<types.ResultSet> {
     this.#client ??= connectTo(this.#endpoint);
     const client = await this.#client.catch((thrown) => {
       this.#client = null;
-      throw new DefiniteFailure(`request not sent: ${thrown}`);
+      return failWithoutEffect(thrown);
     });
     return client.execute(text, [...values], { consistency }).catch((thrown) => {
+      // The driver would reconnect only after a growing delay.
+      if (thrown.name !== "ResponseError") this.close();
       // A lightweight transaction can also report UNAVAILABLE in its commit phase, after its proposal was accepted.
-      const isConditional = text === CREATE || text === REPLACE;
-      throw thrown.code === UNAVAILABLE && !isConditional
-        ? new DefiniteFailure(thrown.message)
-        : thrown;
+      const isTransaction = text === REPLACE || text === OVERWRITE;
+      if (thrown.code === UNAVAILABLE && !isTransaction) failWithoutEffect(thrown);
+      throw thrown;
     });
   }
+}
+
+/** The value that a read found, or that made a condition fail. Null if the row does not exist. */
+function valueIn(result: types.ResultSet): string | null {
+  return result.first()?.get("value")?.toString() ?? null;
+}
+
+function failWithoutEffect(thrown: unknown): never {
+  throw new DefiniteFailure(messageOf(thrown), { served: false });
 }

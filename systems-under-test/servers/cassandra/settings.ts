@@ -5,7 +5,18 @@ export const SETTINGS = defineServerSettings("cassandra", {
   operations: choice(
     ["conditional", "quorum"],
     "conditional",
-    "conditional: lightweight transactions (Paxos); quorum: plain quorum reads and writes, where the last write wins",
+    "conditional: lightweight transactions (Paxos); quorum: plain reads and writes, where the last write wins",
   ),
+  consistency: choice(
+    ["one", "quorum", "all"],
+    "quorum",
+    "the consistency level of plain reads and writes, of counters, and of a lightweight transaction's commit",
+  ),
+  "commitlog-sync": choice(
+    ["batch", "group", "periodic"],
+    "batch",
+    "batch and group: sync a write before acknowledging it; periodic: sync every 10 seconds",
+  ),
+  "paxos-variant": choice(["v1", "v2"], "v2", "the protocol of lightweight transactions"),
   ...VERSION_SETTINGS,
 });
