@@ -2,6 +2,7 @@ import type { Verification } from "../cluster/cluster.ts";
 import type { ServerEndpoint } from "../cluster/server/server.ts";
 import { type OldFaultSteps, optionNamed } from "../compat/old-names.ts";
 import { UsageError } from "../core/errors.ts";
+import { type ExplicitNodes, NODES_FORMAT } from "../core/faults/explicit-values.ts";
 import type { FaultRecord } from "../core/faults/faults.ts";
 import type { NodeId } from "../core/ids.ts";
 import { random } from "../core/random.ts";
@@ -14,7 +15,6 @@ import {
   recordOfStart,
   recordOfStop,
 } from "../nemesis/effects.ts";
-import { type ExplicitNodes, NODES_FORMAT } from "../nemesis/explicit-values.ts";
 import type { Fault, NemesisContext } from "../nemesis/fault.ts";
 import { FaultNemesis, startAndStop } from "../nemesis/fault-nemesis.ts";
 import { NODE_SHRINKING } from "../nemesis/shrinking.ts";

@@ -1,6 +1,7 @@
 import type { Clog, Cluster } from "../cluster/cluster.ts";
 import type { ServerEndpoint } from "../cluster/server/server.ts";
 import { HarnessError } from "../core/errors.ts";
+import { EXPLICIT } from "../core/faults/explicit-values.ts";
 import {
   type AcceptedFaultName,
   displayFaultName,
@@ -11,7 +12,6 @@ import { NEMESIS } from "../core/ids.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { Json } from "../core/values/json.ts";
 import { checkAim } from "../nemesis/aim/aim.ts";
-import { EXPLICIT } from "../nemesis/explicit-values.ts";
 import type { Fault } from "../nemesis/fault.ts";
 import { NodeHolds } from "../nemesis/node-holds.ts";
 import type { Nemesis } from "../nemesis/package.ts";

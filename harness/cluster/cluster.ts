@@ -1,8 +1,8 @@
 import type { Session } from "../client/client.ts";
+import type { Evidence } from "../core/faults/evidence.ts";
 import type { Injection, InjectionOf, ProcessInjection } from "../core/faults/fault-types.ts";
 import type { FaultName } from "../core/faults/faults.ts";
 import type { NodeId } from "../core/ids.ts";
-import type { Json } from "../core/values/json.ts";
 import type { NodeNote } from "../core/verdicts/blocking.ts";
 import type { NotTested } from "../core/verdicts/not-tested.ts";
 import type { NodeView } from "../node/program.ts";
@@ -113,7 +113,7 @@ export type Grudge = ReadonlyMap<NodeId, ReadonlySet<NodeId>>;
 /** The result of verifying that a fault, or its healing, took effect. */
 export interface Verification {
   readonly holds: boolean;
-  readonly evidence: Json;
+  readonly evidence: Evidence | null;
   /** Why verification did not hold, if that is not a failure: the machine or the node lacks some or all of the support. */
   readonly unsupported?: string;
   /** What the fault does not cover although it holds, such as a route around a partition. */

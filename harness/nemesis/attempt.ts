@@ -1,10 +1,10 @@
 import { z } from "zod";
 import type { Verification } from "../cluster/cluster.ts";
 import { HarnessError, messageOf } from "../core/errors.ts";
+import { EXPLICIT, faultOptionsSchema } from "../core/faults/explicit-values.ts";
 import type { NodeId } from "../core/ids.ts";
 import type { Json } from "../core/values/json.ts";
-import { EXPLICIT } from "./explicit-values.ts";
-import { type FaultOptions, faultOptionsSchema } from "./fault-options.ts";
+import type { FaultOptions } from "./fault-options.ts";
 
 /** Runs a driver action and returns its verification. An exception counts as unverified, with the error as evidence. */
 export async function attempt<P extends Verification | null>(

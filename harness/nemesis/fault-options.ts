@@ -1,7 +1,6 @@
 import { z } from "zod";
+import type { faultOptionsSchema } from "../core/faults/explicit-values.ts";
 
-/** The options that only one fault has, as the user wrote them: `{ at: "after-rename", nth: "2" }`. */
-export const faultOptionsSchema = z.record(z.string(), z.string()).readonly();
 export type FaultOptions = z.infer<typeof faultOptionsSchema>;
 
 /** An option whose text is an integer within these bounds. */

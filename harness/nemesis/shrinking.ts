@@ -1,7 +1,7 @@
 import type { z } from "zod";
+import { explicitNodesSchema } from "../core/faults/explicit-values.ts";
 import type { NodeId } from "../core/ids.ts";
 import type { Json } from "../core/values/json.ts";
-import { explicitNodesSchema } from "./explicit-values.ts";
 
 /** How to reduce the explicit value of a fault's start operation. */
 export interface Shrinking<Value = Json> {

@@ -1,3 +1,4 @@
+import { evidenceByNode } from "../../core/faults/evidence.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
 import { NS_PER_MS, NS_PER_S, type TimeNs } from "../../core/ids.ts";
@@ -51,10 +52,11 @@ function ageOf({ acknowledged, faults, lastSeen }: Blame, history: History): str
 
 /** The faults that stopped nodes, each with the age of the oldest unsynced change that it discarded, or null. */
 function stopsIn(history: History) {
-  return faultRecords(history).flatMap(({ op, record: { evidence, fault, outcome } }) => {
+  return faultRecords(history).flatMap(({ op, record }) => {
+    const { fault, outcome } = record;
     if (outcome !== "installed" || !STOPS.includes(fault)) return [];
-    const agesMs = Object.values(Object(evidence) as object).flatMap((ofNode): number[] => {
-      const { lostData, lostWrites, oldestLostMs = WRITEBACK_MS } = Object(ofNode);
+    const agesMs = evidenceByNode(record).flatMap((ofNode): number[] => {
+      const { lostData, lostWrites, oldestLostMs = WRITEBACK_MS } = ofNode;
       return lostData || (POWER_LOSSES.includes(fault) && lostWrites !== 0) ? [oldestLostMs] : [];
     });
     const unsyncedNs = agesMs.length === 0 ? null : Math.max(...agesMs) * NS_PER_MS;

@@ -1,5 +1,5 @@
 import type { Operation } from "../../core/history/history.ts";
-import { canonicalJson, type Json, jsonEqual } from "../../core/values/json.ts";
+import { canonicalJson, type Json, jsonEqual, membersOf } from "../../core/values/json.ts";
 
 /** Whether an operation saw a write (true), missed it (false), or says nothing about it (null). */
 export type Observer = (operation: Operation) => boolean | null;
@@ -85,9 +85,9 @@ function logObserver({ completion, invoke }: Operation, witness: Operation): Obs
     const { f, value } = operation.completion;
     if (f === "send")
       return String(operation.invoke.key) === log && offsetOf(value) === offset ? false : null;
-    const from = fieldOf(fieldOf(value, "from"), log);
+    const from = membersOf(membersOf(value).from)[log];
     if (f !== "poll" || typeof from !== "number" || from > offset) return null;
-    const pairs = microOperations(fieldOf(fieldOf(value, "msgs"), log));
+    const pairs = microOperations(membersOf(membersOf(value).msgs)[log]);
     if (pairs.some(([, message = null]) => jsonEqual(message, invoke.value))) return true;
     return operation === witness || pairs.some(([at]) => Number(at) >= offset) ? false : null;
   };
@@ -96,10 +96,6 @@ function logObserver({ completion, invoke }: Operation, witness: Operation): Obs
 /** The offset in the result of a send. */
 function offsetOf(result: Json | undefined): number | null {
   return Array.isArray(result) && typeof result[0] === "number" ? result[0] : null;
-}
-
-function fieldOf(value: Json | undefined, name: string): Json | undefined {
-  return Object(value)[name];
 }
 
 /** Follows the first of the transaction's writes that the witness missed. */

@@ -1,3 +1,4 @@
+import { evidenceByNode } from "../../core/faults/evidence.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
 import type { CheckerResult, Finding } from "../../core/verdicts/verdict.ts";
@@ -6,10 +7,7 @@ import type { CheckerResult, Finding } from "../../core/verdicts/verdict.ts";
 export function withServerDataLoss(result: CheckerResult, history: History): CheckerResult {
   if (result.valid !== false) return result;
   const losses = faultRecords(history).flatMap(({ op, record }) =>
-    Object.values(Object(record.evidence) as object).flatMap((ofNode) => {
-      const text: unknown = Object(ofNode).lostData;
-      return typeof text === "string" ? [{ index: op.index, text }] : [];
-    }),
+    evidenceByNode(record).flatMap(({ lostData: text }) => (text ? { index: op.index, text } : [])),
   );
   const lossBefore = ({ ops }: Pick<Finding, "ops">): string | undefined =>
     losses.find(({ index }) => index < (ops.at(-1) ?? Number.POSITIVE_INFINITY))?.text;

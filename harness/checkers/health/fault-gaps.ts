@@ -1,3 +1,4 @@
+import { readEvidence } from "../../core/faults/evidence.ts";
 import { faultCover } from "../../core/faults/fault-cover.ts";
 import { displayFaultName } from "../../core/faults/fault-types.ts";
 import {
@@ -7,7 +8,6 @@ import {
   faultWindows,
 } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
-import type { Json } from "../../core/values/json.ts";
 import type { NotTested } from "../../core/verdicts/not-tested.ts";
 import { renderText } from "../../core/verdicts/render.ts";
 import { opRef, text } from "../../core/verdicts/text.ts";
@@ -94,7 +94,7 @@ function neverInjected(fault: string, starts: readonly FaultEvent[]): NotTested 
 function droppedNothing(fault: string, history: History): NotTested | null {
   const counts = faultRecords(history)
     .filter(({ record }) => record.fault === fault)
-    .flatMap(({ record }) => droppedTraffic(record.evidence) ?? []);
+    .flatMap(({ record }) => readEvidence(record.evidence).droppedTraffic ?? []);
   if (counts.length === 0 || counts.some((count) => count > 0)) return null;
   return {
     kind: "no-traffic-dropped",
@@ -102,12 +102,6 @@ function droppedNothing(fault: string, history: History): NotTested | null {
     message: `The fault '${displayFaultName(fault)}' dropped none of the system's own traffic.`,
     hint: "The separated nodes sent each other nothing. Aim the fault at nodes that communicate, and make every service that they depend on a node.",
   };
-}
-
-function droppedTraffic(evidence: Json | undefined): number | null {
-  if (typeof evidence !== "object" || evidence === null || !("droppedTraffic" in evidence))
-    return null;
-  return typeof evidence.droppedTraffic === "number" ? evidence.droppedTraffic : null;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import { evidenceByNode } from "../../core/faults/evidence.ts";
 import { okDuring } from "../../core/faults/fault-cover.ts";
 import { displayFaultName } from "../../core/faults/fault-types.ts";
 import {
@@ -135,16 +135,13 @@ function leftActive(
   ];
 }
 
-const nodeErrorsSchema = z.record(z.string(), z.looseObject({ error: z.string().optional() }));
-
 /** The first node error of the last heal, such as that of a server that refuses to start. Empty if there is none. */
 function whyNotHealed(fault: string, history: History): string {
   const heal = faultRecords(history).findLast(
     ({ record }) => record.fault === fault && record.phase === "stop",
   );
-  const nodes = Object.entries(nodeErrorsSchema.safeParse(heal?.record.evidence).data ?? {});
-  const [node, { error = "" } = {}] = nodes.find(([, it]) => it.error !== undefined) ?? [];
-  return node === undefined ? "" : ` ${error.split("\n")[0]} See nodes/${node}/stderr.log.`;
+  const failed = heal && evidenceByNode(heal.record).find(({ error }) => error !== undefined);
+  return failed ? ` ${failed.error?.split("\n")[0]} See nodes/${failed.node}/stderr.log.` : "";
 }
 
 function detailsOf(

@@ -1,5 +1,5 @@
+import { startProblems } from "../../core/faults/evidence.ts";
 import { faultRecords, faultWindows } from "../../core/faults/faults.ts";
-import { startProblems } from "../../core/faults/node-evidence.ts";
 import type { History } from "../../core/history/history.ts";
 import { hasCrashed, notedLines } from "../../core/history/notes.ts";
 import type { NodeId } from "../../core/ids.ts";

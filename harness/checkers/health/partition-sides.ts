@@ -1,4 +1,4 @@
-import { z } from "zod";
+import { explicitPartitionSchema } from "../../core/faults/explicit-values.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
 import { PARTITION_SIDES_CHECKER, type PartitionSides } from "../../core/faults/partition-sides.ts";
 import type { History } from "../../core/history/history.ts";
@@ -67,8 +67,6 @@ export function partitionSides({ nodes, roundTripMs }: PartitionSidesOptions): C
   };
 }
 
-const effectSchema = z.object({ grudge: z.record(z.string(), z.array(z.string())) });
-
 /** Returns the verified partitions that split the cluster. Each lasts until it is healed or replaced. */
 function partitionsOf(history: History, nodes: readonly NodeId[]): readonly Partition[] {
   const records = faultRecords(history).filter(
@@ -77,7 +75,7 @@ function partitionsOf(history: History, nodes: readonly NodeId[]): readonly Part
   );
   const { endNs } = history;
   return records.flatMap(({ op, record }, at) => {
-    const effect = effectSchema.safeParse(record.effect);
+    const effect = explicitPartitionSchema.safeParse(record.effect);
     if (record.outcome !== "installed" || !effect.success) return [];
     const sides = sidesWithin(nodes, effect.data.grudge);
     if (sides.length < 2) return [];

@@ -5,9 +5,8 @@ export function withDroppedTraffic(
   verification: Verification,
   droppedTraffic: number,
 ): Verification {
-  const { evidence } = verification;
-  const facts = typeof evidence === "object" && !Array.isArray(evidence) ? evidence : null;
-  return { ...verification, droppedTraffic, evidence: { ...facts, droppedTraffic } };
+  const evidence = { ...verification.evidence, droppedTraffic };
+  return { ...verification, droppedTraffic, evidence };
 }
 
 /** Attributes dropped messages to partitions, for a network that has only a running total. */

@@ -1,4 +1,4 @@
-import { isJsonArray, type Json, type JsonObject } from "../../core/values/json.ts";
+import { isJsonObject, type Json, type JsonObject } from "../../core/values/json.ts";
 
 /** Flags that many services put into every response. True may only mean that the request was understood. */
 const GENERAL_FLAGS = ["ok", "success"];
@@ -32,7 +32,7 @@ const CREATED = 201;
 export function answerIn(body: Json, status: number): "yes" | "no" | "error" | "unclear" {
   if (typeof body === "boolean") return body ? "yes" : "no";
   if (typeof body === "string") return body === "" || isSuccessWord(body) ? "yes" : "unclear";
-  if (!isObject(body)) return isEmpty(body) ? "unclear" : "yes";
+  if (!isJsonObject(body)) return isEmpty(body) ? "unclear" : "yes";
   const fields = { ...body, ...fieldsOf(body.data), ...fieldsOf(body.result) };
   const flags = ANSWER_FLAGS.map((name) => fields[name]);
   if (flags.includes(true))
@@ -72,11 +72,7 @@ function isSuccessWord(text: string): boolean {
 }
 
 function fieldsOf(body: Json | undefined): JsonObject {
-  return isObject(body) ? body : {};
-}
-
-function isObject(value: Json | undefined): value is JsonObject {
-  return typeof value === "object" && value !== null && !isJsonArray(value);
+  return isJsonObject(body) ? body : {};
 }
 
 function isEmpty(value: Json | undefined): boolean {

@@ -1,5 +1,4 @@
 import type { Injection } from "../../core/faults/fault-types.ts";
-import { processEvidence } from "../../core/faults/node-evidence.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import type { Clock } from "../../core/time/clock.ts";
@@ -219,7 +218,7 @@ export class Supervisor {
       if (processes.state(node) !== "down") return;
       const { evidence, holds } = await processes.restart(node).catch(() => FAILED);
       if (holds) return;
-      this.#countExit({ node, kind: "exited", message: processEvidence(evidence).error ?? "" });
+      this.#countExit({ node, kind: "exited", message: evidence?.error ?? "" });
     }
   }
 

@@ -1,7 +1,8 @@
 import type { History } from "../history/history.ts";
 import type { TimeNs } from "../ids.ts";
+import { shutdownNs } from "./evidence.ts";
+import { explicitNodeFaultsSchema } from "./explicit-values.ts";
 import { type FaultWindow, faultRecord, faultRecords, faultWindows } from "./faults.ts";
-import { shutdownNs } from "./node-evidence.ts";
 
 /**
  * The periods in which each fault may have affected the system: from the request to inject it, which can be seconds
@@ -37,10 +38,8 @@ function injectionTimes({ nemesisOps }: History): readonly TimeNs[] {
 /** A lock or a delay that was set under a wrong clock ends later by up to the distance between the run's clocks. */
 export function clockSpreadMs(history: History): number {
   const offsets = faultRecords(history)
-    .filter(({ record }) => record.fault === "clock")
-    .flatMap(({ record }) =>
-      Object.values<{ offsetMs?: number }>(Object(record.effect).disturbances ?? {}),
-    )
-    .map(({ offsetMs = 0 }) => offsetMs);
+    .map(({ record }) => explicitNodeFaultsSchema.safeParse(record.effect).data)
+    .flatMap((effect) => Object.values(effect?.disturbances ?? {}))
+    .flatMap((fault) => (fault.kind === "clock" ? fault.offsetMs : []));
   return Math.ceil(Math.max(0, ...offsets) - Math.min(0, ...offsets));
 }

@@ -3,8 +3,9 @@ import type { History } from "../history/history.ts";
 import { notedLines } from "../history/notes.ts";
 import type { Op } from "../history/op.ts";
 import type { NodeId, TimeNs } from "../ids.ts";
-import type { Json, JsonObject } from "../values/json.ts";
+import { type Json, membersOf } from "../values/json.ts";
 import { MAINTENANCE_OPERATIONS } from "./administration.ts";
+import type { FaultEffect } from "./explicit-values.ts";
 
 export { FAULT_NAMES, type FaultName } from "./fault-types.ts";
 
@@ -63,11 +64,8 @@ export interface FaultRecord {
   readonly description: string;
   /** Observations made afterward: probes, process states, firewall rules. */
   readonly evidence: Json;
-  /**
-   * The value that makes a start operation repeat this injection exactly, with no random choices. Absent for stops, for
-   * skipped starts, and in records from older versions.
-   */
-  readonly effect?: Json;
+  /** Absent for stops, for skipped starts, and in records from older versions. */
+  readonly effect?: FaultEffect;
   /** Why the injection was skipped or incomplete, if the driver could not apply all of it. Listed under "Not tested". */
   readonly gaps?: readonly string[];
   /** Present in the stop record of a fault that took out a leader. */
@@ -161,8 +159,7 @@ function recoveredByHook({ fault, fromNs }: FaultWindow, history: History): Time
 }
 
 export function isFaultRecord(value: Json | undefined): value is Json & FaultRecord {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return false;
-  const record = value as JsonObject;
+  const record = membersOf(value);
   return (
     typeof record.fault === "string" &&
     (record.phase === "start" || record.phase === "stop") &&

@@ -87,3 +87,12 @@ function exactText(name: string, value: JsonObject): string {
 export function isJsonArray(value: readonly Json[] | JsonObject): value is readonly Json[] {
   return Array.isArray(value);
 }
+
+export function isJsonObject(value: Json | undefined): value is JsonObject {
+  return typeof value === "object" && value !== null && !isJsonArray(value);
+}
+
+/** The members of an object. Any other value has none. */
+export function membersOf(value: Json | undefined): JsonObject {
+  return isJsonObject(value) ? value : {};
+}

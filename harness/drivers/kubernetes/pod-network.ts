@@ -136,8 +136,8 @@ export class PodNetwork {
       const members = nodes.map((node) => this.#memberOf(node));
       const result = await unlessLost(agents, partitionLinks(members, this.#grudge, blockedPorts));
       if (result === null) continue;
-      const { droppedTraffic: _, ...evidence } = Object(result.evidence);
-      this.#droppedPackets += Number(evidence.droppedPackets ?? 0);
+      const { droppedTraffic: _, ...evidence } = result.evidence ?? {};
+      this.#droppedPackets += evidence.droppedPackets ?? 0;
       const probed = this.#grudge.size > 0 ? this.#probed : [];
       const services = await unlessLost(agents, this.#probeServices(probed, SERVICE_PROBE_MS));
       if (services === null) continue;
@@ -240,7 +240,7 @@ function withReapplied(own: Verification, reapplied: readonly Verification[]): V
   return {
     ...own,
     holds: own.holds && reapplied.every(({ holds }) => holds),
-    evidence: { ...Object(own.evidence), reapplied: reapplied.map(({ evidence }) => evidence) },
+    evidence: { ...own.evidence, reapplied: reapplied.map(({ evidence }) => evidence) },
   };
 }
 

@@ -4,7 +4,6 @@ import { DOWN_ALREADY, NOT_RUNNING } from "../../cluster/common/process-faults.t
 import { HarnessError, messageOf } from "../../core/errors.ts";
 import type { FaultName } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
-import type { JsonObject } from "../../core/values/json.ts";
 import type { Message } from "../../node/message.ts";
 import { NOT_JSON, parseMessage, WITHOUT_NEWLINE } from "../../node/parse-message.ts";
 import { processExists, processState, waitUntil } from "../common/process-state.ts";
@@ -128,7 +127,7 @@ export class LocalNode implements Inlet {
         : { state: "down", already: true };
       if (!gone) return { holds: false, evidence: death };
       const { holds, evidence } = afterwards();
-      return { holds, evidence: { ...death, ...(evidence as JsonObject) } };
+      return { holds, evidence: { ...death, ...evidence } };
     });
   }
 

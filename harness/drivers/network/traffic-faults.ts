@@ -6,7 +6,6 @@ import {
   type PartitionedLinks,
   type UnmetNeeds,
 } from "../../cluster/fault-table.ts";
-import type { Json } from "../../core/values/json.ts";
 import type { AgentCapabilities } from "./agent/protocol.ts";
 import { evidenceOf, type Traffic } from "./traffic.ts";
 
@@ -85,7 +84,7 @@ async function reset(traffic: Traffic): Promise<Verification> {
   const { holds, evidence } = await applyOrUndo(traffic, { reset: true }, { reset: false });
   const targets = peers.map((address) => ({ node: address, address, port: traffic.peerPort }));
   const outcomes = await agent.probe(targets, PROBE_TIMEOUT_MS);
-  const probes: Json = Object.fromEntries(outcomes.map(({ node, outcome }) => [node, outcome]));
+  const probes = Object.fromEntries(outcomes.map(({ node, outcome }) => [node, outcome]));
   const isReset = outcomes.every(({ outcome }) => outcome !== "open");
   return { holds: holds && isReset, evidence: { rules: evidence, probes } };
 }

@@ -1,5 +1,5 @@
 import { UsageError } from "../../core/errors.ts";
-import { canonicalJson, isJsonArray, type Json, type JsonObject } from "../../core/values/json.ts";
+import { canonicalJson, isJsonObject, type Json } from "../../core/values/json.ts";
 import type { Format } from "../reading/format.ts";
 import { JsonElements } from "../reading/json-elements.ts";
 import {
@@ -37,7 +37,7 @@ export const dbcop: Format = {
 };
 
 function transactionOf(value: Json, line: number, file: string): SessionTransaction {
-  const { committed, events } = isObject(value) ? value : {};
+  const { committed, events } = isJsonObject(value) ? value : {};
   if (!Array.isArray(events) || typeof committed !== "boolean")
     throw shapeError(`${file}:${line}: not a transaction`, value);
   const operations = (events as readonly Json[]).map((event) => {
@@ -54,15 +54,11 @@ function operationOf(event: Json): MicroOperation | null {
     const [f, key, value] = event as readonly Json[];
     return f === "r" || f === "w" ? [f, key ?? null, value ?? null] : null;
   }
-  if (!isObject(event)) return null;
+  if (!isJsonObject(event)) return null;
   const f = "Read" in event ? "r" : "w";
   const access = event.Read ?? event.Write;
-  if (!isObject(access) || access.variable === undefined) return null;
+  if (!isJsonObject(access) || access.variable === undefined) return null;
   return [f, access.variable, access.version ?? null];
-}
-
-function isObject(value: Json | undefined): value is JsonObject {
-  return typeof value === "object" && value !== null && !isJsonArray(value);
 }
 
 function shapeError(problem: string, value: Json): UsageError {

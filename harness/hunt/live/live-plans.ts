@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { faultOptionsSchema } from "../../core/faults/explicit-values.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
 import type { ScheduledFault } from "../../core/faults/schedule.ts";
 import type { History } from "../../core/history/history.ts";
@@ -6,7 +7,7 @@ import type { Op } from "../../core/history/op.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import type { Json } from "../../core/values/json.ts";
-import { type FaultOptions, faultOptionsSchema } from "../../nemesis/fault-options.ts";
+import type { FaultOptions } from "../../nemesis/fault-options.ts";
 import { faultNamed } from "../../nemesis/faults/registry.ts";
 import { needsLeader } from "../../nemesis/targets.ts";
 import { normalizePlan } from "../../run/normalize-schedule.ts";

@@ -1,12 +1,12 @@
+import { shutdownNs } from "../../core/faults/evidence.ts";
+import { explicitNodesSchema } from "../../core/faults/explicit-values.ts";
 import { type FaultRecord, faultRecord, faultRecords } from "../../core/faults/faults.ts";
-import { shutdownNs } from "../../core/faults/node-evidence.ts";
 import type { Schedule, ScheduledFault, ScheduledOperation } from "../../core/faults/schedule.ts";
 import type { History } from "../../core/history/history.ts";
 import { harnessNote, notedLines } from "../../core/history/notes.ts";
 import type { Op } from "../../core/history/op.ts";
 import { NEMESIS, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
-import { explicitNodesSchema } from "../../nemesis/explicit-values.ts";
 import { FAULTS } from "../../nemesis/packages.ts";
 
 /**

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { UsageError } from "../../core/errors.ts";
+import { faultOptionsSchema } from "../../core/faults/explicit-values.ts";
 import { displayFaultName } from "../../core/faults/fault-types.ts";
 import type { FaultAim } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
@@ -7,7 +8,6 @@ import type { Plan } from "../../core/plans/plan.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import type { Json } from "../../core/values/json.ts";
 import type { Fault } from "../fault.ts";
-import { faultOptionsSchema } from "../fault-options.ts";
 import type { Nemesis } from "../package.ts";
 import { needsLeader } from "../targets.ts";
 import { listedFaultText } from "./fault-list.ts";

@@ -1,4 +1,4 @@
-import { processEvidence } from "../../core/faults/node-evidence.ts";
+import { readEvidence } from "../../core/faults/evidence.ts";
 import { KILLING_FAULT, processFault } from "../processes/process-fault.ts";
 
 /** Skips paused nodes, which cannot stop gracefully. */
@@ -12,7 +12,5 @@ export const terminate = processFault({
   over: [],
   inject: ({ processes }, node) => processes.terminate(node),
   describe: (evidence) =>
-    processEvidence(evidence).graceSufficed === false
-      ? "killed when its grace period ran out"
-      : null,
+    readEvidence(evidence).graceSufficed === false ? "killed when its grace period ran out" : null,
 });

@@ -1,11 +1,11 @@
 import type { Cluster } from "../../cluster/cluster.ts";
 import type { MaintenanceOperation } from "../../core/faults/administration.ts";
+import { type ExplicitNodes, NODES_FORMAT } from "../../core/faults/explicit-values.ts";
 import type { FaultRecord } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { random, type Seed } from "../../core/random.ts";
 import { type Administered, AdminRequests } from "../admin-requests.ts";
 import type { TargetSpec } from "../attempt.ts";
-import { type ExplicitNodes, NODES_FORMAT } from "../explicit-values.ts";
 import { FaultNemesis } from "../fault-nemesis.ts";
 import { leadersFor } from "../targets.ts";
 

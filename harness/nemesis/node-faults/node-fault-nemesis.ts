@@ -1,17 +1,16 @@
 import { HarnessError } from "../../core/errors.ts";
-import type { NodeFault } from "../../core/faults/fault-types.ts";
-import type { FaultRecord } from "../../core/faults/faults.ts";
-import type { NodeId } from "../../core/ids.ts";
-import { type Random, random } from "../../core/random.ts";
-import type { Json } from "../../core/values/json.ts";
-import { attempt, type TargetSpec } from "../attempt.ts";
-import { type Effect, HEAL_LABELS, recordOfStart, recordOfStop } from "../effects.ts";
 import {
   type EXPLICIT,
   type ExplicitNodeFaults,
   explicitNodeFaultsSchema,
   ofNodes,
-} from "../explicit-values.ts";
+} from "../../core/faults/explicit-values.ts";
+import type { NodeFault } from "../../core/faults/fault-types.ts";
+import type { FaultRecord } from "../../core/faults/faults.ts";
+import type { NodeId } from "../../core/ids.ts";
+import { type Random, random } from "../../core/random.ts";
+import { attempt, type TargetSpec } from "../attempt.ts";
+import { type Effect, HEAL_LABELS, recordOfStart, recordOfStop } from "../effects.ts";
 import type { FaultTraits, NemesisContext } from "../fault.ts";
 import { FaultNemesis, startAndStop } from "../fault-nemesis.ts";
 import type { FaultOptions } from "../fault-options.ts";
@@ -196,7 +195,8 @@ export class NodeFaultNemesis extends FaultNemesis<NodeTarget, ExplicitNodeFault
       this.#holds.release(node, this.#fault.name);
       return { node, result: "spared", evidence, unsupported };
     }
-    const isUnverifiable = hadNoProbe(evidence);
+    // If a node is fully partitioned, no probe can verify that its traffic is disturbed.
+    const isUnverifiable = evidence?.probes === 0;
     if (holds && !isUnverifiable) return { node, result: "verified", evidence };
     if (!isUnverifiable && (canCrashNodes || processes.state(node) === "running"))
       return { node, result: "unverified", evidence };
@@ -235,14 +235,4 @@ export class NodeFaultNemesis extends FaultNemesis<NodeTarget, ExplicitNodeFault
     }
     return [...groups].map(([labels, group]) => `${group.join(" ")}: ${labels}`).join("; ");
   }
-}
-
-/** If a node is fully partitioned, no probe can verify that its traffic is disturbed. */
-function hadNoProbe(evidence: Json): boolean {
-  return (
-    typeof evidence === "object" &&
-    evidence !== null &&
-    "probes" in evidence &&
-    evidence.probes === 0
-  );
 }

@@ -1,11 +1,15 @@
+import {
+  type ExplicitNodeFaults,
+  explicitNodeFaultsSchema,
+} from "../../core/faults/explicit-values.ts";
 import type { NodeFault } from "../../core/faults/fault-types.ts";
 import type { NodeId } from "../../core/ids.ts";
-import type { Json } from "../../core/values/json.ts";
-import { explicitNodeFaultsSchema } from "../explicit-values.ts";
 import { shrinkingOf, withOneLess } from "../shrinking.ts";
 
 /** The explicit value of a start operation that injects these node faults. */
-export function nodeFaultsAsJson(faulty: readonly (readonly [NodeId, NodeFault])[]): Json {
+export function nodeFaultsAsJson(
+  faulty: readonly (readonly [NodeId, NodeFault])[],
+): ExplicitNodeFaults {
   return { disturbances: Object.fromEntries(faulty) };
 }
 

@@ -1,5 +1,6 @@
 import type { ScheduledFault } from "../../core/faults/schedule.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
+import { membersOf } from "../../core/values/json.ts";
 import { inject, type Lane, type Policy } from "../scheduler/policy.ts";
 
 /** How long after its stop time the last fault of a type still waits for its I/O event. */
@@ -26,7 +27,7 @@ export function replay(
       if (!own || (own.startAtMs >= endMs && !fault.isAdminOperation)) return { kind: "done" };
       const { at: moment, startAtMs, stopAtMs } = own;
       const withinMs = (inOrder[at + 1]?.startAtMs ?? stopAtMs + LAST_WAIT_MS) - startAtMs;
-      const value = moment ? { ...Object(own.value), at: moment, withinMs } : own.value;
+      const value = moment ? { ...membersOf(own.value), at: moment, withinMs } : own.value;
       const healAt = (_: TimeNs, completedNs: TimeNs): TimeNs | null => {
         if (stopAtMs >= endMs || fault.isAdminOperation) return null;
         return timeOf(stopAtMs) + (moment ? completedNs - timeOf(startAtMs) : 0);

@@ -1,12 +1,17 @@
 import type { Cluster, ProcessState, Verification } from "../../cluster/cluster.ts";
+import {
+  type EXPLICIT,
+  type ExplicitNodes,
+  NODES_FORMAT,
+  partialStopSchema,
+} from "../../core/faults/explicit-values.ts";
 import type { FaultName, FaultRecord } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { deriveSeed, type Random, random, type Seed } from "../../core/random.ts";
 import type { Clock } from "../../core/time/clock.ts";
-import type { Json, JsonObject } from "../../core/values/json.ts";
+import type { Json } from "../../core/values/json.ts";
 import { attempt, type TargetSpec } from "../attempt.ts";
 import { type Effect, nodesWith, recordOfStart, recordOfStop } from "../effects.ts";
-import { type EXPLICIT, type ExplicitNodes, NODES_FORMAT } from "../explicit-values.ts";
 import type { FaultTraits, NemesisContext } from "../fault.ts";
 import { FaultNemesis } from "../fault-nemesis.ts";
 import type { FaultOptions } from "../fault-options.ts";
@@ -200,7 +205,7 @@ export class ProcessNemesis extends FaultNemesis<NodeTarget, ExplicitNodes> {
   }
 
   /** Records the seeds only for permanent damage and crash points, which they determine. Other faults do not use them. */
-  #effectOf(seeds: ReadonlyMap<NodeId, Seed>): JsonObject {
+  #effectOf(seeds: ReadonlyMap<NodeId, Seed>): ExplicitNodes {
     const nodes = [...seeds.keys()];
     const { isLasting, waitsForNode } = this.#fault;
     return isLasting || waitsForNode ? { nodes, seeds: Object.fromEntries(seeds) } : { nodes };
@@ -244,7 +249,7 @@ export class ProcessNemesis extends FaultNemesis<NodeTarget, ExplicitNodes> {
   /** With the value `{ only: ["n1"] }`, the other nodes stay affected. */
   protected override async stop(value?: Json): Promise<FaultRecord> {
     const { name, leaves, healedLabel } = this.#fault;
-    const only: readonly NodeId[] = Object(value).only ?? this.cluster.nodes;
+    const only = partialStopSchema.safeParse(value).data?.only ?? this.cluster.nodes;
     const affected = only.filter((node) => this.#affected.has(node));
     const effects = await Promise.all(affected.map((node) => this.#heal(node)));
     const labels = {

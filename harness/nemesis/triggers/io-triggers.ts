@@ -1,12 +1,12 @@
 import { z } from "zod";
 import type { IoEvent, IoTrap } from "../../cluster/cluster.ts";
+import { explicitNodesSchema } from "../../core/faults/explicit-values.ts";
 import type { FaultName, FaultRecord } from "../../core/faults/faults.ts";
 import { type IoMoment, ioMomentSchema } from "../../core/faults/schedule.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import { random } from "../../core/random.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
 import type { Json } from "../../core/values/json.ts";
-import { explicitNodesSchema } from "../explicit-values.ts";
 import type { Fault, NemesisContext } from "../fault.ts";
 import type { Nemesis } from "../package.ts";
 

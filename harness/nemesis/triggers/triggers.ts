@@ -5,7 +5,7 @@ import { type LogFeed, logPattern } from "../../core/history/log-lines.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { sleep } from "../../core/time/waiting.ts";
-import type { Json } from "../../core/values/json.ts";
+import { type Json, membersOf } from "../../core/values/json.ts";
 import type { Fault } from "../fault.ts";
 import type { Nemesis } from "../package.ts";
 import { viewsOf } from "../views.ts";
@@ -54,7 +54,7 @@ const startSchema = z.object({
 
 /** The value of a start operation that also says which event it follows. */
 export function triggeredValue(value: Json, { after, line, node }: Firing): Json {
-  return { ...Object(value), trigger: { after, node, line } };
+  return { ...membersOf(value), trigger: { after, node, line } };
 }
 
 export function isTriggered(value: Json): boolean {

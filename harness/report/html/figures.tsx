@@ -1,5 +1,5 @@
 import { oneLine } from "../../core/text/visible.ts";
-import type { Json, JsonObject } from "../../core/values/json.ts";
+import { isJsonObject, type Json, type JsonObject } from "../../core/values/json.ts";
 import { figureText, labelText } from "../text/labels.ts";
 import { indentedJson, valueText } from "../text/operations.ts";
 
@@ -41,7 +41,7 @@ function FigureList({ entries, depth }: { entries: readonly Entry[]; depth: numb
 
 function Figure({ name, value, depth }: { name: string; value: Json; depth: number }) {
   if (isScalar(value)) return <>{figureText(name, value)}</>;
-  if (isObject(value)) return <Group group={value} depth={depth} />;
+  if (isJsonObject(value)) return <Group group={value} depth={depth} />;
   const list = value as readonly Json[];
   if (list.length === 0) return <>none</>;
   if (list.length <= SHORT_LIST && list.every((item) => typeof item === "string"))
@@ -77,8 +77,4 @@ function Collapsed({ value, size }: { value: Json; size: number }) {
 
 function isScalar(value: Json): boolean {
   return typeof value !== "object" || value === null;
-}
-
-function isObject(value: Json): value is JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -1,7 +1,7 @@
 import { faultRecords } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
 import { oneLine } from "../../core/text/visible.ts";
-import type { Json } from "../../core/values/json.ts";
+import { type Json, membersOf } from "../../core/values/json.ts";
 import { microseconds } from "./encode-table.ts";
 import type { ClockReading } from "./page-facts.ts";
 
@@ -20,14 +20,8 @@ export function clockReadings(history: History): readonly ClockReading[] {
 
 /** Evidence is keyed by node. `after.errorMs` is the node's clock offset after the action. */
 function readingsIn(evidence: Json): readonly (readonly [string, number])[] {
-  return Object.entries(objectOr(evidence)).flatMap(([node, seen]) => {
-    const errorMs = objectOr(objectOr(seen).after).errorMs;
+  return Object.entries(membersOf(evidence)).flatMap(([node, seen]) => {
+    const errorMs = membersOf(membersOf(seen).after).errorMs;
     return typeof errorMs === "number" ? [[node, errorMs] as const] : [];
   });
-}
-
-function objectOr(value: Json | undefined): Readonly<Record<string, Json>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value)
-    ? (value as Readonly<Record<string, Json>>)
-    : {};
 }

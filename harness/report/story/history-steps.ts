@@ -1,3 +1,4 @@
+import { evidenceByNode } from "../../core/faults/evidence.ts";
 import { faultBands } from "../../core/faults/fault-bands.ts";
 import {
   type FaultRecord,
@@ -5,7 +6,6 @@ import {
   faultRecord,
   faultRecords,
 } from "../../core/faults/faults.ts";
-import { evidenceByNode } from "../../core/faults/node-evidence.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { harnessNote } from "../../core/history/notes.ts";

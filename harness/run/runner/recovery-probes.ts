@@ -1,5 +1,5 @@
+import { startProblems } from "../../core/faults/evidence.ts";
 import { faultWindows } from "../../core/faults/faults.ts";
-import { startProblems } from "../../core/faults/node-evidence.ts";
 import type { History } from "../../core/history/history.ts";
 import { errorName } from "../../core/history/op.ts";
 import { operationType } from "../../core/history/operation-types.ts";

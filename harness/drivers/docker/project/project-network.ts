@@ -124,7 +124,7 @@ export class ProjectNetwork {
       .filter(([, { networks }]) => networks.size > 0)
       .map(([node, attachment]) => this.#memberOf(node, attachment, attached));
     const verification = await partitionLinks(members, this.#grudge, this.#options.blockedPorts);
-    this.#droppedPackets += Number(Object(verification.evidence).droppedPackets ?? 0);
+    this.#droppedPackets += verification.evidence?.droppedPackets ?? 0;
     return verification;
   }
 

@@ -130,7 +130,7 @@ export class WorkloadNodes implements ExistingNodes {
     const { evidence, holds } = await this.controls.network.heal();
     if (!holds)
       printStatus(
-        `Some pods cannot reach each other even without faults, perhaps because of a NetworkPolicy, so partitions cannot be verified: ${Object(evidence).disagreeing}`,
+        `Some pods cannot reach each other even without faults, perhaps because of a NetworkPolicy, so partitions cannot be verified: ${evidence?.disagreeing}`,
       );
     const { services } = this.#options;
     const verified = await this.#network.tryServices();

@@ -1,12 +1,8 @@
 import { UsageError } from "../../../core/errors.ts";
 import { wordOf } from "../../../core/values/exact.ts";
-import { isJsonArray, type Json, type JsonObject } from "../../../core/values/json.ts";
+import { isJsonObject, type Json, type JsonObject } from "../../../core/values/json.ts";
 import { fieldNamed } from "./field-names.ts";
 import type { Layout, Layouts } from "./layout.ts";
-
-function isObject(value: Json | undefined): value is JsonObject {
-  return typeof value === "object" && value !== null && !isJsonArray(value);
-}
 
 /**
  * Porcupine's `Operation` keeps the operation's name, key and value in `Input`, and its result in `Output`. This returns the
@@ -18,14 +14,14 @@ export function flattened(
   layouts: Layouts,
 ): JsonObject | null {
   const input = names.input === undefined ? undefined : record[names.input];
-  if (!isObject(input)) return null;
+  if (!isJsonObject(input)) return null;
   const holdsKey = (name: string) =>
     layouts.means(`${names.input}.${name}`, "key") || fieldNamed(name) === "key";
   if (names.f !== undefined && !Object.keys(input).some(holdsKey)) return null;
   const flat: Record<string, Json> = {};
   for (const [name, value] of Object.entries(record)) {
     const isNested = name === names.input || name === names.output;
-    if (!isNested || !isObject(value) || "#exact" in value) flat[name] = value;
+    if (!isNested || !isJsonObject(value) || "#exact" in value) flat[name] = value;
     else
       for (const [inner, part] of Object.entries(value))
         flat[`${wordOf(name)}.${wordOf(inner)}`] = part;

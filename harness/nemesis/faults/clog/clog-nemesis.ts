@@ -1,8 +1,12 @@
 import type { Clog, Cluster } from "../../../cluster/cluster.ts";
+import {
+  type EXPLICIT,
+  type ExplicitClogs,
+  explicitClogsSchema,
+} from "../../../core/faults/explicit-values.ts";
 import type { FaultRecord } from "../../../core/faults/faults.ts";
 import { random, type Seed } from "../../../core/random.ts";
 import { attempt, type TargetSpec } from "../../attempt.ts";
-import { type EXPLICIT, type ExplicitClogs, explicitClogsSchema } from "../../explicit-values.ts";
 import { FaultNemesis } from "../../fault-nemesis.ts";
 import { findLeaders, NO_LEADER } from "../../targets.ts";
 import { CLOG_TARGETS, type ClogTarget, randomClogs } from "./random-clogs.ts";

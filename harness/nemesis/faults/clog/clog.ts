@@ -1,4 +1,4 @@
-import { explicitClogsSchema } from "../../explicit-values.ts";
+import { explicitClogsSchema } from "../../../core/faults/explicit-values.ts";
 import type { Fault } from "../../fault.ts";
 import { shrinkingOf, withOneLess } from "../../shrinking.ts";
 import { CLOG_OPERATIONS, ClogNemesis } from "./clog-nemesis.ts";

@@ -1,5 +1,8 @@
-import { z } from "zod";
 import type { Cluster } from "../../../cluster/cluster.ts";
+import {
+  type ExplicitLeaderTransfer,
+  explicitLeaderTransferSchema,
+} from "../../../core/faults/explicit-values.ts";
 import type { FaultRecord } from "../../../core/faults/faults.ts";
 import { random, type Seed } from "../../../core/random.ts";
 import { type Administered, AdminRequests } from "../../admin-requests.ts";
@@ -20,12 +23,6 @@ export const TRANSFER_OPERATIONS = {
 
 const TIMEOUT_MS = 1_000;
 
-/** The node that gets the request, and the new leader: `{"handOver":{"ask":"n1","to":"n2"}}`. */
-export const explicitLeaderTransferSchema = z
-  .object({ handOver: z.object({ ask: z.string(), to: z.string() }).readonly() })
-  .readonly();
-
-type ExplicitLeaderTransfer = z.infer<typeof explicitLeaderTransferSchema>;
 type Transfer = ExplicitLeaderTransfer["handOver"];
 
 const FORMAT = {

@@ -1,8 +1,8 @@
+import { explicitLeaderTransferSchema } from "../../../core/faults/explicit-values.ts";
 import { administeredFor } from "../../admin-requests.ts";
 import type { Fault } from "../../fault.ts";
 import { shrinkingOf } from "../../shrinking.ts";
 import {
-  explicitLeaderTransferSchema,
   LEADER_TRANSFER_TARGETS,
   LeaderTransferNemesis,
   TRANSFER_OPERATIONS,

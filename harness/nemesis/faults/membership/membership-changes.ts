@@ -1,8 +1,7 @@
-import { z } from "zod";
 import { assertNever } from "../../../core/assert.ts";
+import type { ExplicitChanges } from "../../../core/faults/explicit-values.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import type { Random } from "../../../core/random.ts";
-import type { Json } from "../../../core/values/json.ts";
 import { majorityOf } from "../partition/grudges.ts";
 
 /**
@@ -20,28 +19,7 @@ export type ChangeKind = (typeof CHANGES)[number];
 export const MEMBERSHIP_TARGETS = [...CHANGES, "rivals"] as const;
 export type MembershipTarget = (typeof MEMBERSHIP_TARGETS)[number];
 
-const nodesSchema = z.array(z.string()).readonly();
-
-const requestedChangeSchema = z
-  .object({
-    ask: z.string(),
-    add: nodesSchema,
-    remove: nodesSchema,
-    /** Delay in milliseconds after the start operation. */
-    afterMs: z.number().nonnegative().exactOptional(),
-    /** A member to transfer leadership to. The transfer is requested immediately, before the delay. */
-    transferTo: z.string().exactOptional(),
-  })
-  .readonly();
-
-/** The changes, and the node to send each to: `{"changes":[{"ask":"n1","add":["n4"],"remove":[]}]}`. */
-export const explicitChangesSchema = z
-  .object({
-    changes: z.array(requestedChangeSchema).readonly(),
-  })
-  .readonly();
-
-export type RequestedChange = z.infer<typeof requestedChangeSchema>;
+export type RequestedChange = ExplicitChanges["changes"][number];
 
 export interface MemberSituation {
   readonly nodes: readonly NodeId[];
@@ -127,7 +105,7 @@ export function changeText({ ask, add, remove }: RequestedChange): string {
   return `${ask}: ${steps.join(" ")}`;
 }
 
-export function changesAsJson(changes: readonly RequestedChange[]): Json {
+export function changesAsJson(changes: readonly RequestedChange[]): ExplicitChanges {
   return { changes: changes.map((change) => ({ ...change })) };
 }
 

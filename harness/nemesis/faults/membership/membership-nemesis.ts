@@ -1,11 +1,11 @@
 import type { Cluster } from "../../../cluster/cluster.ts";
+import { EXPLICIT, explicitChangesSchema } from "../../../core/faults/explicit-values.ts";
 import type { FaultRecord } from "../../../core/faults/faults.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../../core/ids.ts";
 import { random, type Seed } from "../../../core/random.ts";
 import type { NodeView } from "../../../node/program.ts";
 import type { Administered } from "../../admin-requests.ts";
 import type { TargetSpec } from "../../attempt.ts";
-import { EXPLICIT } from "../../explicit-values.ts";
 import { FaultNemesis } from "../../fault-nemesis.ts";
 import type { UnderWay } from "../../package.ts";
 import { awaitLeaders } from "../../processes/timing.ts";
@@ -14,7 +14,6 @@ import { viewsOf } from "../../views.ts";
 import {
   changesAsJson,
   changeText,
-  explicitChangesSchema,
   MEMBERSHIP_TARGETS,
   type MembershipTarget,
   MIN_SAFE_MEMBERS,

@@ -1,10 +1,7 @@
+import { explicitChangesSchema } from "../../../core/faults/explicit-values.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import { shrinkingOf, withOneLess } from "../../shrinking.ts";
-import {
-  changesAsJson,
-  explicitChangesSchema,
-  type RequestedChange,
-} from "./membership-changes.ts";
+import { changesAsJson, type RequestedChange } from "./membership-changes.ts";
 
 /** Removes one change, or one node from a change. */
 export const MEMBERSHIP_SHRINKING = shrinkingOf(explicitChangesSchema, {

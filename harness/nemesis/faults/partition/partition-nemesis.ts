@@ -1,17 +1,16 @@
 import type { Cluster, Grudge } from "../../../cluster/cluster.ts";
-import type { FaultRecord } from "../../../core/faults/faults.ts";
-import type { NodeId } from "../../../core/ids.ts";
-import { type Random, random, type Seed } from "../../../core/random.ts";
-import type { Clock } from "../../../core/time/clock.ts";
-import type { Json } from "../../../core/values/json.ts";
-import { plural } from "../../../core/values/plural.ts";
-import { attempt, type TargetSpec } from "../../attempt.ts";
 import {
   type EXPLICIT,
   type ExplicitPartition,
   explicitPartitionSchema,
   ofNodes,
-} from "../../explicit-values.ts";
+} from "../../../core/faults/explicit-values.ts";
+import type { FaultRecord } from "../../../core/faults/faults.ts";
+import type { NodeId } from "../../../core/ids.ts";
+import { type Random, random, type Seed } from "../../../core/random.ts";
+import type { Clock } from "../../../core/time/clock.ts";
+import { plural } from "../../../core/values/plural.ts";
+import { attempt, type TargetSpec } from "../../attempt.ts";
 import { FaultNemesis } from "../../fault-nemesis.ts";
 import { awaitLeaders, awaitPendingWrites } from "../../processes/timing.ts";
 import { findLeaders, targetSize } from "../../targets.ts";
@@ -229,6 +228,6 @@ function grudgeOf(nodes: readonly NodeId[], { grudge }: ExplicitPartition): Grud
   );
 }
 
-function effectOf({ grudge }: Partition): Json {
+function effectOf({ grudge }: Partition): ExplicitPartition {
   return { grudge: Object.fromEntries([...grudge].map(([to, blocked]) => [to, [...blocked]])) };
 }

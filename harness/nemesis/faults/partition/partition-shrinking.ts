@@ -1,6 +1,9 @@
+import {
+  type ExplicitPartition,
+  explicitPartitionSchema,
+} from "../../../core/faults/explicit-values.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import type { Json } from "../../../core/values/json.ts";
-import { type ExplicitPartition, explicitPartitionSchema } from "../../explicit-values.ts";
 import { shrinkingOf } from "../../shrinking.ts";
 
 /** `to` drops messages from `from`. */

@@ -1,8 +1,8 @@
+import { type ExplicitNodes, NODES_FORMAT } from "../../../core/faults/explicit-values.ts";
 import type { FaultRecord } from "../../../core/faults/faults.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import { random } from "../../../core/random.ts";
 import { attempt, type TargetSpec } from "../../attempt.ts";
-import { type ExplicitNodes, NODES_FORMAT } from "../../explicit-values.ts";
 import type { NemesisContext } from "../../fault.ts";
 import { FaultNemesis } from "../../fault-nemesis.ts";
 import type { NodeHolds } from "../../node-holds.ts";

@@ -84,7 +84,7 @@ export const corruptibleSchema = z.strictObject({ canCorrupt: z.boolean() });
 export const corruptedSchema = z.strictObject({
   holds: z.boolean(),
   isDetected: z.boolean(),
-  evidence: json,
+  evidence: z.record(z.string(), json),
 });
 
 export const doneSchema = z.strictObject({});
