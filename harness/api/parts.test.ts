@@ -4,7 +4,10 @@ import { expect, test } from "vitest";
 import { packageRoot } from "../node/compiled-entry.ts";
 
 const NOT_WORKLOADS = /(test|contract)\.ts$|testing|registry/;
-const IMPORT = /^import (\{[^}]*\}) from "(?:\.\.\/)+harness\/(?!api\/compat)[^"]+"/gm;
+const IMPORT = /^import (\{[^}]*\}) from "(?:\.\.\/)+harness\/(?!compat)([^"]+)"/gm;
+/** These checkers each belong to one workload, so they are no shared parts. */
+const OWN_CHECKER =
+  /^checkers\/(bank|consumer-group|echo|jobs|kafka|leader|lock|watch|collections\/unique-ids)\b/;
 const EXPORTED = /^export (\{[^}]*\}|\*) from "(.+)"/gm;
 
 const namesIn = (braces) =>
@@ -26,8 +29,8 @@ test("built-in workloads use only what faultline/parts exports", () => {
     (file) => file.endsWith(".ts") && !NOT_WORKLOADS.test(file),
   );
   const used = files.flatMap((file) =>
-    [...readFileSync(join(folder, file), "utf8").matchAll(IMPORT)].flatMap(([, names]) =>
-      namesIn(names),
+    [...readFileSync(join(folder, file), "utf8").matchAll(IMPORT)].flatMap(([, names, from]) =>
+      OWN_CHECKER.test(from) ? [] : namesIn(names),
     ),
   );
   expect(used.length).toBeGreaterThan(100);

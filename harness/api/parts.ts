@@ -27,8 +27,16 @@ export {
 export { type LoadPhase, type LoadPhases, loadPhases } from "../checkers/health/load-phases.ts";
 export { type RecoveryOptions, recovery } from "../checkers/health/recovery.ts";
 export { linearizable } from "../checkers/linearizability/linearizable.ts";
+export {
+  /** @internal */
+  mustConverge,
+} from "../checkers/must-converge.ts";
 export { whyNothingIsProven as whyInconclusive } from "../checkers/nothing-succeeded.ts";
 export { outcomesOf } from "../checkers/outcomes-of.ts";
+export {
+  /** @internal */
+  anyValue,
+} from "../checkers/parse-value.ts";
 export { TRANSACTION_ANOMALIES } from "../checkers/transactions/anomalies/meanings.ts";
 export { isolation } from "../checkers/transactions/levels/isolation.ts";
 export { ISOLATION_MODELS } from "../checkers/transactions/levels/isolation-level.ts";
@@ -67,6 +75,10 @@ export {
   assertNever,
 } from "../core/assert.ts";
 export { UsageError } from "../core/errors.ts";
+export {
+  /** @internal */
+  clockSpreadMs,
+} from "../core/faults/fault-bands.ts";
 export { faultRecords, faultWindows } from "../core/faults/faults.ts";
 export { beforeFinalReads, finalPhaseIndex } from "../core/history/final-phase.ts";
 export {
@@ -90,6 +102,10 @@ export { NEMESIS, NS_PER_MS } from "../core/ids.ts";
 export { DEFAULT_TRANSACTION_SHAPE } from "../core/plans/plan.ts";
 export { durationMs } from "../core/plans/thresholds.ts";
 export { random } from "../core/random.ts";
+export {
+  /** @internal */
+  millisecondsOf,
+} from "../core/time/duration.ts";
 export { sleep as sleepOn } from "../core/time/waiting.ts";
 export {
   /** @internal */
