@@ -9,7 +9,7 @@ import type { Plan } from "../core/plans/plan.ts";
 import { SERVICE_NAMES } from "../node/message.ts";
 import type { System } from "./system.ts";
 
-/** What planning, running and checking need to know about a system's nodes. Only drivers look at `nodes.kind`. */
+/** What planning, running and checking need to know about a system's nodes. They never look at `nodes.kind`. */
 export interface NodeTraits {
   /** The definition of nodes that tests and hooks can connect to, and that come from packages. Otherwise null. */
   readonly server: Server | null;

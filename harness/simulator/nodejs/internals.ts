@@ -1,6 +1,6 @@
 /**
  * The uses of undocumented parts of Node.js and undici, except for those of `node:net` and the HTTP server, which are
- * in `sockets/`.
+ * in `sockets/`, and those that `escapes.ts` blocks.
  */
 import type { AsyncHook } from "node:async_hooks";
 import http from "node:http";
