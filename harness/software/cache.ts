@@ -53,10 +53,11 @@ export async function addToCache(
 ): Promise<void> {
   const own = `${Date.now()}-${process.pid}-${installCount++}-${cached.tool.program}`;
   const target = join(INSTALLS, own, cached.name);
+  const before = findInCache(cached, wanted)?.version;
   mkdirSync(inCache(INSTALLS, own), { recursive: true });
   try {
     await waitForTurn(own, cached.tool.program, progress);
-    if (findInCache(cached, wanted) !== null) return;
+    if (findInCache(cached, wanted)?.version !== before) return;
     const link = cacheFolderOf(cached.name, await fill(inCache(target)));
     if (hasPrograms(link)) return;
     remove(link);

@@ -26,8 +26,13 @@ export async function installVersion(
 ): Promise<void> {
   // A package serves every driver, so an image is pulled only if it is the one source.
   const preferred = isPackaged(software) ? { ...software, image: undefined } : software;
-  if (findInstallation(software, version) === null)
-    await installFromAnySource(`${name} ${version}`, preferred, version, progress);
+  const before = findInstallation(software, version)?.version;
+  // A prefix can have a newer match than the installed one, which is good enough if no source responds.
+  if (before !== version)
+    await installFromAnySource(`${name} ${version}`, preferred, version, progress).catch((thrown) => {
+      if (before === undefined || progress.signal.aborted) throw thrown;
+      progress.onProgress(`Keeping ${name} ${before}.`);
+    });
   const runtime = findInstallation(software, version)?.runtime;
   if (runtime && !isProgramHere(runtime.program)) await installPackages([runtime.debianPackage]);
 }

@@ -64,6 +64,14 @@ test("a prefix selects the newest complete version, also among the folders of ea
   expect(findInstallation(STORE, "3.4.1")).toBeNull();
 });
 
+test("installing a prefix gets a newer match, or keeps the installed one", async () => {
+  for (const version of ["1.0.0", "9.0.0"])
+    mkdirSync(join(cacheFolderOf("store", version), "bin"), { recursive: true });
+  for (const version of ["1", "9", "1.2.3"]) await install(STORE, version);
+  expect(["1", "9"].map((it) => findInstallation(STORE, it).version)).toEqual(["1.2.3", "9.0.0"]);
+  expect(calls()).toHaveLength(2);
+});
+
 test("tries each source, and gives all reasons if none has the version", async () => {
   tool("go", GO);
   const both = { ...STORE, goModule: "example.com/store/v2" };

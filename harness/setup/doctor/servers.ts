@@ -23,7 +23,9 @@ export interface WantedServer {
 
 /** The servers of the systems and of their roles, in their default versions. */
 export function defaultServers(systems: readonly System[]): readonly WantedServer[] {
-  return systems.flatMap(serversOf).filter(({ role }) => isPackaged(role));
+  const packaged = systems.flatMap(serversOf).filter(({ role }) => isPackaged(role));
+  // Any installed match satisfies a default that is a prefix.
+  return packaged.map((it) => ({ ...it, version: findInstallation(it.role, it.version)?.version ?? it.version }));
 }
 
 /** @throws UsageError unless `systems` is one system with one server. */
