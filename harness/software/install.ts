@@ -29,10 +29,12 @@ export async function installVersion(
   const before = findInstallation(software, version)?.version;
   // A prefix can have a newer match than the installed one, which is good enough if no source responds.
   if (before !== version)
-    await installFromAnySource(`${name} ${version}`, preferred, version, progress).catch((thrown) => {
-      if (before === undefined || progress.signal.aborted) throw thrown;
-      progress.onProgress(`Keeping ${name} ${before}.`);
-    });
+    await installFromAnySource(`${name} ${version}`, preferred, version, progress).catch(
+      (thrown) => {
+        if (before === undefined || progress.signal.aborted) throw thrown;
+        progress.onProgress(`Keeping ${name} ${before}.`);
+      },
+    );
   const runtime = findInstallation(software, version)?.runtime;
   if (runtime && !isProgramHere(runtime.program)) await installPackages([runtime.debianPackage]);
 }
@@ -91,11 +93,11 @@ async function installFromAnySource(
       return;
     } catch (thrown) {
       progress.signal.throwIfAborted();
-      progress.onProgress(`  Could not get it from ${it.source}.`);
+      progress.onProgress(`  That failed: ${messageOf(thrown).split("\n")[0]}`);
       reasons.push(`\n  From ${it.source}: ${messageOf(thrown).replaceAll("\n", "\n    ")}`);
     }
   throw new HarnessError(`Cannot install ${title}.${reasons.join("")}`, {
-    hint: "Check that this version exists. A prefix, such as 3.5, selects the newest version that starts with it.",
+    hint: "Check that this version exists, and that your tools are recent enough for it. A prefix, such as 3.5, selects the newest version that starts with it.",
   });
 }
 

@@ -14,7 +14,8 @@ const VERSIONS = [
   ["zookeeper", "3.8.0", "local"],
   ["zookeeper", "3.9", "docker"],
   ["nats", "2.10.0", "local"],
-  ["nats", "2", "local"],
+  // Later releases need Go 1.27.
+  ["nats", "2.15.3", "local"],
   ["postgresql", "12.2", "local"],
   ["postgresql", "18", "docker"],
   ["mongodb", "4.2.6", "local"],

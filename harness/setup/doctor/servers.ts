@@ -25,7 +25,10 @@ export interface WantedServer {
 export function defaultServers(systems: readonly System[]): readonly WantedServer[] {
   const packaged = systems.flatMap(serversOf).filter(({ role }) => isPackaged(role));
   // Any installed match satisfies a default that is a prefix.
-  return packaged.map((it) => ({ ...it, version: findInstallation(it.role, it.version)?.version ?? it.version }));
+  return packaged.map((it) => ({
+    ...it,
+    version: findInstallation(it.role, it.version)?.version ?? it.version,
+  }));
 }
 
 /** @throws UsageError unless `systems` is one system with one server. */
