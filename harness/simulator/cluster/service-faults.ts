@@ -13,6 +13,7 @@ import { withDeadline } from "../../core/time/waiting.ts";
 import type { ServiceNode } from "../nodejs/service-node.ts";
 import type { Ending } from "../nodejs/sim-process.ts";
 import type { Tcp } from "../nodejs/tcp/tcp.ts";
+import type { ServiceMember } from "./service-member.ts";
 import { isIn, SHARED_SIM_FAULTS, type SimTarget } from "./shared-faults.ts";
 
 /** The time between SIGTERM and SIGKILL in plans of earlier releases, which record none. */
@@ -25,11 +26,9 @@ export interface ServiceTarget extends SimTarget {
   readonly node: ServiceNode;
   readonly clock: Clock;
   readonly tcp: Tcp;
-  readonly isDownForDisk: boolean;
+  readonly member: ServiceMember;
   /** Starts the node and waits until it is ready. Returns null, or what went wrong. */
   start(): Promise<string | null>;
-  /** Declares that a fault is stopping the node. Resolves when it has exited. */
-  expectEnd(): Promise<Ending>;
 }
 
 /** The faults of simulated Node.js programs and servers. */
@@ -43,9 +42,9 @@ export const SERVICE_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
   },
   terminate: {
     async inject(target, { graceMs = GRACE_MS }) {
-      const { clock, expectEnd, node } = target;
+      const { clock, member, node } = target;
       if (node.state === "down") return end(target, KILLED);
-      const ended = expectEnd();
+      const ended = member.expectEnd();
       const startNs = clock.now();
       node.resume();
       node.signal("SIGTERM");
@@ -93,7 +92,7 @@ export const SERVICE_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
     },
     async heal(target) {
       target.node.disk.isFull = false;
-      if (target.isDownForDisk) return restart(target);
+      if (target.member.isDownForDisk) return restart(target);
       return { holds: true, evidence: { full: false, restarted: false } };
     },
   },
@@ -115,8 +114,8 @@ export async function restart({ id, node, start }: ServiceTarget): Promise<Verif
   return { holds: false, evidence: { error: `${id} did not start: ${problem}` } };
 }
 
-function end({ expectEnd, node }: ServiceTarget, ending: Ending): Verification {
-  void expectEnd();
+function end({ member, node }: ServiceTarget, ending: Ending): Verification {
+  void member.expectEnd();
   node.end(ending);
   return isIn(node, "down");
 }

@@ -50,7 +50,8 @@ export interface ServiceClusterOptions {
 }
 
 /** How a node is tied to its cluster. */
-interface NodeHooks extends Pick<ServiceNodeOptions, "io" | "onEnd" | "onRefusal" | "simulation"> {
+export interface NodeHooks
+  extends Pick<ServiceNodeOptions, "io" | "onEnd" | "onRefusal" | "simulation"> {
   readonly realSetup: () => RealSetup | null | undefined;
   readonly reportDeparture: (message: string) => void;
 }
@@ -61,17 +62,8 @@ export function nodeOf(
   name: NodeId,
   { realSetup, reportDeparture, ...hooks }: NodeHooks,
 ): { readonly node: ServiceNode; readonly endpoint: PlacedEndpoint } {
-  const {
-    bugs = [],
-    diskLatencyMs,
-    engines,
-    folder,
-    nodes,
-    observer,
-    seed,
-    server,
-    settings,
-  } = options;
+  const { bugs = [], engines, nodes, server, settings } = options;
+  const { diskLatencyMs, folder, observer, seed } = options;
   const addressAt = (node: NodeId) => addressOf(node, node, portsOf(server, node));
   const reached = (node: NodeId) => reachedAt(addressAt(node), node, addressAt(node).port);
   const placed = {
