@@ -164,6 +164,14 @@ test("a system that rejects every request because of the data has recovered", SL
   expect(virtualMs).toBeLessThan(3_000);
 });
 
+test.each([
+  ["also without faults is by design", { BACK_OFF_S: 0.3, LAST: 3 }, true],
+  ["only after a fault is a failure", {}, false],
+])("a refusal of every request %s", SLOW, async (_, env, valid) => {
+  const { verdict } = await afterKill(app({ STATUS: 403, ...env }), {}, withoutFinalReads);
+  expect(verdict.valid, verdict.reason).toBe(valid);
+});
+
 test("the probes do not use up a rate limit for each other", SLOW, async () => {
   const system = locked(0, { ...role("limited.cjs"), recoveryTimeout: 3_600 });
   const { verdict, virtualMs } = await afterKill(system, {}, withoutFinalReads);

@@ -32,8 +32,6 @@ const MAX_INTERVALS = 3_600;
 export interface AvailabilityOptions extends RecoveryRules {
   /** All nodes, so that a time in which all were stopped counts as an outage. Default: only operations show outages. */
   readonly nodes?: readonly string[];
-  /** If true, requests that the simulator awaited in vain are no violation. Default: false. */
-  readonly failsWithoutFaults?: boolean;
   /** The nodes by role, so that an outage lasts as long as a whole role is stopped, even if clients send no more. */
   readonly roles?: Readonly<Record<string, readonly string[]>> | undefined;
 }

@@ -25,6 +25,8 @@ export interface RecoveryRules {
   readonly requireRecovery?: boolean;
   /** Whether to measure each operation type, and to require that each recovers. Default: true. */
   readonly byType?: boolean;
+  /** If true, requests that the simulator awaited in vain are no violation. Default: false. */
+  readonly failsWithoutFaults?: boolean;
   /** Whether the user wrote the client, and so can act on a hint about its errors. Default: false. */
   readonly hasOwnClient?: boolean;
 }
@@ -43,6 +45,9 @@ export function checkRecovery(history: History, options: RecoveryRules): Checker
 
   const unserved = types.filter((it) => isUnserved(it) && (isDown || it.firstServed !== null));
   if (unserved.length === 0) return { valid: true };
+  const isRefused = unserved.every((it) => it.state === "refused" && it.firstServed !== null);
+  if (isRefused && options.failsWithoutFaults)
+    return notTested(`The system refuses ${namesOf(unserved)} without faults too.${REFUSAL_HINT}`);
   const triedMs = (type: TypeStatus) => (lastTryNs(history, type) - heal.timeNs) / NS_PER_MS;
   const lost = unserved.filter((type) => isDown || triedMs(type) >= MIN_EVIDENCE_MS);
   if (lost.length === 0)
@@ -52,7 +57,7 @@ export function checkRecovery(history: History, options: RecoveryRules): Checker
 
   const longestMs = Math.max(...lost.map(triedMs));
   const which = isDown ? "" : `${namesOf(lost)} `;
-  const hint = hasOwnClient && lost.every(({ state }) => state === "refused") ? REFUSAL_HINT : "";
+  const hint = hasOwnClient && isRefused ? REFUSAL_HINT : "";
   const error = usualError(
     lost.flatMap((it) => it.failedRows.map((row) => history.operationAt(row))),
   );
