@@ -75,8 +75,18 @@ test("a fault is not blamed if the write was still read after it", async () => {
 });
 
 test("if a lagging replica missed the write before any fault, the next fault is blamed", async () => {
-  const calls = [call(3, "add", 7), call(3.2, "read", null, []), ...finalReads([])];
-  expect((await explained(SET, calls)).blamed).toEqual(["kill"]);
+  const reads = [3.2, 6].map((second) => call(second, "read", null, [], 1));
+  const calls = [call(3, "add", 7), ...reads, ...finalReads([])];
+  const { blamed, history, result } = await explained(SET, calls);
+  expect(blamed).toEqual(["kill"]);
+  expect(history.opWithIndex(result.findings[0].blame.contradicted).time).toBe(at(6));
+});
+
+test.each([
+  ["at the writer's own node", call(5.7, "read", null, [])],
+  ["for longer than a replica lags", call(7.5, "read", null, [], 1)],
+])("a later fault is not blamed if the write was already missing %s", async (_, read) => {
+  expect((await explained(SET, [call(5.5, "add", 7), read, ...finalReads([])])).blamed).toEqual([]);
 });
 
 test("a fault counts from its injection, except in the simulator, which injects when it verifies", async () => {

@@ -47,7 +47,7 @@ export interface Blame {
   readonly acknowledged: number;
   /** The invocation of the last operation that still saw the write, if there was one. */
   readonly lastSeen?: number;
-  /** The invocation of the first operation after that which missed the write. */
+  /** The invocation of the first operation after that which missed the write, or its completion if a fault started in between. */
   readonly contradicted: number;
   readonly faults: readonly Omit<FaultWindow, "target">[];
   /**
