@@ -64,3 +64,13 @@ test("restarts a node whose disk-full crash is reported only after the disk was 
   });
   expect((await heal(member)).evidence).toEqual({ lifted: "proven", restart: "proven" });
 });
+
+test("a clock counts as healed if another fault kills the node during the reset", async () => {
+  const node = { state: "running" };
+  const reset = async () => {
+    setImmediate(() => Object.assign(node, { state: "down" }));
+    throw new Error("cannot join the PID namespace of a stopped container");
+  };
+  const member = { clock: { reset }, injected: new Set(["clock"]), node };
+  expect(await DOCKER_FAULTS.clock.heal(member)).toMatchObject({ holds: true });
+});

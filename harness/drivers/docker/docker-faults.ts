@@ -6,7 +6,7 @@ import {
   NOTHING_TO_HEAL,
   type PartitionedLinks,
 } from "../../cluster/fault-table.ts";
-import { HarnessError } from "../../core/errors.ts";
+import { HarnessError, messageOf } from "../../core/errors.ts";
 import type { FaultName } from "../../core/faults/faults.ts";
 import { waitUntil } from "../common/process-state.ts";
 import type { Probed } from "../network/link-probes.ts";
@@ -18,6 +18,9 @@ import type { Ended } from "./node-container.ts";
 import type { Pod } from "./pod.ts";
 import type { NodeDisk, StorageCapabilities } from "./storage/node-disk.ts";
 import type { ServerDisk } from "./syscalls/server-disk.ts";
+
+/** How long it may take until a node that a crash point has stopped is known to be down. */
+const KILL_MS = 3_000;
 
 /** A node together with its fault controls. */
 export interface DockerMember extends Probed, ByzantineTarget, Pick<Pod, "client"> {
@@ -78,8 +81,10 @@ export const DOCKER_FAULTS: FaultTable<DockerMember, PartitionedLinks, DockerNee
       return clock.skew(skew);
     },
     async heal({ clock, injected, node }) {
-      const healed = (await clock?.reset()) ?? NOTHING_TO_HEAL;
+      const healed = (await clock?.reset().catch(unverified)) ?? NOTHING_TO_HEAL;
       injected.delete("clock");
+      // Another fault may be killing the node right now, and Docker reports the exit later.
+      if (!healed.holds) await waitUntil(KILL_MS, () => node.state !== "running");
       // A node that is not running cannot report its time, but will have the correct time when it runs again.
       return node.state === "running" ? healed : { ...healed, holds: true };
     },
@@ -151,6 +156,10 @@ function onDisk<Fault, Result>(inject: (member: DockerMember, fault: Fault) => R
 /** A node that crashed just before the heal must be restarted too. */
 async function untilExitIsReported(node: DockerNode): Promise<void> {
   await waitUntil(EXIT_REPORT_DELAY_MS, () => node.state === "down");
+}
+
+function unverified(thrown: unknown): Verification {
+  return { holds: false, evidence: { error: messageOf(thrown) } };
 }
 
 async function restartIfCrashed(
