@@ -2,7 +2,9 @@ import { UsageError } from "../../core/errors.ts";
 import { timingWith } from "../../core/plans/overload.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { targetsWithoutLeaders } from "../../nemesis/packages.ts";
+import { outageMsOf } from "../../nemesis/policies/scenarios/outage.ts";
 import type { System } from "../../system/system.ts";
+import { detectionMsOf } from "../scenario-shape.ts";
 import { defaultsOf, RUN_DEFAULTS } from "./run-defaults.ts";
 import type { RunFlags } from "./run-request.ts";
 
@@ -32,7 +34,7 @@ type Timing = Pick<
 export function faultTimingOf(
   flags: RunFlags,
   system: System,
-  plan: Pick<Plan, "aimedFaults" | "faults" | "nodes">,
+  plan: Pick<Plan, "aimedFaults" | "driver" | "faults" | "nodes" | "roles">,
 ): Timing {
   const { flipFlop, timeLimit } = flags;
   const { failoverMs = 0, hasLeaders, overload } = system;
@@ -59,11 +61,19 @@ export function faultTimingOf(
     isFixed || neededMs === 0
       ? 0
       : Math.ceil((Math.max(neededMs + recoveryMs, shortestMs) + pausesMs) / 1_000);
+  // A run with leaders is extended while it waits for a failover. Without them, the time for an outage is known now.
+  const mayGrow = !isFixed && !flipFlop && hasLeaders === false && plan.faults.length > 0;
+  const outageMs = mayGrow ? outageMsOf(detectionMsOf(plan, system)) : 0;
+  const withOutageS =
+    outageMs === 0 ? 0 : Number(RUN_DEFAULTS.timeLimit) + Math.ceil(outageMs / 1_000);
   const failoverTimeoutMs = Math.round(flags.failoverTimeout * 1_000);
   const isDefaultTimeout = flags.failoverTimeout === RUN_DEFAULTS.failoverTimeout;
   const timing = {
     recoveryMs,
-    timeLimitMs: Math.max(Math.round(Math.max(timeLimit, fittingS) * 1_000), shortestMs),
+    timeLimitMs: Math.max(
+      Math.round(Math.max(timeLimit, fittingS, withOutageS) * 1_000),
+      shortestMs,
+    ),
     ...(overload && { overload }),
     ...(hasLeaders !== false && {
       failoverTimeoutMs: Math.max(failoverTimeoutMs, isDefaultTimeout ? failoverMs : 0),

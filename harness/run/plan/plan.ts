@@ -110,7 +110,12 @@ export function planOf(
     duplicatePpm: ppmOf(flags.duplicate),
     reorderPpm: ppmOf(flags.reorder),
     ...faults,
-    ...faultTimingOf(flags, system, { ...faults, nodes }),
+    ...faultTimingOf(flags, system, {
+      ...faults,
+      nodes,
+      driver: driverOf(flags, system),
+      ...(roles && { roles }),
+    }),
     readers: true,
     ...(system.deduplicatesRequests ? { requestCopies: REQUEST_COPIES } : {}),
     partitionPorts: flags.partitionPort,
