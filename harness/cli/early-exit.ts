@@ -1,4 +1,7 @@
-import { printStatus } from "./output.ts";
+import { printStatus, statusWritten } from "./output.ts";
+
+/** The time that clients get to close their connections after the command has ended. */
+const CLOSE_MS = 1_000;
 
 let isExpected = false;
 
@@ -34,6 +37,12 @@ export function forbidEarlyExit(): () => void {
   return () => {
     isExpected = true;
   };
+}
+
+/** Makes sure that the process exits, even if a client has left a socket or timer open. Flush stdout first. */
+export async function exitSoon(): Promise<void> {
+  await statusWritten();
+  setTimeout(() => process.exit(), CLOSE_MS).unref();
 }
 
 /** Exits immediately with this code, even if the command has not ended. */

@@ -3,8 +3,9 @@ import yargs, { type Argv } from "yargs";
 import { hideBin } from "yargs/helpers";
 import { FaultlineError, UsageError } from "../core/errors.ts";
 import { packageVersion } from "../node/compiled-entry.ts";
+import { handleClientError } from "../run/client-errors.ts";
 import { command } from "./command.ts";
-import { exitNow, forbidEarlyExit } from "./early-exit.ts";
+import { exitNow, exitSoon, forbidEarlyExit } from "./early-exit.ts";
 import { outputWritten, printStatus, watchOutput } from "./output.ts";
 import { explainSpacedFaults, explainUnknownFlags } from "./unknown-flags.ts";
 
@@ -96,7 +97,8 @@ const COMMANDS = [
 
 watchOutput();
 // Node.js would exit with 1, which is the exit code for INVALID.
-process.on("uncaughtException", (thrown) => exitNow(reportFailure(thrown)));
+for (const event of ["uncaughtException", "unhandledRejection"])
+  process.on(event, (thrown) => handleClientError(thrown) || exitNow(reportFailure(thrown)));
 const allowExit = forbidEarlyExit();
 
 try {
@@ -111,6 +113,7 @@ try {
   if (process.exitCode !== 1) process.exitCode = code;
 }
 allowExit();
+await exitSoon();
 
 async function main(args: readonly string[]): Promise<void> {
   const cli: Argv = yargs([...args])

@@ -37,6 +37,11 @@ export function watchOutput(): void {
   });
 }
 
+/** Waits until stderr is flushed. */
+export function statusWritten(): Promise<void> {
+  return new Promise((resolve) => process.stderr.write("", () => resolve()));
+}
+
 /** Waits until stdout is flushed. @throws HarnessError, only once, if a write failed. */
 export async function outputWritten(): Promise<void> {
   await new Promise<void>((resolve) => process.stdout.write("", () => resolve()));

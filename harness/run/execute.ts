@@ -15,9 +15,11 @@ import { burstSizeOf, DEFAULT_TRANSACTION_SHAPE, type Plan } from "../core/plans
 import { deriveSeed } from "../core/random.ts";
 import { createRealClock } from "../core/time/real-clock.ts";
 import { HistoryWriter } from "../history/histories.ts";
+import { RecentWrites } from "../nemesis/scheduler/recent-writes.ts";
 import { traitsOf } from "../system/node-traits.ts";
 import type { Telemetry } from "../telemetry/telemetry.ts";
 import type { Case } from "./case.ts";
+import { ClientErrorWatch } from "./client-errors.ts";
 import type { RunFolder } from "./folder/run-folder.ts";
 import { logsOf } from "./logs/file-feed.ts";
 import { LogWatch } from "./logs/log-watch.ts";
@@ -49,7 +51,10 @@ export interface ExecuteOptions {
 }
 
 export interface Observers
-  extends Pick<RunOptions, "interrupt" | "memoryShort" | "sink" | "onPhase" | "log" | "realtime"> {
+  extends Pick<
+    RunOptions,
+    "interrupt" | "memoryShort" | "sink" | "onJournal" | "onPhase" | "log" | "realtime"
+  > {
   /** The run folder, which has the logs of real nodes. Default: the run writes no files. */
   readonly folder?: RunFolder;
   /** Called with the ID of the session that the client of `process` uses. */
@@ -114,6 +119,7 @@ async function record(
   const stage = driver.stage(testCase, folder, observer ?? messageObserver);
   const recorder = local ?? stage.recordMessages?.();
   const memory = guardMemory(testCase);
+  const clientErrors = new ClientErrorWatch(log);
   const sink = (op: Op): void => {
     writer.append(op);
     recorder?.onOp(op);
@@ -123,10 +129,17 @@ async function record(
   };
   const history = await runOnCluster(testCase, stage, {
     folder,
-    interrupt: AbortSignal.any([interrupt, memory.exhausted]),
+    interrupt: AbortSignal.any([interrupt, memory.exhausted, clientErrors.signal]),
     memoryShort: memory.short,
     sink,
-    onPhase,
+    onJournal(journal) {
+      // The simulator catches the errors of its processes.
+      if (testCase.plan.driver !== "sim") clientErrors.begin(journal);
+    },
+    onPhase(phase) {
+      if (phase === "stopping") clientErrors.end(folder, testCase.plan.nodes);
+      onPhase(phase);
+    },
     log,
     traceparentOf: telemetry?.traceparentOf,
     realtime: Date.now,
@@ -139,7 +152,7 @@ async function record(
 export function runOnCluster(
   testCase: Case,
   stage: ClusterSetup,
-  { folder, onSession, traceparentOf, ...given }: Observers,
+  { folder, onJournal, onSession, traceparentOf, ...given }: Observers,
 ): Promise<History> {
   const { clock, cluster, watch } = stage;
   const { plan, system, workload } = testCase;
@@ -162,6 +175,7 @@ export function runOnCluster(
     },
   };
   const logWatch = new LogWatch(logs, clock, testCase, folder);
+  const writes = cluster.driver === "sim" ? null : new RecentWrites(clock);
   const history = stage.play(() =>
     runPlan({
       clock,
@@ -169,7 +183,7 @@ export function runOnCluster(
       watch,
       seed: deriveSeed(plan.seed, "threads"),
       concurrency: plan.concurrency,
-      ...activityOf(testCase, stage, workloadOptions, given.log, triggers),
+      ...activityOf(testCase, stage, workloadOptions, given.log, { triggers, writes }),
       clientNodes,
       recover: stage.recover,
       openClient: async (process, node) => {
@@ -187,6 +201,7 @@ export function runOnCluster(
       waitingOperations: workload.waitingOperations,
       onJournal(opened) {
         journal = opened;
+        onJournal?.(opened);
         const { idOf, source } = workload.effects ?? {};
         stage.mocks?.observe({
           record: (note) => opened.note(note),
@@ -196,6 +211,10 @@ export function runOnCluster(
       startMs: traits.startMs,
       stopMs: traits.server ? longestGracePeriodMs(traits.server) : 0,
       ...observers,
+      sink(op) {
+        writes?.onOp(op);
+        observers.sink(op);
+      },
       logWatch,
       onPhase(phase) {
         if (phase === "faults") triggers?.begin();

@@ -19,6 +19,7 @@ import {
   type FaultSetting,
 } from "../nemesis/packages.ts";
 import { Failovers } from "../nemesis/scheduler/failovers.ts";
+import type { RecentWrites } from "../nemesis/scheduler/recent-writes.ts";
 import { RejoinGate } from "../nemesis/scheduler/rejoin.ts";
 import { Triggers } from "../nemesis/triggers/triggers.ts";
 import { traitsOf } from "../system/node-traits.ts";
@@ -70,7 +71,7 @@ export function activityOf(
   { clock, cluster }: Pick<ClusterSetup, "clock" | "cluster">,
   options: WorkloadOptions,
   log: (message: string) => void,
-  triggers: Triggers | null,
+  { triggers, writes }: { triggers: Triggers | null; writes: RecentWrites | null },
 ): RunActivity {
   const { plan, system } = testCase;
   const { extendsForFailover: extendsRun = false, roles, unboundedDamage = false } = plan;
@@ -87,7 +88,16 @@ export function activityOf(
     failovers:
       system.hasLeaders === false
         ? null
-        : new Failovers({ clock, cluster, extendsRun, log, roles, timeoutMs }),
+        : new Failovers({
+            clock,
+            cluster,
+            extendsRun,
+            log,
+            roles,
+            timeoutMs,
+            writes,
+            expectedMs: system.failoverMs,
+          }),
   };
   const { schedule } = normalizePlan(plan);
   const activity =

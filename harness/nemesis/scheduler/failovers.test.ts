@@ -87,3 +87,19 @@ test("with one leader per shard, `leader` takes one, and the others do not count
   const all = await runFaults(cluster, "pause:target=leaders:duration=1s", { failover: DEFAULT });
   expect(faultWindows(all.history)[0].nodes).toEqual(["n1", "n2", "n3"]);
 });
+
+const anyNode = (timeMs) => `n${1 + (Math.floor(timeMs / 100) % 3)}`;
+
+test.each([
+  ["writes move to another node", (ms) => (ms < 5_000 ? "n1" : "n2"), undefined, [6, 8]],
+  ["all nodes serve after failoverTime", anyNode, 10_000, [12, 14]],
+  ["all nodes serve, and failoverTime is unknown", anyNode, undefined, [29, 31]],
+  ["only the old leader serves", () => "n1", 10_000, [29, 31]],
+])("the wait if no node reports a failover and %s", async (_, nodeAt, expectedMs, [low, high]) => {
+  const cluster = new FakeCluster(3);
+  cluster.elect("n1", 1);
+  const setup = { failover: { ...DEFAULT, expectedMs }, nodeAt, gapMs: 100 };
+  const { history } = await runFaults(cluster, "partition:target=leader", setup);
+  expect(seconds(faultWindows(history)[0])).toSatisfy((it) => it > low && it < high);
+  expect(failovers(history)[0].to).toBe(null);
+});

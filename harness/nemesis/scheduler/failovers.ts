@@ -9,6 +9,7 @@ import type { Fault } from "../fault.ts";
 import type { Nemesis } from "../package.ts";
 import { takesOutLeader } from "../targets.ts";
 import { viewsOf } from "../views.ts";
+import type { RecentWrites } from "./recent-writes.ts";
 
 export interface FailoverOptions {
   readonly cluster: Cluster;
@@ -19,6 +20,10 @@ export interface FailoverOptions {
   readonly timeoutMs: number;
   /** Whether the run is extended by the time spent waiting, by at most `timeoutMs` in all. */
   readonly extendsRun: boolean;
+  /** The definition's `failoverTime`. Default: unknown. */
+  readonly expectedMs?: number | undefined;
+  /** Default: only the nodes' own reports end a wait. */
+  readonly writes?: RecentWrites | null;
   readonly log: (message: string) => void;
 }
 
@@ -29,6 +34,10 @@ interface Outage {
   readonly candidates: readonly NodeId[];
   /** The terms of those that were leading already, such as the leaders of other shards. They have not taken over. */
   readonly incumbents: Map<NodeId, Json | undefined>;
+  /** The candidates that have the leader's role. */
+  readonly peers: readonly NodeId[];
+  /** Whether only a leader was serving writes, so that a peer that serves them must be leading. */
+  readonly hadOneWriter: boolean;
   readonly sinceNs: TimeNs;
   isAwaited: boolean;
   heldUntilNs: TimeNs;
@@ -111,7 +120,7 @@ export class Failovers {
   }
 
   async #inject(fault: Fault<string>, value: Json, inject: () => Promise<FaultRecord>) {
-    const { clock, cluster } = this.#options;
+    const { clock, cluster, writes } = this.#options;
     const { target = "", failoverWithinMs = 0 } = startSchema.safeParse(value).data ?? {};
     // Querying the nodes first would spoil a crash that is timed to follow a write.
     const isTimed = fault.isCrash && ["all", "majority", "minority"].includes(target);
@@ -119,6 +128,7 @@ export class Failovers {
     const incumbents = new Map(
       views.flatMap(([node, { leader, term }]) => (leader ? [[node, term] as const] : [])),
     );
+    const writers = cluster.nodes.filter((node) => writes?.isServing(node));
     const record = await inject();
     if (record.outcome === "installed") this.#impaired.set(fault.name, record.nodes);
     const known = record.nodes.find((node) => incumbents.has(node));
@@ -126,14 +136,17 @@ export class Failovers {
     const candidates = cluster.nodes.filter((node) => !record.nodes.includes(node));
     if (record.outcome !== "installed" || from === undefined) return record;
     // Only a node of the same role can take over.
-    const peers = Object.values(this.#options.roles ?? {}).find((it) => it.includes(from));
-    if (!candidates.some((node) => peers?.includes(node) ?? true)) return record;
+    const role = Object.values(this.#options.roles ?? {}).find((it) => it.includes(from));
+    const peers = candidates.filter((node) => role?.includes(node) ?? true);
+    if (peers.length === 0) return record;
     const isAwaited = failoverWithinMs > 0;
     const sinceNs = clock.now();
     const outage = {
       from,
       candidates,
       incumbents,
+      peers,
+      hadOneWriter: writers.length === 1 && writers.every((node) => incumbents.has(node)),
       sinceNs,
       isAwaited,
       heldUntilNs: 0,
@@ -153,6 +166,7 @@ export class Failovers {
     };
     let isAnnounced = false;
     let possibleMs = 0;
+    let unservedMs = 0;
     for (;;) {
       await sleep(clock, POLL_MS);
       if (!outage.isAwaited) return;
@@ -167,6 +181,11 @@ export class Failovers {
         break;
       }
       count(afterMs);
+      if (!this.#seemsReplaced(outage, afterMs)) unservedMs = afterMs;
+      if (afterMs - unservedMs >= LONGEST_OVERLAP_MS) {
+        log(`Other nodes serve writes without ${from}, although none reports having taken over.`);
+        break;
+      }
       if (!this.#isPrevented(outage)) possibleMs = afterMs;
       if (afterMs - possibleMs >= WITHOUT_MAJORITY_MS) {
         if (isAnnounced) log(`No node can take over from ${from}: other faults leave no majority.`);
@@ -185,6 +204,16 @@ export class Failovers {
       log(`Waiting up to ${seconds(withinMs)} for a node to take over from ${from}.${extension}`);
     }
     outage.isAwaited = false;
+  }
+
+  /**
+   * Whether the clients' writes show a failover. `isLeader` may time out during a fault, or may have named a leader that
+   * was already deposed. Where several nodes serve writes, the old leader or another shard may be executing them, so
+   * they count only after the expected time.
+   */
+  #seemsReplaced({ hadOneWriter, peers }: Outage, afterMs: number): boolean {
+    const { expectedMs = Number.POSITIVE_INFINITY, writes } = this.#options;
+    return (hadOneWriter || afterMs >= expectedMs) && peers.some((it) => writes?.isServing(it));
   }
 
   /** Whether other faults have taken out candidates, so that no majority is left to elect a leader. */

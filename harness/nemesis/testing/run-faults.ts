@@ -8,6 +8,7 @@ import { parseFaultList } from "../aim/fault-list.ts";
 import { createNemeses, type NemesisOptions, targetsWithoutLeaders } from "../packages.ts";
 import { faultsNamed } from "../parse-faults.ts";
 import { type FailoverOptions, Failovers } from "../scheduler/failovers.ts";
+import { RecentWrites } from "../scheduler/recent-writes.ts";
 import { Triggers } from "../triggers/triggers.ts";
 import type { FakeCluster } from "./fake-cluster.ts";
 
@@ -21,8 +22,10 @@ interface Setup extends Partial<Pick<NemesisOptions, "roles" | "seed">> {
   readonly gapMs?: number;
   /** Default: every operation succeeds. */
   readonly serves?: () => boolean;
+  /** The node that responds at this time. Default: unknown. */
+  readonly nodeAt?: (timeMs: number) => string;
   /** Default: the system has no leaders. */
-  readonly failover?: Pick<FailoverOptions, "extendsRun" | "timeoutMs">;
+  readonly failover?: Pick<FailoverOptions, "expectedMs" | "extendsRun" | "timeoutMs">;
   /** Default: the nodes log nothing. */
   readonly logs?: LogFeed;
   readonly usesRareLogs?: boolean;
@@ -36,7 +39,10 @@ export async function runFaults(cluster: FakeCluster, list: string, setup: Setup
   const { clock = new VirtualClock(), timeLimitMs = 20_000 } = setup;
   const messages: string[] = [];
   const log = (message: string): void => void messages.push(message);
-  const failovers = failover ? new Failovers({ ...failover, clock, cluster, log, roles }) : null;
+  const writes = new RecentWrites(clock);
+  const failovers = failover
+    ? new Failovers({ ...failover, clock, cluster, log, roles, writes })
+    : null;
   const extensionMs = (): number => failovers?.extensionMs ?? 0;
   const aims = parseFaultList(list);
   const faults = faultsNamed(aims.map(({ fault }) => fault));
@@ -70,7 +76,7 @@ export async function runFaults(cluster: FakeCluster, list: string, setup: Setup
       ),
       openClient: async () => ({ invoke, close: () => {} }),
       interrupt: new AbortController().signal,
-      sink: () => {},
+      sink: (op) => setup.nodeAt && writes.onOp({ ...op, node: setup.nodeAt(op.time / NS_PER_MS) }),
       onPhase: (phase) =>
         phase === "faults" ? triggers.begin() : phase === "stopping" && triggers.stop(),
     }),

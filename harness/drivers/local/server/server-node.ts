@@ -15,6 +15,7 @@ import { listens } from "../../../cluster/server/listens.ts";
 import { upgraded } from "../../../cluster/server/roles.ts";
 import { addressOf, type PlacedNode, type ServerAddress } from "../../../cluster/server/server.ts";
 import { errorReply } from "../../../cluster/server/server-requests.ts";
+import { uncaughtText, writeClientError } from "../../../cluster/server/uncaught-errors.ts";
 import { messageOf } from "../../../core/errors.ts";
 import { eachLine } from "../../../node/line-splitter.ts";
 import type { Message } from "../../../node/message.ts";
@@ -49,7 +50,11 @@ export function wrapServerNode(spec: ServerNodeSpec, definition: Definition): vo
   process.on("SIGTERM", () => {});
   // An uncaught error in a client library must not take the server down.
   for (const event of ["uncaughtException", "unhandledRejection"])
-    process.on(event, (thrown) => process.stderr.write(`a client threw ${String(thrown)}\n`));
+    process.on(event, (thrown) => {
+      const text = uncaughtText(thrown);
+      process.stderr.write(`${text}\n`);
+      writeClientError(dirname(process.cwd()), text);
+    });
 }
 
 async function onMessage(message: Message, wrapped: Wrapped): Promise<void> {
