@@ -62,13 +62,14 @@ async function measure(name: CaseName): Promise<void> {
     const bare = cpuMsOf(() => {
       for (const line of readFileSync(path, "utf8").split("\n")) if (line !== "") JSON.parse(line);
     });
-    let history: History | null = null;
+    let history: History | undefined;
     const begin = process.cpuUsage();
     const reading = cpuMsOf(() => {
       history = readHistoryFile(path).history;
       return history.operations.length;
     });
-    const result = await checkerFor(name).check(history as unknown as History, {
+    if (!history) throw new Error(`${path} was not read`);
+    const result = await checkerFor(name).check(history, {
       timeoutMs: 600_000,
       memoryMb: 4_096,
     });

@@ -4,6 +4,21 @@ import { expect, test } from "vitest";
 
 const ROOT = fileURLToPath(new URL("../", import.meta.url));
 
+/** The files that handle values whose types the compiler cannot know. */
+const UNTYPED_BOUNDARIES = [
+  // The internals of Node.js.
+  /^harness\/simulator\/(?:nodejs\/|engine\/real-world\.ts|files\/simulated-fs\.ts)/,
+  // Users' definitions, options, clients and errors.
+  /^harness\/(?:compat\/|system\/|api\/(?:hunt|run)\.ts)|^workloads\/final-check\.ts/,
+  /^harness\/cluster\/server\/(?:http-client|server-requests)\.ts/,
+  /^harness\/nemesis\/aim\/fault-list\.ts/,
+  // Libraries with incomplete declarations.
+  /^harness\/(?:api\/jest|cli\/main|drivers\/docker\/helper-container|drivers\/local\/launch)\.ts/,
+  /^systems-under-test\/servers\/(?:mariadb\/connection|mongodb\/client|redis\/role)\.ts/,
+  // Objects whose methods are built by name.
+  /\/(?:managed-driver|set-up-services|election-node)\.ts$/,
+];
+
 /** Patterns that no linter forbids, each with its replacement and the files in which it is allowed. */
 const BANNED = [
   {
@@ -27,6 +42,12 @@ const BANNED = [
     instead: "print and printStatus of cli/output.ts",
     allowed:
       /^harness\/(?:cli\/output\.ts|api\/run\.ts|drivers\/local\/server\/server-node\.ts|drivers\/common\/requests\/|node\/|porcupine-ts\/)|-main\.ts$|^bench\//,
+  },
+  {
+    pattern:
+      /^(?!\s*(?:\/\/|\/?\*)).*(?:\bObject\(|\bas never\b(?! \w)|\bas unknown as\b|\bReflect\.get\()/m,
+    instead: "a type, a schema, membersOf of core/values/json.ts, or errorCodeOf of core/errors.ts",
+    allowed: new RegExp(UNTYPED_BOUNDARIES.map(({ source }) => source).join("|")),
   },
   {
     pattern: /\.\.\.\{/,

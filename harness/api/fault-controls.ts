@@ -158,7 +158,8 @@ function executorFor(journal: Journal) {
 function killersOf(nodes: Names, { processes }: Cluster, holds: NodeHolds) {
   const killers = new Map<Fault, Names>();
   for (const node of nodes) {
-    const isKiller = (it: Fault) => Object(it).leaves === "down" && holds.isHeldBy(node, it.name);
+    const isKiller = (it: Fault) =>
+      "leaves" in it && it.leaves === "down" && holds.isHeldBy(node, it.name);
     const fault = processes.state(node) === "down" && FAULTS.find(isKiller);
     if (!fault)
       throw new HarnessError(`Cannot restart ${node}, because no fault has killed it`, {

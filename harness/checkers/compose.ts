@@ -26,7 +26,7 @@ export function overall(results: Readonly<Record<string, CheckerResult>>): Valid
   return worst(Object.values(results).map(({ valid }) => valid));
 }
 
-async function checkSafely(
+export async function checkSafely(
   checker: Checker,
   history: History,
   budget: CheckBudget,

@@ -1,4 +1,4 @@
-import { canonicalJson, type Json, jsonEqual } from "../core/values/json.ts";
+import { canonicalJson, type Json, jsonEqual, membersOf } from "../core/values/json.ts";
 import type { Checker } from "../core/verdicts/checker.ts";
 import type { CheckerResult, Finding } from "../core/verdicts/verdict.ts";
 import type { NamedChecker } from "./named-checker.ts";
@@ -37,6 +37,6 @@ export function echoChecker(): Checker {
 
 /** Maelstrom records the whole body of the reply. */
 function echoIn(reply: Json): Json {
-  const { echo, ":echo": keyword } = Object(reply);
+  const { echo, ":echo": keyword } = membersOf(reply);
   return echo !== undefined ? echo : keyword !== undefined ? keyword : reply;
 }

@@ -1,4 +1,5 @@
 import { createContext, Script } from "node:vm";
+import { errorCodeOf } from "../core/errors.ts";
 import { HeapShortage } from "../core/heap.ts";
 import type { History } from "../core/history/history.ts";
 import { NS_PER_MS } from "../core/ids.ts";
@@ -70,8 +71,7 @@ export function interruptAfter<T>(timeoutMs: number, history: History, work: () 
     const timeout = Math.max(1, Math.ceil(timeoutMs));
     return caller.script.runInContext(caller.context, { timeout, displayErrors: false }) as T;
   } catch (thrown) {
-    if ((thrown as NodeJS.ErrnoException | null)?.code === "ERR_SCRIPT_EXECUTION_TIMEOUT")
-      return null;
+    if (errorCodeOf(thrown) === "ERR_SCRIPT_EXECUTION_TIMEOUT") return null;
     throw thrown;
   } finally {
     current = outer;

@@ -37,3 +37,9 @@ export class HarnessError extends FaultlineError {
 export function messageOf(thrown: unknown): string {
   return thrown instanceof Error ? thrown.message : String(thrown);
 }
+
+/** The code of a system error, such as `ENOENT`. */
+export function errorCodeOf(thrown: unknown): string | undefined {
+  const hasCode = typeof thrown === "object" && thrown !== null && "code" in thrown;
+  return hasCode && typeof thrown.code === "string" ? thrown.code : undefined;
+}

@@ -13,3 +13,6 @@ export type TimeNs = number;
 
 export const NS_PER_MS = 1_000_000;
 export const NS_PER_S = 1_000_000_000;
+
+export const roundedMs = (ns: TimeNs): number => Math.round(ns / NS_PER_MS);
+export const roundedNs = (ms: number): TimeNs => Math.round(ms * NS_PER_MS);

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
-import { UsageError } from "./errors.ts";
+import { errorCodeOf, UsageError } from "./errors.ts";
 import { isAtLeast } from "./values/version-order.ts";
 
 /**
@@ -70,7 +70,7 @@ export async function isMissingPackage(name: string): Promise<boolean> {
     await import(name);
     return false;
   } catch (cause) {
-    if (Object(cause).code === "ERR_MODULE_NOT_FOUND") return true;
+    if (errorCodeOf(cause) === "ERR_MODULE_NOT_FOUND") return true;
     throw cause;
   }
 }

@@ -57,3 +57,10 @@ function bound(origin: string, relation: string, limit: number | bigint): string
         : ["", ""];
   return `expected ${relation} ${limit}${limit === 1 ? one : many}`;
 }
+
+/** The value at the path of an issue, for a message. */
+export function valueAt(document: unknown, path: readonly PropertyKey[]): string {
+  let value = document;
+  for (const step of path) value = (value as Record<PropertyKey, unknown> | undefined)?.[step];
+  return value === undefined ? "is missing" : (JSON.stringify(value) ?? "").slice(0, 100);
+}

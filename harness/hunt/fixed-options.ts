@@ -1,4 +1,5 @@
 import type { Plan } from "../core/plans/plan.ts";
+import type { Given } from "../options/parse-options.ts";
 import type { VARIED } from "../options/run-options.ts";
 import { concurrencyOf } from "../run/plan/plan.ts";
 import { traitsOf } from "../system/node-traits.ts";
@@ -41,6 +42,7 @@ export function withFixedOptions(
       latency: { kind: kind === "none" ? kind : run.latencyDist, meanMs },
     }),
   };
-  const fields = Object.entries(FIELDS).filter(([name]) => Reflect.get(fixed, name) !== undefined);
+  const given: Given = fixed;
+  const fields = Object.entries(FIELDS).filter(([name]) => given[name] !== undefined);
   return { ...sampled, ...Object.fromEntries(fields.map(([, field]) => [field, source[field]])) };
 }

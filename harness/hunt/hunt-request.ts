@@ -66,6 +66,7 @@ export function huntFlagsOf(
     shrink,
     ...ofRuns
   } = values;
+  const given: Given = ofRuns;
   const budgetS = budget ?? (seeds === null ? DEFAULT_BUDGET_S : null);
   return {
     everyBug,
@@ -78,7 +79,7 @@ export function huntFlagsOf(
     subject,
     seedCount: seeds,
     run: runFlagsOf({ system: subject.system.name, ...ofRuns }),
-    fixed: mapOptions(VARIED, (_, name) => Reflect.get(ofRuns, name)),
+    fixed: mapOptions(VARIED, (_, name) => given[name]),
     firstSeed: values.seed ?? 1,
     runTimeMs: runTime === undefined ? null : Math.round(runTime * 1_000),
     timeLimitMs: budgetS === null ? null : Math.round(budgetS * 1_000),

@@ -1,4 +1,4 @@
-import type { Json, JsonObject } from "../core/values/json.ts";
+import { isJsonArray, type Json, type JsonObject } from "../core/values/json.ts";
 
 /**
  * A deep copy equivalent to `JSON.parse(JSON.stringify(value))`, at a fifth of the cost. Non-finite numbers become
@@ -8,7 +8,7 @@ export function copyJson<T extends Json>(value: T): T;
 export function copyJson(value: Json): Json {
   if (typeof value === "number") return Number.isFinite(value) ? value + 0 : null;
   if (typeof value !== "object" || value === null) return value;
-  if (isArray(value)) {
+  if (isJsonArray(value)) {
     const copies = new Array<Json>(value.length);
     for (let i = 0; i < value.length; i++)
       copies[i] = copyJson((value[i] as Json | undefined) ?? null);
@@ -29,10 +29,6 @@ function copyMembers(value: JsonObject): JsonObject {
     else copies[name] = typeof member === "string" ? member : copyJson(member);
   }
   return copies;
-}
-
-function isArray(value: object): value is readonly Json[] {
-  return Array.isArray(value);
 }
 
 /** Defines the property directly, because assigning to `__proto__` would set the prototype. */

@@ -1,3 +1,5 @@
+import { assert } from "../core/assert.ts";
+import { isJsonObject, type Json, membersOf } from "../core/values/json.ts";
 import type { Message } from "./message.ts";
 
 export type ParsedLine =
@@ -22,7 +24,7 @@ const TWO_MESSAGES = /^\s*\{.*\}\s*\{\s*"(src|dest|body|id)"/;
 /** Parses one protocol line. Never throws: for an invalid line, the result describes the problem. */
 export function parseMessage(line: string): ParsedLine {
   if (!BEGINS_JSON.test(line)) return { kind: "garbage", problem: NOT_JSON };
-  let value: unknown;
+  let value: Json;
   try {
     value = JSON.parse(line);
   } catch {
@@ -33,22 +35,17 @@ export function parseMessage(line: string): ParsedLine {
   return { kind: "garbage", problem: `not a message: ${whyNot(value)}` };
 }
 
-function whyNot(value: unknown): string {
+function whyNot(value: Json): string {
   for (const [name, expected] of Object.entries(FIELDS)) {
-    const field: unknown = Object(value)[name];
-    if (name === "body" ? isObject(field) : typeof field === "string") continue;
+    const field = membersOf(value)[name];
+    if (name === "body" ? isJsonObject(field) : typeof field === "string") continue;
     const shown = JSON.stringify(field)?.slice(0, MAX_VALUE_CHARACTERS) ?? "missing";
     return `"${name}" is ${shown}, expected ${expected}`;
   }
-  throw new Error("Invariant broken: a valid message was rejected");
+  assert(false, "a valid message was rejected");
 }
 
-function looksLikeMessage(value: unknown): value is Message {
-  if (typeof value !== "object" || value === null) return false;
-  const { src, dest, body } = value as { src?: unknown; dest?: unknown; body?: unknown };
-  return typeof src === "string" && typeof dest === "string" && isObject(body);
-}
-
-function isObject(value: unknown): boolean {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
+function looksLikeMessage(value: Json): value is Json & Message {
+  const { src, dest, body } = membersOf(value);
+  return typeof src === "string" && typeof dest === "string" && isJsonObject(body);
 }

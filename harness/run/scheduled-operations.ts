@@ -1,5 +1,5 @@
 import type { ScheduledOperation } from "../core/faults/schedule.ts";
-import { NS_PER_MS, type TimeNs } from "../core/ids.ts";
+import { roundedNs, type TimeNs } from "../core/ids.ts";
 import type { Context, Generator, InvokeOp, Next } from "../generator/generator.ts";
 
 interface Due {
@@ -27,10 +27,10 @@ export function scheduledOperations(
   const inOrder = [...operations].sort((a, b) => a.atMs - b.atMs);
   for (const [order, { atMs, thread, ...op }] of inOrder.entries()) {
     const queue = queues.get(thread) ?? [];
-    queue.push({ atNs: timeOf(atMs), order, op: { kind: "invoke", thread, ...op } });
+    queue.push({ atNs: roundedNs(atMs), order, op: { kind: "invoke", thread, ...op } });
     queues.set(thread, queue);
   }
-  const script = { queues: [...queues.values()], endNs: timeOf(endMs) };
+  const script = { queues: [...queues.values()], endNs: roundedNs(endMs) };
   return scripted(
     script,
     script.queues.map(() => 0),
@@ -85,8 +85,4 @@ function offerOf(
     op: { ...due.op, time: Math.max(due.atNs, now) },
     rest: scripted(script, positions.with(index, (positions[index] ?? 0) + 1)),
   };
-}
-
-function timeOf(atMs: number): TimeNs {
-  return Math.round(atMs * NS_PER_MS);
 }

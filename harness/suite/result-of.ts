@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { JobAttempt, JobResult } from "../core/suites/job-result.ts";
-import type { JsonObject } from "../core/values/json.ts";
+import { type JsonObject, tryParseJson } from "../core/values/json.ts";
 import { transactionProofsIn } from "../core/verdicts/transaction-proof.ts";
 import { fingerprintOf } from "../hunt/fingerprint.ts";
 import { shellWord } from "../options/command-line.ts";
@@ -85,12 +85,7 @@ export function resultOf(
 
 /** Returns an empty list if the process exited before printing a verdict. */
 function verdictsIn(stdout: string): readonly Verdict[] {
-  try {
-    const document: unknown = JSON.parse(stdout);
-    return z.array(verdictSchema).parse(Array.isArray(document) ? document : [document]);
-  } catch {
-    return [];
-  }
+  return z.array(verdictSchema).safeParse([tryParseJson(stdout)].flat()).data ?? [];
 }
 
 function violationIn(verdict: Verdict): JobResult["violation"] {

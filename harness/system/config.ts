@@ -5,7 +5,7 @@ import type { Server } from "../cluster/server/server.ts";
 import { type OldOptions, withStoredFaults } from "../compat/old-names.ts";
 import { currentForm, type OldSystemForm } from "../compat/old-system-forms.ts";
 import { UsageError } from "../core/errors.ts";
-import { IN_PLAIN_ENGLISH } from "../core/plain-issues.ts";
+import { IN_PLAIN_ENGLISH, valueAt } from "../core/plain-issues.ts";
 import { MOST } from "../core/plans/limits.ts";
 import {
   type AimedFault,
@@ -247,10 +247,4 @@ function reporting<Given, Result>(change: (given: Given) => Result) {
 
 function inFile<S extends { readonly nodes: Server }>(system: S, config: string): S {
   return { ...system, config, nodes: { ...system.nodes, folder: dirname(resolve(config)) } };
-}
-
-function valueAt(document: unknown, path: readonly PropertyKey[]): string {
-  let value = document;
-  for (const step of path) value = (value as Record<PropertyKey, unknown> | undefined)?.[step];
-  return value === undefined ? "is missing" : (JSON.stringify(value) ?? "").slice(0, 100);
 }

@@ -2,6 +2,7 @@ import { defineChecker, type Violation } from "../../harness/checkers/define-che
 import { UsageError } from "../../harness/core/errors.ts";
 import { groupBy, type History, type Operation } from "../../harness/core/history/history.ts";
 import { unknownName } from "../../harness/core/unknown-name.ts";
+import { membersOf } from "../../harness/core/values/json.ts";
 import { plural } from "../../harness/core/values/plural.ts";
 import type { Checker } from "../../harness/core/verdicts/checker.ts";
 import { opRefs, text } from "../../harness/core/verdicts/text.ts";
@@ -29,7 +30,7 @@ const FIRST_LIVENESS_ITEM = 1_000_000_000;
  * @throws UsageError for an invalid option.
  */
 export function reservations(options: ReservationsOptions): WorkloadCalling<"reserve"> {
-  const unknown = Object.keys(Object(options)).find((option) => !OPTIONS.includes(option));
+  const unknown = Object.keys(options ?? {}).find((option) => !OPTIONS.includes(option));
   if (unknown !== undefined) throw unknownName("option of reservations", unknown, OPTIONS);
   const { capacity, name = "reservations" } = options ?? {};
   if (!Number.isInteger(capacity) || capacity < 1)
@@ -94,5 +95,5 @@ function requestsByItem({ operations }: History): readonly (readonly Operation[]
 }
 
 function isGrant({ completion }: Operation): boolean {
-  return completion?.type === "ok" && Object(completion.value).granted === true;
+  return completion?.type === "ok" && membersOf(completion.value).granted === true;
 }

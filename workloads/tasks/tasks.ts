@@ -68,7 +68,7 @@ export function tasks<const Effects extends string>(
 }
 
 function assertValid(options: TasksOptions): void {
-  const unknown = Object.keys(Object(options)).find((option) => !OPTIONS.includes(option));
+  const unknown = Object.keys(options ?? {}).find((option) => !OPTIONS.includes(option));
   if (unknown !== undefined) throw unknownName("option of tasks", unknown, OPTIONS);
   if (typeof options?.effects !== "string")
     throw new UsageError("tasks needs the option effects", {

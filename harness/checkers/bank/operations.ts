@@ -3,7 +3,7 @@ import { type History, type Operation, outcomeOf } from "../../core/history/hist
 import { lineOf } from "../../core/history/op.ts";
 import { type SkippedItem, SkippedOperations } from "../../core/history/skipped.ts";
 import { pairsOf, wordOf } from "../../core/values/exact.ts";
-import { canonicalJson, type Json } from "../../core/values/json.ts";
+import { canonicalJson, isPair, type Json } from "../../core/values/json.ts";
 import { isRead } from "../final-reads.ts";
 import { amountOf } from "./amounts.ts";
 
@@ -105,7 +105,6 @@ export function balancesIn(value: Json): Balances | null {
 /** Accounts and their balances from a map, from a list of `[account, balance]`, or from an array indexed by account. */
 export function entriesOf(value: Json): readonly (readonly [Json, Json])[] | null {
   if (!Array.isArray(value)) return pairsOf(value);
-  const isPair = (each: Json) => Array.isArray(each) && each.length === 2;
   return value.every(isPair) ? value : [...value.entries()];
 }
 

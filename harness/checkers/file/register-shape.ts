@@ -1,6 +1,6 @@
 import { NEMESIS } from "../../core/ids.ts";
 import { elementsOf } from "../../core/values/exact.ts";
-import { canonicalJson, type Json, jsonEqual } from "../../core/values/json.ts";
+import { canonicalJson, isPair, type Json, jsonEqual } from "../../core/values/json.ts";
 import type { StreamedLine } from "../../history/reading/streaming-pass.ts";
 
 type Line = Pick<StreamedLine, "f" | "process" | "type" | "value">;
@@ -82,10 +82,6 @@ export function isTransaction(value: Json): boolean {
 function isMicroOperation(value: Json): boolean {
   if (!Array.isArray(value) || value.length < 2 || value.length > 3) return false;
   return MICRO_OPERATIONS.includes(value[0]);
-}
-
-function isPair(value: Json): value is readonly [Json, Json] {
-  return Array.isArray(value) && value.length === 2;
 }
 
 /** Long numbers and some strings are objects too: see `core/values/exact.ts`. */

@@ -7,7 +7,7 @@ import type { Json } from "../../core/values/json.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
 import { withLines } from "../../core/verdicts/render.ts";
 import { type CheckerResult, type Validity, withSkipped } from "../../core/verdicts/verdict.ts";
-import { composeCheckers, overall } from "../compose.ts";
+import { checkSafely, overall } from "../compose.ts";
 import { withoutNilReads } from "../consistency/register-history/nil-reads.ts";
 import { explained } from "../explained.ts";
 import { checkWithinLimits } from "../limits.ts";
@@ -95,8 +95,7 @@ export async function selectCheckers(
 
   const resultOf = async (it: Checker | string, read: History): Promise<CheckerResult> => {
     const { setAside } = read.facts;
-    if (typeof it !== "string")
-      return withSkipped((await composeCheckers([it], read, budget))[it.name] as never, setAside);
+    if (typeof it !== "string") return withSkipped(await checkSafely(it, read, budget), setAside);
     const selection = selections.find(({ checker }) => checker.name === it);
     const hasRegisters = selection !== undefined && isOfRegisters(selection);
     const checkFrom = async (initial: Json) => {

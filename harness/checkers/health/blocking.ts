@@ -1,7 +1,7 @@
 import { type FaultWindow, faultWindows } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
 import { harnessNotes } from "../../core/history/notes.ts";
-import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
+import { roundedMs, type TimeNs } from "../../core/ids.ts";
 import { BLOCKING_CHECKER, type BlockedSpan, type Blocking } from "../../core/verdicts/blocking.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
 
@@ -36,14 +36,14 @@ function figuresOf(history: History): Blocking {
   const windows = faultWindows(history);
   return {
     transactions: new Set(spans.map(({ id }) => id)).size,
-    longestMs: longest[0] ? inMs(lengthOf(longest[0])) : 0,
+    longestMs: longest[0] ? roundedMs(lengthOf(longest[0])) : 0,
     byKey: byKey(spans),
     longest: longest.slice(0, MAX_REPORTED).map((span) => ({
       keys: [...span.keys],
       node: span.node,
       waitingFor: span.waitingFor,
-      fromMs: inMs(span.fromNs),
-      forMs: inMs(lengthOf(span)),
+      fromMs: roundedMs(span.fromNs),
+      forMs: roundedMs(lengthOf(span)),
       isOpen: span.isOpen,
       faults: faultsMeanwhile(span, windows),
     })),
@@ -61,7 +61,7 @@ function byKey(spans: readonly Span[]): Blocking["byKey"] {
       totals.set(key, own);
     }
   const longestFirst = [...totals].sort(([, a], [, b]) => b.totalNs - a.totalNs);
-  return Object.fromEntries(longestFirst.map(([key, { totalNs }]) => [key, inMs(totalNs)]));
+  return Object.fromEntries(longestFirst.map(([key, { totalNs }]) => [key, roundedMs(totalNs)]));
 }
 
 function faultsMeanwhile(
@@ -81,8 +81,4 @@ function faultsMeanwhile(
 
 function lengthOf({ fromNs, toNs }: Span): number {
   return Math.max(0, toNs - fromNs);
-}
-
-function inMs(durationNs: number): number {
-  return Math.round(durationNs / NS_PER_MS);
 }

@@ -1,4 +1,4 @@
-import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
+import { NS_PER_MS, roundedMs, type TimeNs } from "../../core/ids.ts";
 import type { Answer, Leadership } from "./leaderships.ts";
 
 /** The time with no observed leader and with two leaders, between the first and last observed leaderships. */
@@ -29,9 +29,9 @@ export function vacanciesIn(
     untilNs = Math.max(untilNs, endNs);
   }
   return {
-    longestWithoutLeaderMs: toMs(longestNs),
-    withoutLeaderMs: toMs(withoutNs),
-    twoLeadersMs: toMs(twoNs),
+    longestWithoutLeaderMs: roundedMs(longestNs),
+    withoutLeaderMs: roundedMs(withoutNs),
+    twoLeadersMs: roundedMs(twoNs),
   };
 }
 
@@ -46,8 +46,4 @@ function unobservedNs(fromNs: TimeNs, toNs: TimeNs, responses: readonly Answer[]
     lastNs = invoke.time;
   }
   return unobserved;
-}
-
-function toMs(ns: number): number {
-  return Math.round(ns / NS_PER_MS);
 }

@@ -1,7 +1,7 @@
 import { NEVER, REGISTER_KINDS, suspectRegisters } from "porcupine-ts";
 import type { OpType } from "../../core/history/op.ts";
 import { NEMESIS, type Process } from "../../core/ids.ts";
-import type { Json } from "../../core/values/json.ts";
+import { isPair, type Json } from "../../core/values/json.ts";
 import { Numbering } from "./numbering.ts";
 import { searchRows, type Work } from "./search-rows.ts";
 import { hasOtherValue } from "./translate.ts";
@@ -136,8 +136,7 @@ export class RegisterSurvey {
 
   #begin({ f, key, process, value }: SurveyedLine): void {
     const kind = this.#kindOf(f);
-    const isPair = Array.isArray(value) && value.length === 2;
-    if (kind === nothing || this.#open.has(process) || (kind === cas && !isPair)) {
+    if (kind === nothing || this.#open.has(process) || (kind === cas && !isPair(value))) {
       this.isEnough = true;
       return;
     }
@@ -148,8 +147,8 @@ export class RegisterSurvey {
     this.#kind[row] = kind;
     this.#callAt[row] = this.#lineCount;
     this.#returnAt[row] = NEVER;
-    if (kind === cas) {
-      const [from, to] = value as unknown as readonly [Json, Json];
+    if (kind === cas && isPair(value)) {
+      const [from, to] = value;
       this.#from[row] = this.#values.numberOf(from);
       this.#value[row] = this.#values.numberOf(to);
     } else this.#value[row] = kind === read ? UNANSWERED : this.#values.numberOf(value);

@@ -3,7 +3,7 @@ import type { UsageError } from "../../core/errors.ts";
 import type { History, Operation as HistoryOperation } from "../../core/history/history.ts";
 import { errorName, type Op } from "../../core/history/op.ts";
 import { wrongLine } from "../../core/history/wrong-line.ts";
-import { canonicalJson, type Json } from "../../core/values/json.ts";
+import { canonicalJson, isPair, type Json } from "../../core/values/json.ts";
 import { joinText, opRef, type Text, text } from "../../core/verdicts/text.ts";
 
 /** The register or map entry that an operation is about; operations without a key share one. */
@@ -58,7 +58,7 @@ export function hasOtherValue(completion: {
 /** @throws UsageError when the value of a cas is not `[from, to]`. */
 export function casValues(invoke: Op): readonly [Json, Json] {
   const { value } = invoke;
-  if (Array.isArray(value) && value.length === 2) return value as unknown as readonly [Json, Json];
+  if (isPair(value)) return value;
   throw wrongLine(
     invoke,
     `a cas has the value ${canonicalJson(value)}`,

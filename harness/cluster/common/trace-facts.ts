@@ -1,7 +1,7 @@
 import type { Op } from "../../core/history/op.ts";
 import type { StateChange, TraceEvent } from "../../core/history/trace.ts";
 import { NEMESIS } from "../../core/ids.ts";
-import type { Json, JsonObject } from "../../core/values/json.ts";
+import { type Json, membersOf } from "../../core/values/json.ts";
 import type { Body } from "../../node/message.ts";
 import type { NodeView } from "../../node/program.ts";
 
@@ -56,8 +56,7 @@ function clipped(text: string, maxChars: number): string {
 
 /** The invariant violation or stall that this history entry records, if any. */
 export function violationOf({ value }: Op): { lane: string; name: string; message: string } | null {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return null;
-  const { note, node, name, message, waitingFor } = value as JsonObject;
+  const { note, node, name, message, waitingFor } = membersOf(value);
   if (note === "invariant")
     return { lane: String(node), name: String(name), message: String(message) };
   if (note === "stall") return { lane: NEMESIS, name: "stall", message: String(waitingFor) };

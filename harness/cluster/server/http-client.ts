@@ -3,7 +3,7 @@ import { traceparent } from "../../client/correlation.ts";
 import { UsageError } from "../../core/errors.ts";
 import { isServedStatus } from "../../core/history/served.ts";
 import { unknownName } from "../../core/unknown-name.ts";
-import type { Json } from "../../core/values/json.ts";
+import { type Json, tryParseJson } from "../../core/values/json.ts";
 import { answerIn } from "./response-body.ts";
 import { DefiniteFailure, type ServerEndpoint } from "./server.ts";
 
@@ -213,11 +213,7 @@ function send(options: http.RequestOptions, body?: string): Promise<HttpResponse
 
 /** The value of a JSON text, or undefined if the text is not JSON. */
 export function jsonIn(text: string): Json | undefined {
-  try {
-    return JSON_START.test(text) ? JSON.parse(text) : undefined;
-  } catch {
-    return undefined;
-  }
+  return JSON_START.test(text) ? tryParseJson(text) : undefined;
 }
 
 function outcomeOf(status: number, isReadOnly: boolean): "ok" | "fail" | "info" {

@@ -1,4 +1,4 @@
-import { isJsonObject, type Json, type JsonObject } from "../../core/values/json.ts";
+import { isJsonObject, type Json, type JsonObject, membersOf } from "../../core/values/json.ts";
 
 /** Flags that many services put into every response. True may only mean that the request was understood. */
 const GENERAL_FLAGS = ["ok", "success"];
@@ -33,7 +33,7 @@ export function answerIn(body: Json, status: number): "yes" | "no" | "error" | "
   if (typeof body === "boolean") return body ? "yes" : "no";
   if (typeof body === "string") return body === "" || isSuccessWord(body) ? "yes" : "unclear";
   if (!isJsonObject(body)) return isEmpty(body) ? "unclear" : "yes";
-  const fields = { ...body, ...fieldsOf(body.data), ...fieldsOf(body.result) };
+  const fields = { ...body, ...membersOf(body.data), ...membersOf(body.result) };
   const flags = ANSWER_FLAGS.map((name) => fields[name]);
   if (flags.includes(true))
     return flags.includes(false) || reportsFailure(fields) ? "unclear" : "yes";
@@ -44,7 +44,7 @@ export function answerIn(body: Json, status: number): "yes" | "no" | "error" | "
 
 /** Whether a body reports a failure, which some services do with the status 200. */
 export function reportsFailure(body: Json | undefined): boolean {
-  const fields = fieldsOf(body);
+  const fields = membersOf(body);
   return hasError(fields) || GENERAL_FLAGS.some((name) => fields[name] === false);
 }
 
@@ -69,10 +69,6 @@ function mayRefuse(fields: JsonObject, status: number): boolean {
 
 function isSuccessWord(text: string): boolean {
   return SUCCESS_WORDS.includes(text.trim().toLowerCase());
-}
-
-function fieldsOf(body: Json | undefined): JsonObject {
-  return isJsonObject(body) ? body : {};
 }
 
 function isEmpty(value: Json | undefined): boolean {

@@ -118,7 +118,7 @@ export async function callClient(client: ServerClient, body: Body): Promise<Body
         : errorReply(PRECONDITION_FAILED, "the key has a different value");
     }
     case "txn": {
-      const txn = await client.txn?.(body.txn as unknown as readonly MicroOperation[]);
+      const txn = await client.txn?.(body.txn as readonly MicroOperation[]);
       if (!Array.isArray(txn)) throw new TypeError("client.txn must return an array");
       return { type: "txn_ok", txn };
     }
@@ -148,7 +148,7 @@ export async function callClient(client: ServerClient, body: Body): Promise<Body
     case "watch": {
       const changes = await client.watch?.(key, (body.after ?? null) as number | null);
       if (!changes) return errorReply(PRECONDITION_FAILED, "those changes are no longer retained");
-      return { type: "watch_ok", value: changes as unknown as Json };
+      return { type: "watch_ok", value: changes };
     }
   }
 }

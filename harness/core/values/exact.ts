@@ -1,4 +1,4 @@
-import { canonicalJson, isJsonArray, isKeyword, type Json } from "./json.ts";
+import { canonicalJson, isJsonArray, isJsonObject, isKeyword, type Json } from "./json.ts";
 
 /*
  * Encodes values that JSON cannot represent as an object with one member whose name starts with `#`. Such values survive files,
@@ -22,7 +22,7 @@ export function exactNumber(digits: string): Json {
 
 /** The digits of an integer that is too long for a JavaScript number. Null for other values. */
 export function longDigitsOf(value: Json): string | null {
-  if (typeof value !== "object" || value === null || isJsonArray(value)) return null;
+  if (!isJsonObject(value)) return null;
   const text = String(value["#exact"]);
   return /^-?\d+$/.test(text) ? text : null;
 }
@@ -68,9 +68,9 @@ export function elementsOf(value: Json): readonly Json[] | null {
 
 /** The entries of a map, with the colon removed from keyword keys. Null for other values. */
 export function pairsOf(value: Json): readonly (readonly [Json, Json])[] | null {
-  if (typeof value !== "object" || value === null || isJsonArray(value)) return null;
+  if (!isJsonObject(value)) return null;
   const pairs = value["#map"];
-  if (Array.isArray(pairs)) return pairs as unknown as readonly (readonly [Json, Json])[];
+  if (Array.isArray(pairs)) return pairs;
   const names = Object.keys(value);
   if (names.length === 1 && names[0]?.startsWith("#")) return null;
   return names.map((name) => [wordOf(name), value[name] as Json]);

@@ -84,7 +84,7 @@ function exactText(name: string, value: JsonObject): string {
 }
 
 /** `Array.isArray` does not narrow to read-only arrays. */
-export function isJsonArray(value: readonly Json[] | JsonObject): value is readonly Json[] {
+export function isJsonArray(value: Json | undefined): value is readonly Json[] {
   return Array.isArray(value);
 }
 
@@ -95,4 +95,17 @@ export function isJsonObject(value: Json | undefined): value is JsonObject {
 /** The members of an object. Any other value has none. */
 export function membersOf(value: Json | undefined): JsonObject {
   return isJsonObject(value) ? value : {};
+}
+
+export function isPair(value: Json | undefined): value is readonly [Json, Json] {
+  return Array.isArray(value) && value.length === 2;
+}
+
+/** The value of a JSON text, or undefined if the text is not JSON. */
+export function tryParseJson(text: string): Json | undefined {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
 }

@@ -10,7 +10,7 @@ export const TRANSACTION_EDGE_KINDS = ["ww", "wr", "rw", "process", "realtime"] 
 export type TransactionEdgeKind = (typeof TRANSACTION_EDGE_KINDS)[number];
 
 /** A transaction in a counterexample. */
-export interface ProofNode {
+export type ProofNode = {
   /** `T1`, `T2`, ... in order of first mention. */
   readonly name: string;
   /** Null for the initial state. */
@@ -22,10 +22,10 @@ export interface ProofNode {
   readonly outcome: "ok" | "info" | "fail";
   /** Its micro-operations: `["r", key, value]`, `["append", key, value]`, `["w", key, value]`. */
   readonly ops: readonly Json[];
-}
+};
 
 /** A dependency between two transactions, identified by name. */
-export interface ProofEdge {
+export type ProofEdge = {
   readonly from: string;
   readonly to: string;
   readonly kind: TransactionEdgeKind;
@@ -35,10 +35,10 @@ export interface ProofEdge {
   readonly value: Json;
   /** One clause, without a period. */
   readonly reason: string;
-}
+};
 
 /** The counterexample for one anomaly. docs/transactions.md describes the format. */
-export interface TransactionProof {
+export type TransactionProof = {
   readonly anomaly: string;
   readonly nodes: readonly ProofNode[];
   /** In cycle order. Empty if the anomaly is not a cycle. */
@@ -47,7 +47,7 @@ export interface TransactionProof {
   readonly contradiction: string;
   /** The graph in Graphviz DOT format. */
   readonly dot: string;
-}
+};
 
 const json = z.json() as z.ZodType<Json>;
 const proofsSchema = z.object({
@@ -88,5 +88,5 @@ export function transactionProofsIn(details: JsonObject | undefined): readonly T
 
 /** Serializes counterexamples for a checker's details. */
 export function proofDetails(proofs: readonly TransactionProof[]): JsonObject {
-  return { proofs: proofs.map((proof) => ({ ...proof }) as unknown as JsonObject) };
+  return { proofs };
 }

@@ -3,6 +3,7 @@ import path from "node:path";
 import { z } from "zod";
 import { type NodeId, NS_PER_MS } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
+import { tryParseJson } from "../../core/values/json.ts";
 import { BLOCKING_EVENTS, type NodeNote } from "../../core/verdicts/blocking.ts";
 
 const lineSchema = z.object({
@@ -33,18 +34,10 @@ export function readNodeNotes(folders: NodeFolders, clock: Clock): readonly Node
       .split("\n")
       .filter((line) => BLOCKING_EVENTS.some((event) => line.includes(`"event":"${event}"`)))
       .flatMap((line): readonly NodeNote[] => {
-        const noted = lineSchema.safeParse(parsed(line)).data;
+        const noted = lineSchema.safeParse(tryParseJson(line)).data;
         if (noted === undefined) return [];
         const { detail, event, realtimeMs } = noted;
         return [{ node, at: (realtimeMs - zeroMs) * NS_PER_MS, event, detail }];
       });
   });
-}
-
-function parsed(line: string): unknown {
-  try {
-    return JSON.parse(line);
-  } catch {
-    return null;
-  }
 }

@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { errorCodeOf } from "../../core/errors.ts";
 
 const HAS_PROC = existsSync("/proc/self/stat");
 const POLL_MS = 5;
@@ -21,7 +22,7 @@ export function processExists(pid: number): boolean {
     process.kill(pid, 0);
     return true;
   } catch (thrown) {
-    return (thrown as NodeJS.ErrnoException).code === "EPERM";
+    return errorCodeOf(thrown) === "EPERM";
   }
 }
 
@@ -34,7 +35,7 @@ export function signalGroup(groupId: number, signal: NodeJS.Signals): boolean {
     process.kill(-groupId, signal);
     return true;
   } catch (thrown) {
-    const { code } = thrown as NodeJS.ErrnoException;
+    const code = errorCodeOf(thrown);
     if (code === "ESRCH" || (code === "EPERM" && process.platform === "darwin")) return false;
     throw thrown;
   }

@@ -92,7 +92,7 @@ export class RunImages {
   /** Pushes with the `docker` command, which knows the user's credentials. @throws HarnessError if that fails. */
   async push(): Promise<void> {
     if (!this.#registry) return;
-    const { execa } = await import("execa");
+    const { ExecaError, execa } = await import("execa");
     for (const [name, local] of this.#built)
       try {
         this.#printStatus(`Pushing ${name}.`);
@@ -101,7 +101,8 @@ export class RunImages {
         await execa("docker", ["push", name]);
         this.#built.delete(name);
       } catch (cause) {
-        throw new HarnessError(`Cannot push ${name}: ${Object(cause).stderr || messageOf(cause)}`, {
+        const stderr = cause instanceof ExecaError && cause.stderr;
+        throw new HarnessError(`Cannot push ${name}: ${stderr || messageOf(cause)}`, {
           hint: "Check --registry, and log in to it with `docker login`.",
           cause,
         });

@@ -221,8 +221,11 @@ export class PodNetwork {
 }
 
 function injecting(fault: TrafficFault): (traffic: Traffic) => Promise<Verification> {
-  // The handler of the fault's own kind accepts it.
-  return (traffic) => TRAFFIC_FAULTS[fault.kind].inject({ traffic }, fault as never);
+  const { bandwidth, packet, reset } = TRAFFIC_FAULTS;
+  if (fault.kind === "packet") return (traffic) => packet.inject({ traffic }, fault);
+  if (fault.kind === "bandwidth") return (traffic) => bandwidth.inject({ traffic }, fault);
+  fault.kind satisfies "reset";
+  return (traffic) => reset.inject({ traffic });
 }
 
 /** Resolves to null if `work` fails because one of the agents has ended, as when its pod is deleted. */

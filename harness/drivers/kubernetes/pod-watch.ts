@@ -1,6 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
+import { tryParseJson } from "../../core/values/json.ts";
 import { eachLine } from "../../node/line-splitter.ts";
 import { listAll, podsPath, withQuery } from "./api.ts";
 import type { Kubectl } from "./kubectl.ts";
@@ -127,9 +128,5 @@ export class PodWatch {
 
 /** Undefined for an `ERROR` event, or a line that a broken connection has truncated. */
 function parseEvent(line: string): z.infer<typeof eventSchema> | undefined {
-  try {
-    return eventSchema.parse(JSON.parse(line));
-  } catch {
-    return undefined;
-  }
+  return eventSchema.safeParse(tryParseJson(line)).data;
 }

@@ -1,6 +1,6 @@
 import { UsageError } from "../../core/errors.ts";
 import { exactNumber } from "../../core/values/exact.ts";
-import { isJsonArray, type Json, type JsonObject } from "../../core/values/json.ts";
+import { isJsonObject, type Json, type JsonObject } from "../../core/values/json.ts";
 
 const MAX_DEPTH = 1_000;
 
@@ -26,7 +26,7 @@ function withExactNumbers(text: string): string {
 
 /** @throws UsageError if the value is not an object or is nested too deeply. */
 export function recordOfJson(value: Json, line: number, file: string): JsonObject {
-  if (typeof value !== "object" || value === null || isJsonArray(value))
+  if (!isJsonObject(value))
     throw notAnOperation(file, line, "an operation must be an object", JSON.stringify(value));
   if (isDeeperThan(value, MAX_DEPTH))
     throw new UsageError(`${file}:${line}: values nested more than ${MAX_DEPTH} deep`, {

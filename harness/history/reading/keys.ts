@@ -1,6 +1,6 @@
 import { UsageError } from "../../core/errors.ts";
 import { NEMESIS } from "../../core/ids.ts";
-import { canonicalJson, type Json } from "../../core/values/json.ts";
+import { canonicalJson, isJsonObject, isPair, type Json } from "../../core/values/json.ts";
 import type { NamedEntry } from "./processes.ts";
 
 export const KEY_PLACES = ["field", "value"] as const;
@@ -77,7 +77,7 @@ export function keyAndValue(f: string, value: Json): readonly [Json, Json] | nul
 /** Accepts a plain pair or a tagged tuple. */
 function pairOf(value: Json): readonly [Json, Json] | null {
   const inner = isTuple(value) ? Object.values(value as object)[0] : value;
-  return Array.isArray(inner) && inner.length === 2 ? (inner as unknown as [Json, Json]) : null;
+  return isPair(inner) ? inner : null;
 }
 
 function isPlaceholder(value: Json): boolean {
@@ -85,7 +85,7 @@ function isPlaceholder(value: Json): boolean {
 }
 
 function isTuple(value: Json): boolean {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return false;
+  if (!isJsonObject(value)) return false;
   const names = Object.keys(value);
   return names.length === 1 && /^#.*tuple$/i.test(names[0] ?? "");
 }

@@ -68,13 +68,10 @@ export function withMissingInvocations(
 
 /** Derives a transaction's request from its result by setting its reads to null. Other values are unchanged. */
 export function requestFromResult(value: Json): Json {
-  if (!isArray(value) || !value.every((part) => isArray(part) && part.length === 3)) return value;
+  if (!isJsonArray(value) || !value.every((part) => isJsonArray(part) && part.length === 3))
+    return value;
   return value.map((part) => {
     const [name = null, key = null] = part as readonly Json[];
     return name === "r" ? [name, key, null] : part;
   });
-}
-
-function isArray(value: Json): value is readonly Json[] {
-  return typeof value === "object" && value !== null && isJsonArray(value);
 }

@@ -50,9 +50,9 @@ export async function regressionTest(
   const named = { workload, settings, bugs };
   const savedAs = (plan: ScheduledPlan): SavedSchedule => {
     const bare = { named, violation, ...plan.schedule, plan: {} };
-    const usual = planOfSaved(bare, subject);
+    const usual = new Map(Object.entries(planOfSaved(bare, subject)));
     const differs = ([name, value]: [string, unknown]): boolean =>
-      !NOT_STATED.includes(name) && !isDeepStrictEqual(value, Reflect.get(usual, name));
+      !NOT_STATED.includes(name) && !isDeepStrictEqual(value, usual.get(name));
     return {
       ...bare,
       plan: {

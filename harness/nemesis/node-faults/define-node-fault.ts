@@ -22,7 +22,6 @@ export function defineNodeFault<Name extends NodeFaultName>(
     firstTargets: firstNodeTargets(targets),
     ...startAndStop(name),
     shrinking: NODE_FAULT_SHRINKING,
-    // The cast is safe: `describe` only receives node faults that this fault generated.
-    create: (context) => new NodeFaultNemesis(nodeFault as unknown as NodeFaultType, context),
+    create: (context) => new NodeFaultNemesis(nodeFault, context),
   };
 }

@@ -26,7 +26,7 @@ import {
 import { nodeFaultsAsJson } from "./node-fault-shrinking.ts";
 
 export type NodeFaultName = NodeFault["kind"];
-type Of<Name extends NodeFaultName> = Extract<NodeFault, { readonly kind: Name }>;
+type Of<Name extends NodeFaultName> = NodeFault & { readonly kind: Name };
 
 /** A node fault is a temporary degradation of a running node, such as packet loss or a CPU limit. */
 export interface NodeFaultType<Name extends NodeFaultName = NodeFaultName> extends FaultTraits {

@@ -1,5 +1,5 @@
 import type { ScheduledFault } from "../../core/faults/schedule.ts";
-import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
+import { roundedNs, type TimeNs } from "../../core/ids.ts";
 import { membersOf } from "../../core/values/json.ts";
 import { inject, type Lane, type Policy } from "../scheduler/policy.ts";
 
@@ -21,7 +21,7 @@ export function replay(
     isExact: true,
     next(nowNs) {
       const at = inOrder.findIndex(
-        ({ stopAtMs }, n) => n >= first && (fault.isAdminOperation || timeOf(stopAtMs) > nowNs),
+        ({ stopAtMs }, n) => n >= first && (fault.isAdminOperation || roundedNs(stopAtMs) > nowNs),
       );
       const own = inOrder[at];
       if (!own || (own.startAtMs >= endMs && !fault.isAdminOperation)) return { kind: "done" };
@@ -30,14 +30,10 @@ export function replay(
       const value = moment ? { ...membersOf(own.value), at: moment, withinMs } : own.value;
       const healAt = (_: TimeNs, completedNs: TimeNs): TimeNs | null => {
         if (stopAtMs >= endMs || fault.isAdminOperation) return null;
-        return timeOf(stopAtMs) + (moment ? completedNs - timeOf(startAtMs) : 0);
+        return roundedNs(stopAtMs) + (moment ? completedNs - roundedNs(startAtMs) : 0);
       };
-      return inject({ fault, value, atNs: timeOf(startAtMs), healAt }, from(at + 1));
+      return inject({ fault, value, atNs: roundedNs(startAtMs), healAt }, from(at + 1));
     },
   });
   return from(0);
-}
-
-function timeOf(atMs: number): TimeNs {
-  return Math.round(atMs * NS_PER_MS);
 }

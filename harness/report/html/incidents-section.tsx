@@ -1,5 +1,6 @@
 import { countOf } from "../../core/text/numbers.ts";
 import { oneLine } from "../../core/text/visible.ts";
+import { isJsonObject } from "../../core/values/json.ts";
 import type { RunData } from "../run-data.ts";
 import { figureText, labelText } from "../text/labels.ts";
 import { Notes, Section } from "./parts.tsx";
@@ -49,7 +50,7 @@ export function IncidentsSection({ data: { verdict } }: { readonly data: RunData
 }
 
 function MessageCounts({ messages }: { readonly messages: RunData["verdict"]["messages"] }) {
-  if (typeof messages !== "object" || messages === null || Array.isArray(messages)) return null;
+  if (!isJsonObject(messages)) return null;
   const counts = Object.entries(messages).slice(0, 20);
   if (counts.length === 0) return null;
   const text = counts.map(([name, count]) => `${labelText(name)} ${figureText(name, count)}`);

@@ -95,7 +95,7 @@ function downtimesDuring({ fault, fromNs, nodes, toNs }: FaultWindow): readonly 
   const why = FAULT_STATUS[fault];
   if (why === undefined) return [];
   const toUs = toNs === null ? null : microseconds(toNs);
-  const isDown = why.startsWith("down");
+  const isDown = fault !== "pause" && fault !== "freeze";
   return nodes.map((node) => ({ node, why, isDown, fromUs: microseconds(fromNs), toUs }));
 }
 

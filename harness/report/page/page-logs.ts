@@ -3,6 +3,7 @@ import type { History } from "../../core/history/history.ts";
 import { harnessNotes } from "../../core/history/notes.ts";
 import type { Trace } from "../../core/history/trace.ts";
 import { oneLine } from "../../core/text/visible.ts";
+import { tryParseJson } from "../../core/values/json.ts";
 import { eventsById, eventText } from "../causal/event-text.ts";
 import type { NodeLog, RunData, TimedLogLine } from "../run-data.ts";
 import { microseconds } from "./encode-table.ts";
@@ -124,11 +125,7 @@ type TimedLine = z.infer<typeof lineSchema>;
 function timedLines({ tail }: NodeLog): readonly TimedLine[] {
   const lines = tail.split("\n").flatMap((line) => {
     if (!line.startsWith("{")) return [];
-    try {
-      return lineSchema.safeParse(JSON.parse(line)).data ?? [];
-    } catch {
-      return [];
-    }
+    return lineSchema.safeParse(tryParseJson(line)).data ?? [];
   });
   return lines.slice(-MAX_LINES);
 }

@@ -5,6 +5,7 @@ import type { RunEntry } from "../../core/verdicts/run-entry.ts";
 import { htmlDocument, type PageOptions } from "../html/document.ts";
 import { NumberCell, Table } from "../html/table.tsx";
 import { dataBlock } from "../page/data-block.ts";
+import { reportHref } from "../suite/report-href.ts";
 import { OUTCOME_SIGNS, outcomeOfRun } from "./run-outcome.ts";
 
 /** Maximum number of rows in the static table that is shown without JavaScript. */
@@ -65,7 +66,7 @@ function StaticTable({ runs }: { readonly runs: readonly RunEntry[] }) {
             {OUTCOME_SIGNS[outcomeOfRun(run)]} {outcomeOfRun(run)}
           </td>
           <th scope="row">
-            {run.hasReport ? <a href={reportHref(run)}>{run.system}</a> : run.system}
+            {run.hasReport ? <a href={reportHref(run.path)}>{run.system}</a> : run.system}
           </th>
           <td>{run.workload}</td>
           <td>{run.reason}</td>
@@ -78,8 +79,4 @@ function StaticTable({ runs }: { readonly runs: readonly RunEntry[] }) {
       ))}
     </Table>
   );
-}
-
-function reportHref({ path }: RunEntry): string {
-  return `${path.split("/").map(encodeURIComponent).join("/")}/report.html`;
 }

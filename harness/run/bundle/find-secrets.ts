@@ -98,5 +98,5 @@ async function* linesOf(path: string): AsyncIterable<string> {
 }
 
 function stringsIn(value: unknown): readonly string[] {
-  return typeof value === "string" ? [value] : Object.values(Object(value)).flatMap(stringsIn);
+  return typeof value === "string" ? [value] : Object.values(value ?? {}).flatMap(stringsIn);
 }

@@ -3,6 +3,7 @@ import { z } from "zod";
 import { currentBugNames } from "../../compat/old-names.ts";
 import { messageOf, UsageError } from "../../core/errors.ts";
 import { textOf } from "../../core/files/encoding.ts";
+import { valueAt } from "../../core/plain-issues.ts";
 import { type Plan, planSchema } from "../../core/plans/plan.ts";
 
 const CURRENT_SCHEMA: Plan["schema"] = 1;
@@ -36,12 +37,6 @@ export function otherSchema(document: unknown): string | null {
   const schema = version.success ? version.data.schema : undefined;
   if (schema === undefined || schema === CURRENT_SCHEMA) return null;
   return `has schema ${JSON.stringify(schema)}; this version reads ${CURRENT_SCHEMA}`;
-}
-
-function valueAt(document: unknown, path: readonly PropertyKey[]): string {
-  let value = document;
-  for (const step of path) value = (value as Record<PropertyKey, unknown> | undefined)?.[step];
-  return value === undefined ? "is missing" : (JSON.stringify(value) ?? "").slice(0, 100);
 }
 
 function regenerateHint(document: unknown): string {

@@ -6,6 +6,7 @@ import { logFilesOf } from "../../cluster/server/definition.ts";
 import { roleOf } from "../../cluster/server/roles.ts";
 import { type LogFeed, type LogListener, noteLine } from "../../core/history/log-lines.ts";
 import type { NodeId } from "../../core/ids.ts";
+import { tryParseJson } from "../../core/values/json.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import type { Case } from "../case.ts";
 import type { RunFolder } from "../folder/run-folder.ts";
@@ -67,10 +68,6 @@ function fileFeed({ nodesPath }: RunFolder, { plan, system }: Case): LogFeed {
 
 /** The host of a built-in node wraps each note in JSON with timestamps, which the simulator does not have. */
 function withoutEnvelope(line: string): string {
-  try {
-    const { detail, event } = noteSchema.parse(JSON.parse(line));
-    return noteLine(event, detail);
-  } catch {
-    return line;
-  }
+  const note = noteSchema.safeParse(tryParseJson(line)).data;
+  return note ? noteLine(note.event, note.detail) : line;
 }

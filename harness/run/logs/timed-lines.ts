@@ -4,6 +4,7 @@ import { writeWhole } from "../../core/files/files.ts";
 import { type LogFeed, templateOf } from "../../core/history/log-lines.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
+import { tryParseJson } from "../../core/values/json.ts";
 import type { TimedLogLine } from "../../report/run-data.ts";
 import type { RunFolder } from "../folder/run-folder.ts";
 
@@ -84,11 +85,5 @@ export function readTimedLines(folder: RunFolder): readonly TimedLogLine[] {
   if (!existsSync(file)) return [];
   return readFileSync(file, "utf8")
     .split("\n")
-    .flatMap((line) => {
-      try {
-        return lineSchema.parse(JSON.parse(line));
-      } catch {
-        return [];
-      }
-    });
+    .flatMap((line) => lineSchema.safeParse(tryParseJson(line)).data ?? []);
 }

@@ -1,4 +1,4 @@
-import { assertNever } from "../../core/assert.ts";
+import { assert, assertNever } from "../../core/assert.ts";
 import type { Completion, Invocation, Op } from "../../core/history/op.ts";
 import { NS_PER_MS, type Process, type TimeNs } from "../../core/ids.ts";
 import type { Seed } from "../../core/random.ts";
@@ -246,7 +246,7 @@ export class Interpreter {
     );
     this.#emit(eventOf(thread, line.time, line), false);
     const worker = this.#options.workers.get(thread);
-    if (!worker) throw new Error(`Invariant broken: thread ${thread} has no worker`);
+    assert(worker !== undefined, () => `thread ${thread} has no worker`);
     worker.run(invocation).then(
       (completion) => this.#settle(op, completion),
       (thrown: unknown) => this.#fail?.(thrown),

@@ -22,14 +22,13 @@ import { createRealClock } from "../../core/time/real-clock.ts";
 import { World } from "../engine/world.ts";
 import { enginesOf } from "../engines.ts";
 import { DATA_FOLDER } from "../nodejs/service-node.ts";
+import { Refusal } from "../nodejs/sim-process.ts";
 import type { SetupServer } from "../servers/server.ts";
 import { sharedWork } from "../servers/shared-work.ts";
 import { ServiceCluster } from "./service-cluster.ts";
 import type { RealSetup } from "./service-processes.ts";
 
 const LOOPBACK = "127.0.0.1";
-/** Outside the simulator, such a program would reach the host, which may be a production database. */
-const OUTSIDE_HOST = /\ba real socket, to\b/;
 /** Its migrations run in a native program, so a trial would only cost time. */
 const PRISMA = /(^|[\\/])prisma($|[\\/@])/;
 
@@ -145,7 +144,9 @@ async function whyNotSimulated({
     );
     return null;
   } catch (thrown) {
-    if (thrown instanceof UsageError && !OUTSIDE_HOST.test(thrown.message)) return thrown.message;
+    // Outside the simulator, such a program would reach the host, which may be a production database.
+    if (thrown instanceof Refusal && thrown.kind === "outside-host") throw thrown;
+    if (thrown instanceof UsageError) return thrown.message;
     throw thrown;
   }
 }

@@ -1,3 +1,4 @@
+import { assert, internalError } from "../../core/assert.ts";
 import type { Cancel, Clock } from "../../core/time/clock.ts";
 import { EventHash, wordOf } from "./event-hash.ts";
 import { EventQueue, type QueuedEvent } from "./event-queue.ts";
@@ -101,7 +102,8 @@ export class World {
     const { run, label, atUs, argument } = event;
     event.run = null;
     if (atUs !== this.#nowUs) this.#atThisMoment = 0;
-    else if (++this.#atThisMoment > MAX_EVENTS_PER_INSTANT) throw standstill(atUs, label);
+    else if (++this.#atThisMoment > MAX_EVENTS_PER_INSTANT)
+      throw internalError(standstill(atUs, label));
     this.#nowUs = atUs;
     this.#eventCount++;
     this.#hash.addNumber(atUs);
@@ -119,9 +121,7 @@ export class World {
     argument: unknown,
   ): Event {
     if (!Number.isSafeInteger(dueUs))
-      throw new Error(
-        `Invariant broken: time must be an integer number of microseconds, got ${dueUs}`,
-      );
+      assert(false, `time must be an integer number of microseconds, got ${dueUs}`);
     const atUs = Math.max(dueUs, this.#nowUs);
     const event: Event = { atUs, sequence: this.#sequence++, run, label, argument };
     this.#queue.push(event);

@@ -41,9 +41,10 @@ function refused(
   mayBeProbe = false,
 ): Patch[] {
   return names.map((name) =>
-    patchFunction(owner, name, (process) =>
-      process.refuse(`${prefix}.${name}`, hint, mayBeProbe && process.importing.length > 0),
-    ),
+    patchFunction(owner, name, (process) => {
+      const isProbe = mayBeProbe && process.importing.length > 0;
+      return process.refuse(`${prefix}.${name}`, hint, isProbe ? "optional" : "unsupported");
+    }),
   );
 }
 
@@ -118,7 +119,7 @@ export const ESCAPE_PATCHES: readonly Patch[] = [
   ...refused(childProcess.ChildProcess.prototype, "ChildProcess", ["spawn"], HINTS.process),
   ...refused(cluster, "cluster", ["fork"], HINTS.process),
   patchFunction(process, "dlopen", (process, [, file]) =>
-    process.refuse(`the native addon ${file}`, ADDON_HINT, true),
+    process.refuse(`the native addon ${file}`, ADDON_HINT, "optional"),
   ),
   ...refused(
     process,
@@ -129,7 +130,7 @@ export const ESCAPE_PATCHES: readonly Patch[] = [
   patchFunction(process, "binding", (process, [name], self, original) =>
     HARMLESS_BINDINGS.test(name)
       ? original.call(self, name)
-      : process.refuse(`process.binding("${name}")`, HINTS.machine, true),
+      : process.refuse(`process.binding("${name}")`, HINTS.machine, "optional"),
   ),
   ...refused(process.report, "process.report", ["writeReport"], HINTS.machine),
   ...refused(os, "os", ["setPriority"], HINTS.machine),

@@ -2,7 +2,8 @@ import { syncBuiltinESMExports } from "node:module";
 import { availableParallelism, loadavg } from "node:os";
 import { performance } from "node:perf_hooks";
 import { createContext, Script } from "node:vm";
-import { HarnessError, UsageError } from "../../core/errors.ts";
+import { isInternalError } from "../../core/assert.ts";
+import { errorCodeOf, HarnessError, UsageError } from "../../core/errors.ts";
 import type { World } from "../engine/world.ts";
 import { CLOCK_PATCHES } from "./clocks.ts";
 import { isDebugged } from "./debugger.ts";
@@ -149,7 +150,7 @@ export class EventLoop implements Simulation {
             displayErrors: false,
           });
         } catch (thrown) {
-          const isStuck = (thrown as { code?: unknown }).code === "ERR_SCRIPT_EXECUTION_TIMEOUT";
+          const isStuck = errorCodeOf(thrown) === "ERR_SCRIPT_EXECUTION_TIMEOUT";
           this.fail(isStuck ? this.#busyLoop(timeout) : thrown);
           clearAsyncIds();
         } finally {
@@ -200,9 +201,7 @@ export class EventLoop implements Simulation {
   }
 
   #onThrown(thrown: unknown): void {
-    const isOurs =
-      thrown instanceof Error && /^(Invariant broken|simulated time is stuck)/.test(thrown.message);
-    if (isOurs || running === null) this.fail(thrown);
+    if (isInternalError(thrown) || running === null) this.fail(thrown);
     else onUncaught(running, thrown);
   }
 

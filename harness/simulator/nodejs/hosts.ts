@@ -52,6 +52,7 @@ function refuseHost(process: SimProcess, address: string): never {
   return process.refuse(
     `a real socket, to ${address}`,
     `Only the nodes exist in the simulator: ${hosts}. ${advice}`,
+    "outside-host",
   );
 }
 

@@ -220,7 +220,7 @@ function createLoader(process: SimProcess, program: Program, disk: NodeDisk): Lo
     loadAddon: (file) =>
       isSqliteAddon(file)
         ? betterSqliteAddon(process, fs, file)
-        : process.refuse(`the native addon ${file}`, ADDON_HINT, true),
+        : process.refuse(`the native addon ${file}`, ADDON_HINT, "optional"),
     cwd: () => process.cwd,
     packageFolders: () => process.env.NODE_PATH?.split(delimiter) ?? [],
     onEvaluate: () => changes.attend(),

@@ -121,7 +121,7 @@ export class ServiceNode {
       .split("\n")
       .slice(-KEPT_OUTPUT_LINES);
     const refused = [...this.#refusals.values()].map(
-      ({ error }) => `\n${error.message}. ${error.hint}`,
+      (error) => `\n${error.message}. ${error.hint}`,
     );
     if (this.#output === "") return `It wrote no output.${refused.join("")}`;
     return `Its last output:\n${lines.map((line) => `  ${line}`).join("\n")}${refused.join("")}`;
@@ -130,8 +130,8 @@ export class ServiceNode {
   /** The refusal that can explain why the latest incarnation has failed, if there is one. */
   get refusal(): UsageError | undefined {
     const all = [...this.#refusals.values()];
-    const printed = all.findLast(({ error }) => this.#output.includes(error.message));
-    return (printed ?? all.findLast(({ isOptional }) => !isOptional))?.error;
+    const printed = all.findLast((error) => this.#output.includes(error.message));
+    return printed ?? all.findLast(({ kind }) => kind !== "optional");
   }
 
   /** Compiles the program. Call this before virtual time starts. @throws UsageError if it cannot be simulated. */
@@ -218,9 +218,9 @@ export class ServiceNode {
   }
 
   #onRefusal(refusal: Refusal): void {
-    const { hint, message } = refusal.error;
+    const { hint, message } = refusal;
     this.#refusals.set(message, refusal);
-    if (refusal.isOptional || this.#reported.has(message)) return;
+    if (refusal.kind === "optional" || this.#reported.has(message)) return;
     this.#reported.add(message);
     this.#options.onRefusal(`${message}. ${hint}`);
   }

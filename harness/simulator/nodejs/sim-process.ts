@@ -66,11 +66,18 @@ export interface ProcessOptions {
   readonly onRefusal?: (refusal: Refusal) => void;
 }
 
-/** A use of something that the simulator cannot run. */
-export interface Refusal {
-  readonly error: UsageError;
-  /** Whether real machines often lack it too, as with a native addon. A program that goes on then has a fallback. */
-  readonly isOptional: boolean;
+/**
+ * A call that the simulator cannot run. `optional`: real machines often lack it too, as with a native addon, so a program
+ * that goes on has a fallback. `outside-host`: a connection to an address that is not a node.
+ */
+export class Refusal extends UsageError {
+  override readonly name = "UsageError";
+  readonly kind: "unsupported" | "optional" | "outside-host";
+
+  constructor(kind: Refusal["kind"], message: string, hint: string) {
+    super(message, { hint });
+    this.kind = kind;
+  }
 }
 
 export interface Ending {
@@ -195,23 +202,23 @@ export class SimProcess implements Incarnation {
   refuse(
     what: string,
     hint = "Remove the call, or run this system with --on local.",
-    isOptional = false,
+    kind: Refusal["kind"] = "unsupported",
   ): never {
     const { onRefusal } = this.options;
-    if (onRefusal === undefined) throw this.reportEscape(what, hint);
-    const error = this.#refusalOf(what, hint);
-    if (this.isAlive) onRefusal({ error, isOptional });
+    if (onRefusal === undefined) throw this.reportEscape(what, hint, kind);
+    const error = this.#refusalOf(what, hint, kind);
+    if (this.isAlive) onRefusal(error);
     throw Object.assign(new Error(`${error.message}. ${hint}`), { code: "ERR_NOT_SIMULATED" });
   }
 
   /** Ends the run, because it is too late to refuse or the program must not go on. Returns the error. */
-  reportEscape(what: string, hint: string): Error {
-    const error = this.#refusalOf(what, hint);
+  reportEscape(what: string, hint: string, kind: Refusal["kind"] = "unsupported"): Error {
+    const error = this.#refusalOf(what, hint, kind);
     if (this.isAlive) this.simulation.fail(error);
     return error;
   }
 
-  #refusalOf(what: string, hint: string): UsageError {
+  #refusalOf(what: string, hint: string, kind: Refusal["kind"]): Refusal {
     const who = this.isClient ? "The client" : this.machine.node;
     const { line, packageName } = outside(() =>
       originOf(this.importing.map((it) => it()).reverse()),
@@ -219,9 +226,8 @@ export class SimProcess implements Incarnation {
     const place = line === null ? "" : ` at ${line}`;
     const cause =
       packageName === undefined ? "" : `. The call comes from the package ${packageName}`;
-    return new UsageError(`${who} used ${what}${place}, which the simulator cannot run${cause}`, {
-      hint,
-    });
+    const message = `${who} used ${what}${place}, which the simulator cannot run${cause}`;
+    return new Refusal(kind, message, hint);
   }
 
   onExit(release: (ending: Ending) => void): void {

@@ -1,4 +1,5 @@
 import { inspect } from "node:util";
+import { errorCodeOf } from "../../core/errors.ts";
 import type { Uncaught } from "./incarnation.ts";
 import { hidden } from "./internals.ts";
 
@@ -16,8 +17,7 @@ export function explainUncaught(
     ? hidden<() => string>(thrown, "kEnhanceStackBeforeInspector")
     : undefined;
   const [emitted = "", emitter] = EMITTED.exec(enhance?.() ?? "") ?? [];
-  const isEvent =
-    emitted !== "" || (isError && Reflect.get(thrown, "code") === "ERR_UNHANDLED_ERROR");
+  const isEvent = emitted !== "" || (isError && errorCodeOf(thrown) === "ERR_UNHANDLED_ERROR");
   const event = `an 'error' event without a listener${emitter ? ` on ${emitter}` : ""}`;
   const [firstLine = ""] = (isError ? `${thrown.name}: ${thrown.message}` : text).split("\n");
   return {

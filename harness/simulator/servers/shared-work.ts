@@ -9,7 +9,13 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { FaultlineError, HarnessError, messageOf, UsageError } from "../../core/errors.ts";
+import {
+  errorCodeOf,
+  FaultlineError,
+  HarnessError,
+  messageOf,
+  UsageError,
+} from "../../core/errors.ts";
 import type { Json } from "../../core/values/json.ts";
 import { scratchFolder } from "./lockstep/scratch-folder.ts";
 
@@ -61,7 +67,7 @@ function claim(link: string): boolean {
     symlinkSync(`/proc/${process.pid}`, link);
     return true;
   } catch (thrown) {
-    if ((thrown as NodeJS.ErrnoException).code === "EEXIST") return false;
+    if (errorCodeOf(thrown) === "EEXIST") return false;
     throw thrown;
   }
 }

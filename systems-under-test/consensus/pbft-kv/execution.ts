@@ -179,7 +179,7 @@ export class Execution {
     // The local state differs from the quorum's. A state transfer will replace it.
     if (snapshot === undefined || digestOf(snapshot) !== stable.digest) return;
     this.#stable = stable;
-    env.disk.overwrite(FILE, [{ stable, snapshot } as never]);
+    env.disk.overwrite(FILE, [{ stable, snapshot }]);
     writes.add();
     for (const seq of this.#snapshots.keys()) if (seq < stable.seq) this.#snapshots.delete(seq);
     for (const seq of this.#checkpoints.keys())

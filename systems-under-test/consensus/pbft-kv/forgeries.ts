@@ -47,7 +47,7 @@ export function forgedChanges(
   const signed = (prepared: readonly Prepared[]): Body => {
     const change = { ...said, executed: stable.seq, prepared };
     const signature = signatureOf(said.node, digestOf(change));
-    return { type: "view_change", change: { ...change, signature } as never };
+    return { type: "view_change", change: { ...change, signature } };
   };
   return [signed([]), signed(invented)];
 }

@@ -139,7 +139,10 @@ export class Ordering {
     const kept = [...this.#slots.values()].flatMap(({ prepared, taken }) =>
       taken === prepared ? [taken] : [prepared, taken],
     );
-    this.#shared.env.disk.overwrite(FILE, kept.filter((record) => record !== null) as never[]);
+    this.#shared.env.disk.overwrite(
+      FILE,
+      kept.filter((record) => record !== null),
+    );
     this.#shared.writes.add();
   }
 
@@ -213,7 +216,7 @@ export class Ordering {
   }
 
   #write(record: Prepared): void {
-    this.#shared.env.disk.append(FILE, record as never);
+    this.#shared.env.disk.append(FILE, record);
     this.#shared.writes.add();
   }
 

@@ -5,10 +5,10 @@ import type { NodeId } from "../../../harness/core/ids.ts";
  * The voting members. While `next` is set, every decision needs majorities of both `voters` and `next`: joint consensus
  * (Raft paper, section 6; dissertation, section 4.3).
  */
-export interface Configuration {
+export type Configuration = {
   readonly voters: readonly NodeId[];
   readonly next: readonly NodeId[] | null;
-}
+};
 
 /** The configuration for an empty log: the first `count` nodes in numeric order. It is the same on all nodes. */
 export function initialConfiguration(

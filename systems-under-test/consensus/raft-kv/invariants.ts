@@ -1,5 +1,5 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
-import { type Json, jsonEqual } from "../../../harness/core/values/json.ts";
+import { jsonEqual } from "../../../harness/core/values/json.ts";
 import type { Command, Entry } from "./entry.ts";
 import type { LogView } from "./log.ts";
 import type { RaftNode } from "./raft-node.ts";
@@ -227,7 +227,7 @@ function sameCommand(left: Command, right: Command): boolean {
     const sameChange = jsonEqual(left.from, right.from) && jsonEqual(left.to, right.to);
     return sameChange && sameOrigin(left, right);
   }
-  return jsonEqual(left as unknown as Json, right as unknown as Json);
+  return jsonEqual(left, right);
 }
 
 type ClientCommand = Extract<Command, { op: "write" | "cas" }>;

@@ -33,7 +33,7 @@ const headerSchema = z.object({
 
 /** Serializes a snapshot for disk and for messages: a header record followed by the state records. */
 export function snapshotRecords({ state, ...header }: Snapshot): readonly Json[] {
-  return [header as unknown as Json, ...state];
+  return [header, ...state];
 }
 
 /** Parses a snapshot from its records. Returns null if they are invalid. */

@@ -44,7 +44,7 @@ export function replayChecker(claimed: readonly string[]): Checker {
       const read = operations.findLast((it) => it.invoke.f === "audit" && isOk(it));
       if (read === undefined)
         return { valid: "unknown", reason: "No audit succeeded, so there is no log to replay." };
-      const audit = read.completion?.value as unknown as Audit;
+      const audit = read.completion?.value as Audit;
       const seen = operations.filter((it) => it.invoke.f !== "audit" && isOk(it)).map(seenIn);
       const wrong = [...conflicts(seen)];
       const replay = replayOf(audit, operations, (it) =>

@@ -10,13 +10,13 @@ export const WALLETS = ["wallet1", "wallet2", "wallet3"] as const;
 export type Result = State & { readonly outcome: "appended" | "declined" };
 
 /** The log, and the two copies of the state that are derived from it. */
-export interface Audit {
+export type Audit = {
   readonly log: readonly Pick<StoredEvent, "id" | "wallet" | "version">[];
   /** As the command side loads them, from snapshots and later events. */
   readonly states: Readonly<Record<string, State>>;
   /** As the projection has them when it has caught up. */
   readonly views: Readonly<Record<string, State>>;
-}
+};
 
 /** Below the `callTimeout` of the system, so that a request that hangs is closed. */
 const TIMEOUT_MS = 1_900;

@@ -44,7 +44,7 @@ export const sagaChecker: Checker = {
     );
     if (read === undefined)
       return { valid: "unknown", reason: "No audit succeeded, so the sagas were not checked." };
-    const audit = read.completion?.value as unknown as Audit;
+    const audit = read.completion?.value as Audit;
     const places = history.operations.filter(({ invoke }) => invoke.f === "place");
     const placed = new Map(places.map((it) => [orderOf(it).id, it]));
     const violations = () => violationsOf({ history, audit, read, placed });

@@ -6,28 +6,28 @@ export const SERVICES = ["order", "stock", "payment", "shipping"] as const;
 export type Service = (typeof SERVICES)[number];
 
 /** A message in the inbox of the service `to`. The sender had started `start` times when it created the message. */
-export interface Received {
+export type Received = {
   readonly id: string;
   readonly type: string;
   readonly order: number;
   readonly from: Service;
   readonly to: Service;
   readonly start: number;
-}
+};
 
 /** The books of stock, payment or shipping. */
-export interface Books {
+export type Books = {
   /** By order: how often the service ran its step, and how often it compensated the step. */
   readonly steps: Readonly<Record<number, { readonly runs: number; readonly undos: number }>>;
   readonly accounts: Readonly<Record<string, number>>;
-}
+};
 
 /** The state of all services at one moment, with no message under way. */
-export interface Audit extends Readonly<Record<Exclude<Service, "order">, Books>> {
+export type Audit = Readonly<Record<Exclude<Service, "order">, Books>> & {
   readonly orders: Readonly<Record<number, Status>>;
   /** The messages that a service has received, but that their sender has no record of. */
   readonly uncommitted: readonly Received[];
-}
+};
 
 /** Below the `callTimeout` of the system, so that a request that hangs is closed. */
 const TIMEOUT_MS = 1_900;

@@ -1,11 +1,11 @@
 import { type History, type Operation, outcomeOf } from "../../../core/history/history.ts";
 import type { SkippedItem } from "../../../core/history/skipped.ts";
-import { canonicalJson, type Json } from "../../../core/values/json.ts";
+import { canonicalJson, isJsonArray, type Json } from "../../../core/values/json.ts";
 import { JsonNumbers } from "../../../core/values/json-numbers.ts";
 import { IntList } from "./int-list.ts";
 import { ListReads } from "./list-reads.ts";
 import type { MicroOperation } from "./micro-operation.ts";
-import { invokedOperations, isArray, kindCodeOf, matchingReply } from "./micro-operation.ts";
+import { invokedOperations, kindCodeOf, matchingReply } from "./micro-operation.ts";
 import {
   FAIL,
   INFO,
@@ -103,7 +103,7 @@ export class Collector {
   /** The result of each micro-operation, or null if the completion has no usable value. */
   #repliesIn(value: Json, requests: readonly MicroOperation[]): readonly Json[] | null {
     if (value === null) return null;
-    if (isArray(value) && value.length === requests.length) return value;
+    if (isJsonArray(value) && value.length === requests.length) return value;
     this.#reportWrongShape(
       `the response ${shown(value)} does not match the ${requests.length} micro-operations of the request`,
     );
@@ -114,7 +114,7 @@ export class Collector {
     const key = this.#keys.numberOf(request[1]);
     const value = reply === undefined ? undefined : matchingReply(request, reply)?.[2];
     const isList = this.#kind === "list-append";
-    const isMisshapen = value === undefined || (isList && value !== null && !isArray(value));
+    const isMisshapen = value === undefined || (isList && value !== null && !isJsonArray(value));
     if (reply !== undefined && isMisshapen) this.#reportMismatch(request, reply);
     if (isMisshapen) this.#addOp(request, key, UNKNOWN);
     else if (isList) this.#addListRead(request, key, (value ?? []) as readonly Json[]);

@@ -1,7 +1,7 @@
 import type { UsageError } from "../../../core/errors.ts";
 import type { Op } from "../../../core/history/op.ts";
 import { wrongLine } from "../../../core/history/wrong-line.ts";
-import { canonicalJson, type Json, jsonEqual } from "../../../core/values/json.ts";
+import { canonicalJson, isJsonArray, type Json, jsonEqual } from "../../../core/values/json.ts";
 import { APPEND, READ, type TransactionKind, WRITE } from "./transaction-history.ts";
 
 /** `["r", key, value]`, `["append", key, value]` or `["w", key, value]`. */
@@ -13,7 +13,7 @@ export type MicroOperation = readonly [string, Json, Json];
  */
 export function invokedOperations(invoke: Op, kind: TransactionKind): readonly MicroOperation[] {
   const { value } = invoke;
-  if (!isArray(value)) throw notATransaction(invoke, value, kind);
+  if (!isJsonArray(value)) throw notATransaction(invoke, value, kind);
   for (const operation of value)
     if (!isMicroOperation(operation, kind)) throw notATransaction(invoke, operation, kind);
   return value as readonly MicroOperation[];
@@ -22,7 +22,7 @@ export function invokedOperations(invoke: Op, kind: TransactionKind): readonly M
 /** Whether a value is a list-append or register transaction, regardless of its operation's `f`. */
 export function looksLikeTransaction(value: Json): boolean {
   return (
-    isArray(value) &&
+    isJsonArray(value) &&
     value.length > 0 &&
     value.every(
       (each) => isMicroOperation(each, "list-append") || isMicroOperation(each, "rw-register"),
@@ -41,13 +41,9 @@ export function matchingReply(
   request: MicroOperation,
   reply: Json | undefined,
 ): MicroOperation | null {
-  if (!isArray(reply) || reply.length !== 3 || reply[0] !== request[0]) return null;
+  if (!isJsonArray(reply) || reply.length !== 3 || reply[0] !== request[0]) return null;
   if (!isSame(reply[1], request[1])) return null;
   return request[0] === "r" || isSame(reply[2], request[2]) ? (reply as MicroOperation) : null;
-}
-
-export function isArray(value: Json | undefined): value is readonly Json[] {
-  return Array.isArray(value);
 }
 
 function isSame(left: Json | undefined, right: Json): boolean {
@@ -55,7 +51,7 @@ function isSame(left: Json | undefined, right: Json): boolean {
 }
 
 function isMicroOperation(operation: Json, kind: TransactionKind): boolean {
-  if (!isArray(operation) || operation.length < 2 || operation.length > 3) return false;
+  if (!isJsonArray(operation) || operation.length < 2 || operation.length > 3) return false;
   const [f, key, value = null] = operation;
   if (key === null || key === undefined) return false;
   return f === "r" || (f === WRITERS[kind] && value !== null);

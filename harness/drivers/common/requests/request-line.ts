@@ -2,7 +2,7 @@ import type { Readable, Writable } from "node:stream";
 import { finished } from "node:stream/promises";
 import { z } from "zod";
 import { HarnessError } from "../../../core/errors.ts";
-import type { Json } from "../../../core/values/json.ts";
+import { type Json, tryParseJson } from "../../../core/values/json.ts";
 import { eachLine } from "../../../node/line-splitter.ts";
 import { within } from "../within.ts";
 import { type Reply, replySchema } from "./reply.ts";
@@ -127,9 +127,5 @@ export class RequestLine<R extends Request> {
 }
 
 function parseReply(text: string): Reply | null {
-  try {
-    return replySchema.parse(JSON.parse(text));
-  } catch {
-    return null;
-  }
+  return replySchema.safeParse(tryParseJson(text)).data ?? null;
 }

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { errorCodeOf } from "../../../core/errors.ts";
 import type { Signal, Signaled } from "./protocol.ts";
 
 interface Process {
@@ -59,7 +60,7 @@ function ifAlive<T>(action: () => T): T | null {
   try {
     return action();
   } catch (thrown) {
-    const { code } = thrown as NodeJS.ErrnoException;
+    const code = errorCodeOf(thrown);
     if (code === "ESRCH" || code === "ENOENT") return null;
     throw thrown;
   }

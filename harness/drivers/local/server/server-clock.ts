@@ -1,4 +1,4 @@
-import { messageOf } from "../../../core/errors.ts";
+import { errorCodeOf, messageOf } from "../../../core/errors.ts";
 import type { Body } from "../../../node/message.ts";
 import { type ClockSkew, NO_SKEW } from "../../../node/skewed-clock.ts";
 import { setSkew, skewOf } from "../../common/vdso/clock-skew.ts";
@@ -42,7 +42,7 @@ function eachProcess<T>(work: (pid: number) => T): readonly T[] {
     try {
       return [work(pid)];
     } catch (thrown) {
-      const { code } = thrown as { readonly code?: string };
+      const code = errorCodeOf(thrown);
       if (code === "ENOENT" || code === "ESRCH") return [];
       throw thrown;
     }

@@ -1,7 +1,7 @@
 import { UsageError } from "../../../core/errors.ts";
 import {
   canonicalJson,
-  isJsonArray,
+  isJsonObject,
   type Json,
   type JsonObject,
 } from "../../../core/values/json.ts";
@@ -95,7 +95,7 @@ export function ednEntries(sink: EntrySink, names: Names): TextReader {
 
 /** The map itself, also if it is printed as a tagged record such as `#jepsen.history.Op{...}`. */
 function recordOf(value: Json, line: number, file: string): JsonObject {
-  if (typeof value !== "object" || value === null || isJsonArray(value))
+  if (!isJsonObject(value))
     throw new UsageError(
       `${file}:${line}: an operation must be a map, but found ${canonicalJson(value).slice(0, 120)}`,
       {

@@ -1,6 +1,7 @@
 import { isBuiltin } from "node:module";
 import { dirname, isAbsolute, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { errorCodeOf } from "../../../core/errors.ts";
 import { outside } from "../sim-process.ts";
 import {
   type CommonJsHost,
@@ -133,7 +134,7 @@ export class Loader {
       const file = this.#resolve(plain, parent, "import", []);
       return isBuiltin(file) ? named(file) : [file, query];
     } catch (thrown) {
-      if (Object(thrown).code !== "MODULE_NOT_FOUND") throw thrown;
+      if (errorCodeOf(thrown) !== "MODULE_NOT_FOUND") throw thrown;
       const message = `Cannot find ${isFile ? "module" : "package"} '${specifier}' imported from ${parent}`;
       throw Object.assign(new Error(message), { code: "ERR_MODULE_NOT_FOUND" });
     }

@@ -1,6 +1,7 @@
 import type * as Fs from "node:fs";
 import { createRequire } from "node:module";
 import { inspect } from "node:util";
+import { errorCodeOf } from "../../../core/errors.ts";
 import { outside, running, type SimProcess } from "../../nodejs/sim-process.ts";
 import { printable } from "../../traffic/text.ts";
 import { abandonFiles, realLocation } from "./database-files.ts";
@@ -121,8 +122,7 @@ function adopt(process: SimProcess, database: Untyped): void {
       database.close();
     } catch (thrown) {
       // better-sqlite3 cannot close a connection with an unfinished iterator.
-      if ((thrown as NodeJS.ErrnoException).code !== "ERR_INVALID_STATE")
-        abandonFiles(process.machine);
+      if (errorCodeOf(thrown) !== "ERR_INVALID_STATE") abandonFiles(process.machine);
     }
   });
 }

@@ -8,6 +8,7 @@ import {
   writeSync,
 } from "node:fs";
 import path from "node:path";
+import { errorCodeOf } from "../../../../core/errors.ts";
 import { SerialQueue } from "../../../common/serial-queue.ts";
 import { run } from "./commands.ts";
 import type { Space } from "./protocol.ts";
@@ -101,7 +102,7 @@ function writeUntilRefused(fd: number): string {
     try {
       writeSync(fd, block, 0, BLOCK_BYTES, fstatSync(fd).size);
     } catch (thrown) {
-      return (thrown as NodeJS.ErrnoException).code ?? String(thrown);
+      return errorCodeOf(thrown) ?? String(thrown);
     }
   }
 }

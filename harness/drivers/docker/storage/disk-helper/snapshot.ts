@@ -1,6 +1,7 @@
 import { closeSync, fsyncSync, openSync, readFileSync, writeSync } from "node:fs";
 import path from "node:path";
 import type { CorruptionVerification } from "../../../../cluster/cluster.ts";
+import { errorCodeOf } from "../../../../core/errors.ts";
 import { random, type Seed } from "../../../../core/random.ts";
 import { filesBelow } from "./files.ts";
 
@@ -65,7 +66,7 @@ export class Snapshot {
     try {
       return readFileSync(path.join(this.#folder, file));
     } catch (thrown) {
-      if ((thrown as NodeJS.ErrnoException).code === "ENOENT") return Buffer.alloc(0);
+      if (errorCodeOf(thrown) === "ENOENT") return Buffer.alloc(0);
       throw thrown;
     }
   }
