@@ -12,6 +12,7 @@ import { brokerIdOf, environmentOf, START_SCRIPT } from "./start.ts";
 
 /** Kafka leaves syncing to the operating system, and a replica that has lost data can still become the leader. */
 const DATA_LOSS: readonly FaultName[] = ["power-loss", "crash-point", "corruption", "stale-chunk"];
+const DEFAULT_KEYS = ["0", "1", "2", "3", "4"];
 const RETRYING_WORKLOADS = ["consumer-group", "log-transactions"];
 
 /** Each node is both a broker and a KRaft controller. */
@@ -42,7 +43,7 @@ export const kafka: DefinedSystem = defineSystem({
   // If the failed broker was also the active controller, its session starts over at the next controller.
   failoverTime: 8,
   rejoinTime: 3,
-  runDefaults: { faultInterval: 10, rate: 50, timeLimit: 55 },
+  runDefaults: { faultInterval: 10, rate: 50, timeLimit: 45 },
   settings: SETTINGS.list,
   checkSettings,
   workloads: ["messages", "kafka", ...RETRYING_WORKLOADS, "set"],
@@ -92,16 +93,17 @@ async function isLeader(endpoint: ServerEndpoint): Promise<boolean> {
   return first?.leader === brokerIdOf(endpoint);
 }
 
-/** Brokers create the coordinators' topics on first use, which is slow, and fails while a node is down. */
+/** Topics are created on first use, which is slow. For those of the coordinators, it also fails while a node is down. */
 async function setup({ nodes, signal }: ServerCluster): Promise<void> {
   const warmUp = async (node: ServerEndpoint) => {
     const client = new KafkaClient(node);
-    const key = `warm-up-${node.name}`;
+    const key = "warm-up";
     const steps = [
+      ...DEFAULT_KEYS.map((each) => () => client.read(each)),
       () => client.enqueue(key, 0),
       () => client.dequeue(key),
       async () => {
-        await client.produce({ key, msg: 0, producer: key, transaction: key });
+        await client.produce({ key, msg: 0, producer: node.name, transaction: key });
         await client.end_transaction({ transaction: key, commit: true });
       },
     ];
