@@ -1,17 +1,11 @@
-import { dirname } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { HarnessError, messageOf, UsageError } from "../core/errors.ts";
 import { addToCache, findInCache } from "./cache.ts";
 import { condaPackageNamed } from "./conda.ts";
 import { installPackages } from "./debian.ts";
 import { isProgramHere, runWithProgress } from "./programs.ts";
 import type { CachedPackage, Installation, Progress, Software, Tool } from "./source.ts";
-import {
-  environmentOf,
-  findInstallation,
-  hasAnyVersion,
-  isPackaged,
-  packagesOf,
-} from "./sources.ts";
+import { findInstallation, hasAnyVersion, isPackaged, packagesOf } from "./sources.ts";
 
 /**
  * Installs a version from the first source that has it, and any tool that is missing.
@@ -106,7 +100,9 @@ async function installInCache(
   version: string,
   progress: Progress,
 ): Promise<void> {
-  const toolEnv = environmentOf(await installTool(cached.tool, progress));
+  const tool = await installTool(cached.tool, progress);
+  // The tool comes last, so that Maven prefers the machine's Java, which trusts the machine's certificates.
+  const toolEnv = tool && { PATH: [process.env.PATH, join(tool.folder, "bin")].join(delimiter) };
   await addToCache(cached, version, progress, (folder) =>
     cached.install(version, folder, (args, env) => {
       const options = { cwd: dirname(folder), env: { ...toolEnv, ...env } };

@@ -75,7 +75,10 @@ export async function runWithProgress(
   clearInterval(timer);
   if (!failed) return stdout;
   // Maven prints the cause to stdout, and then general advice.
-  const cause = linesOf(stdout).find((line) => line.startsWith("[ERROR]"));
+  const cause = /^\[ERROR\] (.*?) -> \[Help/ms
+    .exec(linesOf(stdout).join("\n"))?.[1]
+    ?.replaceAll("[ERROR]", "")
+    .trim();
   throw new Error(
     cause ??
       (linesOf(stderr || all)

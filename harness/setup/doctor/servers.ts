@@ -9,6 +9,7 @@ import {
   isPackaged,
   lacksConda,
 } from "../../software/software.ts";
+import { traitsOf } from "../../system/node-traits.ts";
 import type { System } from "../../system/system.ts";
 import type { Finding } from "./finding.ts";
 
@@ -84,10 +85,11 @@ export function missingPackages(servers: readonly WantedServer[]): readonly stri
   return [...new Set(missing.flatMap(({ role }) => role.packages ?? []))];
 }
 
-function serversOf({ name, nodes }: System): readonly WantedServer[] {
-  if (nodes.kind !== "server") return [];
-  return rolesOf(nodes).map((role) => ({
-    name: role.origin?.system ?? name,
+function serversOf(system: System): readonly WantedServer[] {
+  const { server } = traitsOf(system);
+  if (server === null) return [];
+  return rolesOf(server).map((role) => ({
+    name: role.origin?.system ?? system.name,
     role,
     version: requestedVersionOf(role, {}) ?? defaultVersionOf(role),
   }));
