@@ -2,6 +2,7 @@ import type { Session } from "../client/client.ts";
 import type { Evidence } from "../core/faults/evidence.ts";
 import type { Injection, InjectionOf, ProcessInjection } from "../core/faults/fault-types.ts";
 import type { FaultName } from "../core/faults/faults.ts";
+import type { Incident } from "../core/history/notes.ts";
 import type { NodeId } from "../core/ids.ts";
 import type { NodeNote } from "../core/verdicts/blocking.ts";
 import type { NotTested } from "../core/verdicts/not-tested.ts";
@@ -72,28 +73,6 @@ export interface IoTrap {
 
 /** It runs inside the program's call, so it must not start anything. */
 export type IoListener = (event: IoEvent) => IoTrap | null;
-
-/** An unplanned failure of a node. */
-export interface Incident {
-  readonly node: NodeId;
-  /**
-   * `unheard`: the node responds, but no client can read its responses. `infrastructure`: the Docker daemon or the
-   * network failed, through no fault of the node. `departure`: the simulator did something that the real system cannot do.
-   * `refusal`: the node used an API that the simulator cannot run, and caught the error.
-   */
-  readonly kind:
-    | "exited"
-    | "bad-output"
-    | "unheard"
-    | "unknown-destination"
-    | "infrastructure"
-    | "departure"
-    | "refusal";
-  /** What happened, with the offending line or the exit status and the last output. */
-  readonly message: string;
-  /** The active fault that evidently caused it, such as a full disk or an OOM kill. Absent if unknown. */
-  readonly cause?: FaultName;
-}
 
 export interface MessageCounts {
   readonly sent: number;

@@ -1,14 +1,23 @@
 import { expect, test } from "vitest";
+import { IncidentLog } from "../../cluster/common/incident-log.ts";
+import { harnessNotes, noteOp } from "../../core/history/notes.ts";
+import { HistoryBuilder } from "../../history/reading/history-builder.ts";
 import { crashGroup } from "./crash-group.ts";
 
-const crash = (...lines) =>
-  crashGroup(
-    [
-      "n1 exited with status 1 unexpectedly.",
-      "Its last output:",
-      ...lines.map((it) => `  ${it}`),
-    ].join("\n"),
-  );
+/** The group of an exit, which must be the same if an earlier release has stored it. */
+function groupOf(lines, uncaught) {
+  const log = new IncidentLog();
+  const output = ["Its last output:", ...lines].join("\n  ");
+  log.exited("n1", "exited with status 1", output, null, [], uncaught);
+  const [incident] = log.list();
+  const builder = new HistoryBuilder("history.jsonl");
+  const old = { note: "incident", node: "n1", kind: "exited", message: incident.message };
+  builder.entry({ line: 1, time: 0, ...noteOp(old) });
+  expect(harnessNotes(builder.build()).map(crashGroup)).toEqual([crashGroup(incident)]);
+  return crashGroup(incident);
+}
+
+const crash = (...lines) => groupOf(lines);
 
 const IN_PG = "    at Client._handle (/app/node_modules/pg/lib/client.js:132:7)";
 
@@ -40,9 +49,7 @@ test("an error without a stack, and an exit without an error", () => {
 });
 
 test("the uncaught error that the simulator names counts, even if its start is cut from the output", () => {
-  const first =
-    "n1 exited with status 1 unexpectedly, after an unhandled rejection: Refused: job 4";
-  expect(crashGroup(`${first}\nIts last output:\n  ${IN_PG}`)).toBe(
-    "Refused: job * at pg/lib/client.js:132",
-  );
+  const uncaught = { how: "an unhandled rejection", error: "Refused: job 4" };
+  groupOf([], { ...uncaught, error: "Error: long ".repeat(30) });
+  expect(groupOf([IN_PG], uncaught)).toBe("Refused: job * at pg/lib/client.js:132");
 });

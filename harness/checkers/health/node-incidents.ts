@@ -1,4 +1,4 @@
-import { type HarnessNote, notedLines } from "../../core/history/notes.ts";
+import { type Incident, notedLines } from "../../core/history/notes.ts";
 import type { JsonObject } from "../../core/values/json.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
 import type { Finding } from "../../core/verdicts/verdict.ts";
@@ -54,14 +54,12 @@ export function nodeIncidents(options: NodeIncidentsOptions = {}): Checker {
   };
 }
 
-type IncidentNote = Extract<HarnessNote, { note: "incident" }>;
-
 /** The first crash of each group. */
-function crashesIn(exits: readonly (IncidentNote & { index: number })[]): readonly Finding[] {
+function crashesIn(exits: readonly (Incident & { index: number })[]): readonly Finding[] {
   const byGroup = new Map<string, Finding>();
-  for (const { index, message: output, node } of exits) {
-    const group = crashGroup(output);
-    const message = exitText(node, firstLine(output));
+  for (const { index, ...exit } of exits) {
+    const group = crashGroup(exit);
+    const message = exitText(exit.node, firstLine(exit.message));
     if (!byGroup.has(group)) byGroup.set(group, { anomaly: "crash", group, message, ops: [index] });
   }
   return [...byGroup.values()];
@@ -71,7 +69,7 @@ function exitText(node: string, how: string): string {
   return how.startsWith(`${node} `) ? `Node ${how}` : `Node ${node} exited unexpectedly: ${how}`;
 }
 
-function explanationOf({ node, cause, message }: IncidentNote): readonly JsonObject[] {
+function explanationOf({ node, cause, message }: Incident): readonly JsonObject[] {
   return cause === undefined ? [] : [{ node, cause, message: firstLine(message) }];
 }
 

@@ -1,11 +1,12 @@
 import type { Session } from "../../client/client.ts";
 import { assert } from "../../core/assert.ts";
+import type { Incident } from "../../core/history/notes.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import type { NodeNote } from "../../core/verdicts/blocking.ts";
 import type { Message } from "../../node/message.ts";
 import type { NodeView } from "../../node/program.ts";
-import type { Cluster, Incident, MessageCounts } from "../cluster.ts";
+import type { Cluster, MessageCounts } from "../cluster.ts";
 import type { FaultControls } from "../fault-table.ts";
 import { ByzantineNodes } from "./byzantine-nodes.ts";
 import { IncidentLog } from "./incident-log.ts";

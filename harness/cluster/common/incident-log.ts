@@ -1,7 +1,7 @@
 import type { FaultName } from "../../core/faults/faults.ts";
+import type { Incident } from "../../core/history/notes.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { NOT_JSON } from "../../node/parse-message.ts";
-import type { Incident } from "../cluster.ts";
 
 /** The number of invalid output lines reported per node. Further lines are only counted. */
 const MAX_BAD_LINES = 20;
@@ -27,7 +27,7 @@ export class IncidentLog {
 
   /**
    * Records an unexpected exit. `cause` is the fault that caused it, or null. `newTypes` are the message types that the
-   * node had just received for the first time and may not support. `error` is what ended it, if that is known.
+   * node had just received for the first time and may not support. `thrown` is what ended it, if that is known.
    */
   exited(
     node: NodeId,
@@ -35,13 +35,22 @@ export class IncidentLog {
     lastOutput: string,
     cause: FaultName | null,
     newTypes: readonly string[] = [],
-    error = "",
+    thrown?: { readonly how: string; readonly error: string },
   ): void {
     const types = newTypes.map((type) => `'${excerpt(type)}'`).join(", ");
     const trigger = newTypes.length === 0 ? "" : ` when it first received ${types}`;
     const advice = newTypes.length === 0 ? "" : `${UNKNOWN_TYPE}\n`;
-    const message = `${node} ${how} unexpectedly${trigger}${error ? `, after ${excerpt(error)}` : "."}\n${advice}${lastOutput}`;
-    this.#add({ node, kind: "exited", message, ...(cause && { cause }) });
+    const error = thrown && excerpt(`${thrown.how}: ${thrown.error}`);
+    const uncaught = error?.slice(`${thrown?.how}: `.length);
+    const message = `${node} ${how} unexpectedly${trigger}${error ? `, after ${error}` : "."}\n${advice}${lastOutput}`;
+    this.#add({
+      node,
+      kind: "exited",
+      message,
+      ...(cause && { cause }),
+      how,
+      ...(uncaught && { uncaught }),
+    });
   }
 
   badOutput(node: NodeId, lineNumber: number, problem: string, line: string): void {

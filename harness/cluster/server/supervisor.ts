@@ -1,9 +1,10 @@
 import type { Injection } from "../../core/faults/fault-types.ts";
+import type { Incident } from "../../core/history/notes.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { sleep } from "../../core/time/waiting.ts";
-import type { Cluster, Incident, NodeFaults, Processes, Verification } from "../cluster.ts";
+import type { Cluster, NodeFaults, Processes, Verification } from "../cluster.ts";
 import { dependenciesOf, roleOf } from "./roles.ts";
 import type { Server } from "./server.ts";
 
@@ -218,7 +219,8 @@ export class Supervisor {
       if (processes.state(node) !== "down") return;
       const { evidence, holds } = await processes.restart(node).catch(() => FAILED);
       if (holds) return;
-      this.#countExit({ node, kind: "exited", message: evidence?.error ?? "" });
+      const { error = "", how } = evidence ?? {};
+      this.#countExit({ node, kind: "exited", message: error, ...(how && { how }) });
     }
   }
 

@@ -11,6 +11,8 @@ const fact = <Value>(schema: z.ZodType<Value>) => schema.optional().catch(undefi
 const factsSchema = z.object({
   /** Why the step failed, such as the start of a node. */
   error: fact(z.string()),
+  /** How the node ended, such as `exited with status 1`. */
+  how: fact(z.string()),
   /** Why the node was not ready yet, although its restart counted as a heal. */
   notYet: fact(z.string()),
   /** The time between SIGTERM and SIGKILL, and whether the node exited within it. */

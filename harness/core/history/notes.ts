@@ -16,20 +16,41 @@ export const MOCK_FAULTS = [
 ] as const;
 export type MockFault = (typeof MOCK_FAULTS)[number];
 
+const incidentSchema = z.object({
+  node: z.string(),
+  /**
+   * `unheard`: the node responds, but no client can read its responses. `infrastructure`: the Docker daemon or the
+   * network failed, through no fault of the node. `departure`: the simulator did something that the real system cannot do.
+   * `refusal`: the node used an API that the simulator cannot run, and caught the error.
+   */
+  kind: z.enum([
+    "exited",
+    "bad-output",
+    "unheard",
+    "unknown-destination",
+    "infrastructure",
+    "departure",
+    "refusal",
+  ]),
+  /** What happened, with the offending line or the exit status. The node's last output follows the first line. */
+  message: z.string(),
+  /** The active fault that evidently caused it, such as a full disk or an OOM kill. Absent if unknown. */
+  cause: z.string().exactOptional(),
+  /** How the node ended, such as `exited with status 1`. */
+  how: z.string().exactOptional(),
+  /** The start of the error that ended a simulated node. */
+  uncaught: z.string().exactOptional(),
+});
+
+/** An unplanned failure of a node. */
+export type Incident = Readonly<z.infer<typeof incidentSchema>>;
+
 const noteSchema = z.discriminatedUnion("note", [
   /** The start of the run in Unix milliseconds, used to align node logs with the history. */
   z.object({ note: z.literal("began"), realtimeMs: z.number() }),
   /** The clients will overload the system. The note comes first, so that it does not affect the timing of the run. */
   overloadSchema.extend({ note: z.literal("overload") }),
-  /** A node did something unexpected, such as crashing. */
-  z.object({
-    note: z.literal("incident"),
-    node: z.string(),
-    kind: z.string(),
-    message: z.string(),
-    /** The fault that caused the incident, if known. */
-    cause: z.string().exactOptional(),
-  }),
+  incidentSchema.extend({ note: z.literal("incident") }),
   /** A node logged a crash, or a line that matches one of the user's patterns. */
   z.object({
     note: z.literal("log"),

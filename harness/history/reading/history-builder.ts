@@ -2,11 +2,11 @@ import { requireHeap } from "../../core/heap.ts";
 import { History } from "../../core/history/history.ts";
 import type { Op } from "../../core/history/op.ts";
 import { SkippedOperations } from "../../core/history/skipped.ts";
-import type { Process, TimeNs } from "../../core/ids.ts";
+import { NEMESIS, type Process, type TimeNs } from "../../core/ids.ts";
 import type { Entry, EntrySink, Names, SkipReason } from "./format.ts";
 import { findKeys, type KeyIn } from "./keys.ts";
 import { withMissingInvocations } from "./missing-invocations.ts";
-import { translateOldError } from "./old-errors.ts";
+import { translateOldError, translateOldIncident } from "./old-errors.ts";
 import { inOrderOfTime, isInOrderOfTime } from "./order.ts";
 import { PlainLines } from "./plain-lines.ts";
 import { type NamedEntry, nameProcesses } from "./processes.ts";
@@ -42,7 +42,9 @@ export class HistoryBuilder implements EntrySink {
 
   entry(read: Entry): void {
     const error = read.error && translateOldError(read.error);
-    const entry = error === read.error ? read : { ...read, error };
+    const isIncident = read.process === NEMESIS && read.f === "incident";
+    const value = isIncident ? translateOldIncident(read.value) : read.value;
+    const entry = error === read.error && !isIncident ? read : { ...read, error, value };
     if (++this.#count % HEAP_CHECK_INTERVAL === 0) this.#requireHeap();
     if (this.#plain?.take(entry)) return;
     this.#leaveColumns();

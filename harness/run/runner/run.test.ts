@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import type { Cluster, Incident } from "../../cluster/cluster.ts";
+import type { Cluster } from "../../cluster/cluster.ts";
 import { HarnessError } from "../../core/errors.ts";
 import { type FaultRecord, faultRecords } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
-import { harnessNotes } from "../../core/history/notes.ts";
+import { harnessNotes, type Incident } from "../../core/history/notes.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import { sleep } from "../../core/time/waiting.ts";
 import type { NodeNote } from "../../core/verdicts/blocking.ts";

@@ -127,7 +127,8 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
 
   async stop(): Promise<void> {
     this.#isStopped = true;
-    for (const { node } of this.members.values()) node.end({ by: "power", how: "was stopped" });
+    for (const { node } of this.members.values())
+      node.end({ by: "power", how: "was stopped", isRunOver: true });
     this.sessions.closeAll();
   }
 

@@ -10,8 +10,8 @@ import { NS_PER_MS } from "../../core/ids.ts";
 import { deriveSeed } from "../../core/random.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
+import type { Ending } from "../nodejs/incarnation.ts";
 import type { ServiceNode } from "../nodejs/service-node.ts";
-import type { Ending } from "../nodejs/sim-process.ts";
 import type { Tcp } from "../nodejs/tcp/tcp.ts";
 import type { ServiceMember } from "./service-member.ts";
 import { isIn, SHARED_SIM_FAULTS, type SimTarget } from "./shared-faults.ts";
@@ -111,7 +111,8 @@ export async function restart({ id, node, start }: ServiceTarget): Promise<Verif
   const { state } = node;
   if (problem === null) return { holds: true, evidence: { state } };
   if (state !== "down") return { holds: true, evidence: { state, notYet: problem } };
-  return { holds: false, evidence: { error: `${id} did not start: ${problem}` } };
+  const exit = node.ending?.by === "itself" && { how: node.ending.how };
+  return { holds: false, evidence: { error: `${id} did not start: ${problem}`, ...exit } };
 }
 
 function end({ member, node }: ServiceTarget, ending: Ending): Verification {

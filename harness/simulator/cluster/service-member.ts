@@ -7,8 +7,9 @@ import { ServerAdapter } from "../../cluster/server/server-adapter.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
 import type { Message } from "../../node/message.ts";
+import type { Ending } from "../nodejs/incarnation.ts";
 import type { ServiceNode } from "../nodejs/service-node.ts";
-import { CLIENT, type Ending, running, type SimProcess } from "../nodejs/sim-process.ts";
+import { CLIENT, running, type SimProcess } from "../nodejs/sim-process.ts";
 import { type NodeHooks, nodeOf, type ServiceClusterOptions } from "./service-processes.ts";
 
 /** What all members of a cluster share. */
@@ -109,7 +110,6 @@ export class ServiceMember {
     this.isDownForDisk = isUnplanned && node.disk.isFull;
     const cause = this.isDownForDisk ? "disk-full" : null;
     const output = node.lastOutput();
-    const error = ending.uncaught && `${ending.uncaught.how}: ${ending.uncaught.error}`;
     this.#adapter = null;
     this.isReady = false;
     const notify = (): void => {
@@ -117,7 +117,7 @@ export class ServiceMember {
       sessions.nodeGone(node.name);
       onEnded(ending);
       if (isUnplanned && isReady)
-        incidentLog.exited(node.name, ending.how, output, cause, [], error);
+        incidentLog.exited(node.name, ending.how, output, cause, [], ending.uncaught);
     };
     if (ending.by === "itself" || running?.isClient === false) client.schedule(0, "exit", notify);
     else notify();

@@ -131,9 +131,20 @@ export interface Uncaught {
   readonly promise?: object | undefined;
 }
 
+export interface Ending {
+  /** `power`: the machine is gone too, so the peers of its connections notice nothing. */
+  readonly by: "itself" | "signal" | "power";
+  /** Completes the sentence "The node ...": `exited with status 1`. */
+  readonly how: string;
+  /** Set if an error ended the process. */
+  readonly uncaught?: Uncaught;
+  /** Set if the process was stopped only because the run is over. */
+  readonly isRunOver?: true;
+}
+
 export type ProcessEvent =
   | { readonly kind: "started"; readonly incarnation: number }
-  | { readonly kind: "ended"; readonly why: string; readonly uncaught?: Uncaught | undefined }
+  | ({ readonly kind: "ended" } & Ending)
   | { readonly kind: "paused" | "resumed" };
 
 /** Observes simulated Node.js processes. It must not modify anything. */

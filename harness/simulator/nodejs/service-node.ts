@@ -10,11 +10,11 @@ import type { SimulatedServer, StopKind } from "../servers/server.ts";
 import { removeDatabases } from "../servers/sqlite/database-files.ts";
 import { ContentHash } from "./content-hash.ts";
 import { networkOf } from "./hosts.ts";
-import type { Machine, NodeDisk, ServiceObserver } from "./incarnation.ts";
+import type { Ending, Machine, NodeDisk, ServiceObserver } from "./incarnation.ts";
 import { type NodeCommand, nodeCommands } from "./node-command.ts";
 import { exitState, onUncaught, signal } from "./process-object.ts";
 import { type Program, prepareProgram, runProgram } from "./program.ts";
-import { type Ending, outside, type Refusal, SimProcess, type Simulation } from "./sim-process.ts";
+import { outside, type Refusal, SimProcess, type Simulation } from "./sim-process.ts";
 
 /** The path of every node's data folder. */
 export const DATA_FOLDER = "/faultline/data";
@@ -65,6 +65,8 @@ export class ServiceNode {
   #server: SimulatedServer | null = null;
   #programs: readonly Program[] = [];
   /** Of the latest incarnation, by message. */
+  /** How the latest incarnation ended. */
+  ending: Ending | undefined;
   #refusals = new Map<string, Refusal>();
   readonly #reported = new Set<string>();
   #process: SimProcess | null = null;
@@ -200,11 +202,8 @@ export class ServiceNode {
         const { status } = started.local(exitState);
         if (status === 0 && later.length > 0) return this.#run(number, later);
         if (status && this.refusal) simulation.fail(this.refusal);
-        machine.observer.onProcess?.(name, {
-          kind: "ended",
-          why: ending.how,
-          uncaught: ending.uncaught,
-        });
+        this.ending = ending;
+        machine.observer.onProcess?.(name, { kind: "ended", ...ending });
         onEnd(ending);
       },
     });

@@ -14,8 +14,6 @@ const NEWEST_KEPT = 200_000;
 const LINE_CHARS = 500;
 const DETAIL_CHARS = 400;
 const RESPONSE = /^(?:\d{3}|OK|ERROR)$/;
-/** How a process ends when a fault stops it. */
-const BY_FAULT = /^(?:was killed|lost power)/;
 
 /** A message that has been sent. Its later segments add to its detail. */
 interface Sent {
@@ -100,20 +98,19 @@ export class ServiceTraceRecorder {
 
   #onProcess(lane: NodeId, event: ProcessEvent): void {
     if (event.kind !== "ended") this.#log.add({ ...event, lane });
-    else if (event.why !== "was stopped") {
-      const { uncaught, why } = event;
+    else if (!event.isRunOver) {
+      const { by, how, uncaught } = event;
       const crash = uncaught && {
         how: uncaught.how,
         error: uncaught.error,
         ...this.#sources?.originsOf(uncaught),
       };
-      const isByFault = BY_FAULT.test(why);
       // A fault at an I/O event ends the process in the middle of its call.
       const origin = running?.machine.node === lane ? this.#sources?.here() : {};
       this.#log.add({
         kind: "ended",
         lane,
-        why: isByFault ? null : why,
+        why: by === "itself" ? how : null,
         ...(crash && { crash }),
         ...origin,
       });

@@ -3,7 +3,7 @@ import { UsageError } from "../../core/errors.ts";
 import { deriveSeed, type Seed } from "../../core/random.ts";
 import type { Cancel } from "../../core/time/clock.ts";
 import { type EventLabel, eventLabel, type World } from "../engine/world.ts";
-import type { Incarnation, Machine, Uncaught } from "./incarnation.ts";
+import type { Ending, Incarnation, Machine } from "./incarnation.ts";
 import { LoopPhases } from "./loop-phases.ts";
 import { originOf } from "./stacks.ts";
 
@@ -78,15 +78,6 @@ export class Refusal extends UsageError {
     super(message, { hint });
     this.kind = kind;
   }
-}
-
-export interface Ending {
-  /** `power`: the machine is gone too, so the peers of its connections notice nothing. */
-  readonly by: "itself" | "signal" | "power";
-  /** Completes the sentence "The node ...": `exited with status 1`. */
-  readonly how: string;
-  /** Set if an error ended the process. */
-  readonly uncaught?: Uncaught;
 }
 
 /** The name of the process that runs the clients, the probes and the workload. */

@@ -83,7 +83,7 @@ export async function runInFolder(folder: string, scenario: Scenario): Promise<O
           lines.push(nodeCount > 1 ? `${node} ${line}` : line);
       },
       onProcess(_, event) {
-        if (event.kind === "ended" && event.why !== "was stopped") endings.push(event.why);
+        if (event.kind === "ended" && !event.isRunOver) endings.push(event.how);
       },
     },
   });
