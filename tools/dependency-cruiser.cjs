@@ -20,7 +20,7 @@ const belowRun = [
 /** The places where input arrives: flags, the API, users' definitions and configurations, and stored plans. */
 const input = [
   harness("cli", "api", "compat"),
-  files("options/run-options", "run/folder/plan-file", "workloads/(define-)?workload"),
+  files("options/run-options", "run/(case|folder/plan-file)", "workloads/(define-)?workload"),
   files(
     "system/(config|load-config|find-system|definition|(definition|role)-schema|system-fields)",
   ),

@@ -16,7 +16,7 @@ const UNTYPED_BOUNDARIES = [
   /^harness\/(?:api\/jest|cli\/main|drivers\/docker\/helper-container|drivers\/local\/launch)\.ts/,
   /^systems-under-test\/servers\/(?:mariadb\/connection|mongodb\/client|redis\/role)\.ts/,
   // Objects whose methods are built by name.
-  /\/(?:managed-driver|set-up-services|election-node)\.ts$/,
+  /\/(?:overridden|set-up-services|election-node)\.ts$/,
 ];
 
 /** Patterns that no linter forbids, each with its replacement and the files in which it is allowed. */

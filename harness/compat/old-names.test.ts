@@ -5,6 +5,7 @@ import * as faultline from "../api/index.ts";
 import * as parts from "../api/parts.ts";
 import { requestOf } from "../api/run-options.ts";
 import { parseFaults } from "../nemesis/parse-faults.ts";
+import { caseOf } from "../run/case.ts";
 import { parseConfig } from "../system/config.ts";
 import { traitsOf } from "../system/node-traits.ts";
 
@@ -125,6 +126,8 @@ test("a workload accepts the earlier names of its options", async () => {
   });
   expect(workload.requests).toEqual(["get", "audit"]);
   expect(workload.demands(0, { seed: 1 }, 0)).toEqual([{ f: "get", value: null }]);
+  const copy = { ...workload, demands: () => [{ f: "audit" }] };
+  expect(caseOf({}, {}, copy).workload.requiredOperations()).toEqual([{ f: "audit" }]);
   const session = { call: async () => ({ type: "get_ok", total: 7 }) };
   const completion = await workload.openClient(session, "n1", {}).invoke({ f: "get", value: null });
   expect(completion).toMatchObject({ type: "ok", value: 7 });

@@ -4,6 +4,7 @@
 import type { z } from "zod";
 import { UsageError } from "../core/errors.ts";
 import type { Json, JsonObject } from "../core/values/json.ts";
+import { overridden } from "../core/values/overridden.ts";
 
 /** The built-in systems of the first release. Users may have given their own systems any other name. */
 export const RESERVED_SYSTEM_NAMES: readonly string[] = [
@@ -106,6 +107,15 @@ export interface OldConfigurationOptions {
 export interface OldWorkloadMembers<RequiredOperations> {
   /** @deprecated Use `requiredOperations`. */
   readonly demands?: RequiredOperations;
+}
+
+/** The earlier name wins, because a copy of a workload that sets it also has the original's `requiredOperations`. */
+export function currentWorkload<Given extends { demands?: unknown; requiredOperations?: unknown }>(
+  workload: Given,
+): Given {
+  const { demands, requiredOperations } = workload;
+  if (!demands || demands === requiredOperations) return workload;
+  return overridden(workload, { ...workload, requiredOperations: demands });
 }
 
 const OLD_NAMES = {

@@ -15,6 +15,7 @@ import { mapRoles, trackingEndpoints } from "../cluster/server/tracked-endpoints
 import type { NodeId } from "../core/ids.ts";
 import { faultableNodes } from "../core/plans/plan.ts";
 import { sleep } from "../core/time/waiting.ts";
+import { overridden } from "../core/values/overridden.ts";
 import type { System } from "../system/system.ts";
 import { expectedVersions, runningVersions } from "./server-version.ts";
 
@@ -136,16 +137,6 @@ function recoveringRestart(supervisor: Supervisor, hooks: Hooks): Processes["res
     if (why === null || state(node) === "down") return verification;
     return { holds: true, evidence: { recoverHook: why, before: verification.evidence } };
   };
-}
-
-/** A spread would lose the methods of a class, and a prototype chain its private fields. */
-function overridden<T extends object>(object: T, overrides: Partial<T>): T {
-  return new Proxy(object, {
-    get(target, key) {
-      const value = Reflect.get(key in overrides ? overrides : target, key);
-      return typeof value === "function" ? value.bind(target) : value;
-    },
-  });
 }
 
 async function withProgress(

@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { WORKLOADS, type Workload } from "../../workloads/registry.ts";
+import { currentWorkload } from "../compat/old-names.ts";
 import { UsageError } from "../core/errors.ts";
 import { findNamed } from "../core/find-named.ts";
 import type { Plan } from "../core/plans/plan.ts";
@@ -30,7 +31,7 @@ export interface Case {
  */
 export function caseOf(plan: Plan, system: System, workload: Workload | null = null): Case {
   const own = system.ownWorkloads?.find(({ name }) => name === plan.workload);
-  return { plan, system, workload: workload ?? own ?? recordedWorkload(plan) };
+  return { plan, system, workload: currentWorkload(workload ?? own ?? recordedWorkload(plan)) };
 }
 
 /**

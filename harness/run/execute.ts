@@ -308,7 +308,7 @@ function workloadOptionsOf(plan: Plan): WorkloadOptions {
 }
 
 function requiredOperationsOf(workload: Workload): NonNullable<Workload["requiredOperations"]> {
-  const required = workload.demands ?? workload.requiredOperations;
+  const required = workload.requiredOperations;
   if (required !== undefined) return required.bind(workload);
   throw new UsageError(`The workload ${workload.name} has no requiredOperations`, {
     hint: "Add requiredOperations: () => [...], with operations that must succeed after recovery.",

@@ -119,7 +119,7 @@ function recoveryOf(
   options: WorkloadOptions,
 ): RunActivity["recovery"] {
   if (system.needsOperator || plan.rate === 0) return undefined;
-  const required = workload.demands ?? workload.requiredOperations;
+  const required = workload.requiredOperations;
   return {
     timeoutMs: plan.recoveryTimeoutMs ?? system.recoveryTimeoutMs,
     extraMs: clockSpreadMs,

@@ -3,7 +3,7 @@ import { beforeFinalReads } from "../../core/history/final-phase.ts";
 import type { History } from "../../core/history/history.ts";
 import { harnessNotes, notedLines } from "../../core/history/notes.ts";
 import { linesByType } from "../../core/history/operation-types.ts";
-import { NS_PER_MS, NS_PER_S, type TimeNs } from "../../core/ids.ts";
+import { NS_PER_S, roundedMs, type TimeNs } from "../../core/ids.ts";
 import type { JsonObject } from "../../core/values/json.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
 import type { CheckerResult } from "../../core/verdicts/verdict.ts";
@@ -124,7 +124,7 @@ function firstFaultNs(history: History): TimeNs {
 function outageFigures(outage: Outage | null): JsonObject {
   if (outage === null) return { longestOutageMs: 0 };
   const { fromNs, toNs } = outage;
-  return { longestOutageMs: toMs(toNs - fromNs), longestOutageFromMs: toMs(fromNs) };
+  return { longestOutageMs: roundedMs(toNs - fromNs), longestOutageFromMs: roundedMs(fromNs) };
 }
 
 function recoveryFigures(afterHeals: readonly Recovery[]): JsonObject {
@@ -139,8 +139,8 @@ function recoveryFigures(afterHeals: readonly Recovery[]): JsonObject {
   if (upper === undefined || max === undefined) return withoutWrites;
   const lower = timesNs.length % 2 === 0 ? (timesNs[middle - 1] ?? upper) : upper;
   return {
-    recoveryMedianMs: toMs((lower + upper) / 2),
-    recoveryMaxMs: toMs(max),
+    recoveryMedianMs: roundedMs((lower + upper) / 2),
+    recoveryMaxMs: roundedMs(max),
     healsMeasured: timesNs.length,
     ...withoutWrites,
   };
@@ -163,9 +163,5 @@ function servedOverTime({ columns }: History): JsonObject {
     ended[interval] = (ended[interval] ?? 0) + 1;
     if (type === "ok") ok[interval] = (ok[interval] ?? 0) + 1;
   }
-  return { served: { fromMs: toMs(beginNs), intervalSeconds: seconds, ok, ended } };
-}
-
-function toMs(timeNs: TimeNs): number {
-  return Math.round(timeNs / NS_PER_MS);
+  return { served: { fromMs: roundedMs(beginNs), intervalSeconds: seconds, ok, ended } };
 }

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { HarnessError, messageOf } from "../../core/errors.ts";
+import { errorCodeOf, HarnessError, messageOf } from "../../core/errors.ts";
 import type { DaemonAddress } from "./daemon-address.ts";
 
 const START =
@@ -36,7 +36,7 @@ function diagnose(cause: unknown, address: DaemonAddress): Diagnosis {
 
 function codeOf(cause: unknown): string {
   const inner = cause instanceof AggregateError ? cause.errors[0] : cause;
-  return inner instanceof Error && "code" in inner ? String(inner.code) : "";
+  return errorCodeOf(inner) ?? "";
 }
 
 function byCode(code: string, message: string, { endpoint }: DaemonAddress): Diagnosis | null {

@@ -111,7 +111,8 @@ export class PodWatch {
     const timer = setTimeout(() => child.kill("SIGKILL"), SILENT_MS).unref();
     child.stderr.resume();
     eachLine(child.stdout, (line) => {
-      const event = parseEvent(line);
+      // Undefined for an `ERROR` event, or a line that a broken connection has truncated.
+      const event = eventSchema.safeParse(tryParseJson(line)).data;
       if (event === undefined) return void child.kill("SIGKILL");
       const { uid } = event.object.metadata;
       if (event.type === "DELETED") this.#pods.delete(uid);
@@ -124,9 +125,4 @@ export class PodWatch {
   #notify(): void {
     for (const listener of [...this.#listeners]) listener();
   }
-}
-
-/** Undefined for an `ERROR` event, or a line that a broken connection has truncated. */
-function parseEvent(line: string): z.infer<typeof eventSchema> | undefined {
-  return eventSchema.safeParse(tryParseJson(line)).data;
 }

@@ -10,7 +10,7 @@ import { convergence } from "../convergence/convergence.ts";
 import type { SettledOptions } from "../convergence/settled-reads.ts";
 import { noLostWrites } from "../no-lost-writes.ts";
 import { pram } from "../pram/pram.ts";
-import type { ModelResult } from "../register-history/model-result.ts";
+import { type ModelResult, undecided } from "../register-history/model-result.ts";
 import type { RegisterHistory } from "../register-history/register-history.ts";
 import { regular, safe } from "../regular/regular.ts";
 import { sequential } from "../sequential/sequential.ts";
@@ -66,7 +66,7 @@ export function checkAllModels(
     const shares = isClaimed ? 1 : Math.min(3, CHECKS.length - at);
     const results = limit ? limited(limit.source, limit.deadline.leftMs / shares, work) : work();
     if (typeof results !== "string") for (const result of results) own.set(result.model, result);
-    else for (const model of models) own.set(model, unknownResult(model, results));
+    else for (const model of models) own.set(model, undecided(model, results));
   }
   return own;
 }
@@ -102,9 +102,5 @@ export function checkLinearizableModel(
 }
 
 export function allUnknown(reason: string): Results {
-  return new Map(CONSISTENCY_MODELS.map((model) => [model, unknownResult(model, reason)]));
-}
-
-function unknownResult(model: ConsistencyModel, reason: string): ModelResult {
-  return { model, holds: "unknown", reason, anomalies: [] };
+  return new Map(CONSISTENCY_MODELS.map((model) => [model, undecided(model, reason)]));
 }

@@ -105,10 +105,6 @@ export function changeText({ ask, add, remove }: RequestedChange): string {
   return `${ask}: ${steps.join(" ")}`;
 }
 
-export function changesAsJson(changes: readonly RequestedChange[]): ExplicitChanges {
-  return { changes: changes.map((change) => ({ ...change })) };
-}
-
 function wantedMembers(
   kind: ChangeKind,
   { asked, members, nodes, running }: MemberSituation,

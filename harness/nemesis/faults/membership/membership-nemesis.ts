@@ -12,7 +12,6 @@ import { awaitLeaders } from "../../processes/timing.ts";
 import { findLeaders } from "../../targets.ts";
 import { viewsOf } from "../../views.ts";
 import {
-  changesAsJson,
   changeText,
   MEMBERSHIP_TARGETS,
   type MembershipTarget,
@@ -97,7 +96,7 @@ export class MembershipNemesis extends FaultNemesis<MembershipTarget, ExplicitCh
     const { asked } = this.#requests;
     if (asked.length === 0) return null;
     const description = `${asked.map(changeText).join("; ")}, in progress when the run ended`;
-    const record = { ...this.skipped(this.#target, description), effect: changesAsJson(asked) };
+    const record = { ...this.skipped(this.#target, description), effect: { changes: [...asked] } };
     return { f: FORMAT.start, record };
   }
 
@@ -151,7 +150,7 @@ export class MembershipNemesis extends FaultNemesis<MembershipTarget, ExplicitCh
     return {
       ...record,
       description: `${record.description}; then ${then}`,
-      effect: changesAsJson(this.#requests.asked),
+      effect: { changes: [...this.#requests.asked] },
     };
   }
 

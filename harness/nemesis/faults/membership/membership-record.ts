@@ -1,5 +1,4 @@
 import type { FaultRecord } from "../../../core/faults/faults.ts";
-import { changesAsJson } from "./membership-changes.ts";
 import {
   type ChangeAttempt,
   describeChangeAttempt,
@@ -44,6 +43,6 @@ export function membershipRecord(
       })),
       members: Object.fromEntries(reported),
     },
-    effect: changesAsJson(asked.map(({ change }) => change)),
+    effect: { changes: asked.map(({ change }) => change) },
   };
 }

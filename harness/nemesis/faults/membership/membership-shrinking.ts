@@ -1,13 +1,13 @@
 import { explicitChangesSchema } from "../../../core/faults/explicit-values.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import { shrinkingOf, withOneLess } from "../../shrinking.ts";
-import { changesAsJson, type RequestedChange } from "./membership-changes.ts";
+import type { RequestedChange } from "./membership-changes.ts";
 
 /** Removes one change, or one node from a change. */
 export const MEMBERSHIP_SHRINKING = shrinkingOf(explicitChangesSchema, {
   on({ changes }, isKept) {
     const kept = changesOn(changes, isKept);
-    return kept.length === 0 ? null : changesAsJson(kept);
+    return kept.length === 0 ? null : { changes: kept };
   },
   size: ({ changes }) => changes.flatMap(({ add, remove }) => [...add, ...remove]).length,
   smaller({ changes }) {
@@ -21,7 +21,7 @@ export const MEMBERSHIP_SHRINKING = shrinkingOf(explicitChangesSchema, {
     });
     return [...withOneLess(changes), ...smaller]
       .filter(({ length }) => length > 0)
-      .map(changesAsJson);
+      .map((kept) => ({ changes: kept }));
   },
 });
 
