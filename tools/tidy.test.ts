@@ -8,6 +8,7 @@ const ROOT = fileURLToPath(new URL("../", import.meta.url));
 const UNTYPED_BOUNDARIES = [
   // The internals of Node.js.
   /^harness\/simulator\/(?:nodejs\/|engine\/real-world\.ts|files\/simulated-fs\.ts)/,
+  /^harness\/cluster\/server\/uncaught-errors\.ts/,
   // Users' definitions, options, clients and errors.
   /^harness\/(?:compat\/|system\/|api\/(?:hunt|run)\.ts)|^workloads\/final-check\.ts/,
   /^harness\/cluster\/server\/(?:http-client|server-requests)\.ts/,
