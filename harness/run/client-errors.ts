@@ -48,9 +48,8 @@ export class ClientErrorWatch {
       this.#log(`Warning: ${text}. The history was already complete.`);
       return;
     }
-    this.#log(`Stopping. ${text}`);
-    this.#log("Hint: Listen for the library's 'error' events, and await or catch every promise.");
     this.#journal.note({ note: "problem", message: text });
+    this.#log("Stopping. Listen for the library's 'error' events, and catch every promise.");
     this.#failed.abort();
   }
 }
