@@ -6,7 +6,11 @@ import { SETTINGS } from "./settings.ts";
 const JVM_FLAGS = [
   ...["-ea", "-Xms128m", "-Xmx512m", "-Xss512k", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError"],
   ...["-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-XX:ActiveProcessorCount=1"],
-  ...["-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"],
+  ...[
+    "-XX:+UnlockDiagnosticVMOptions",
+    "-XX:-BytecodeVerificationRemote",
+    "-XX:MetaspaceSize=128m",
+  ],
 ];
 
 /** The packages of `java.base` whose internals Cassandra uses. */
@@ -41,7 +45,7 @@ export function commandOf({ dataFolder }: ServerNode): readonly string[] {
     // `ring_delay_ms` instead: peers then evict a node that starts slowly.
     "cassandra.allow_unsafe_join": true,
     "cassandra.skip_wait_for_gossip_to_settle": 0,
-    // With `phi_convict_threshold`, these shorten failure detection from about 20 seconds to 7.
+    // With `phi_convict_threshold`, these shorten failure detection from about 20 seconds to 6.
     "cassandra.fd_initial_value_ms": 500,
     "cassandra.fd_max_interval_ms": 500,
     // These save CPU time. By default, each start measures the size of a row by inserting 100,000.

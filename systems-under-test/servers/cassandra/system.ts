@@ -33,7 +33,7 @@ export const cassandra: DefinedSystem = defineSystem({
   setup,
   client: CassandraClient,
   callTimeout: 2,
-  // There is no leader. This is the time until the other nodes mark a node as down.
+  // There is no leader. Within this time, peers mark a failed node as down.
   failoverTime: 8,
   runDefaults: { faultInterval: 10, rate: 50, timeLimit: 50 },
   settings: SETTINGS.list,
@@ -58,7 +58,8 @@ export const cassandra: DefinedSystem = defineSystem({
       settings: { operations: "quorum" },
       workload: "sessions",
       faults: ["clock"],
-      shows: "stale-read",
+      timeLimit: 25,
+      shows: "nonlinearizable",
       rationale: "a write is lost if an earlier one got its timestamp from a clock that was ahead",
     },
     {
@@ -66,8 +67,9 @@ export const cassandra: DefinedSystem = defineSystem({
       settings: { operations: "quorum", consistency: "one" },
       workload: "sessions",
       faults: ["partition"],
-      shows: "stale-read",
-      rationale: "an isolated node serves reads from its own replica",
+      timeLimit: 25,
+      shows: "nonlinearizable",
+      rationale: "an isolated node serves stale reads from its own replica",
     },
     {
       name: "periodic commit log",
