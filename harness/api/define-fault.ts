@@ -1,4 +1,5 @@
 import { UsageError } from "../core/errors.ts";
+import { isClientFault } from "../core/faults/fault-types.ts";
 import { FAULT_NAMES } from "../core/faults/faults.ts";
 import { type CustomFault, stepsOf } from "./defined-fault.ts";
 
@@ -14,7 +15,8 @@ export function defineFault<Definition extends CustomFault>(definition: Definiti
     throw new UsageError(`Invalid fault name '${name}'`, {
       hint: "Use lowercase letters, digits and hyphens, such as slow-payments.",
     });
-  if (FAULT_NAMES.some((it) => it === name))
+  // Users had faults with these two names before they were built in.
+  if (FAULT_NAMES.some((it) => it === name) && !isClientFault(name))
     throw new UsageError(`'${name}' is the name of a built-in fault`, {
       hint: "Rename your fault.",
     });

@@ -142,14 +142,18 @@ export async function definitionsIn(
 /** Each entry of the `faults` option in the syntax of the command line, with its definition if it is a custom fault. */
 function listedFaults(
   faults: FaultList | undefined,
-): readonly { text: string; custom?: CustomFault }[] {
+): readonly { text: string; custom: CustomFault | undefined }[] {
   if (typeof faults !== "object") return [];
-  return [faults].flat().map((entry) => {
+  const listed = [faults].flat().map((entry) => {
     if (isCustom(entry)) return { text: entry.name, custom: entry };
     if (typeof entry === "string" || !isCustom(entry?.fault))
       return { text: faultText(entry as string | AimedFault) };
     return { text: faultText({ ...entry, fault: entry.fault.name }), custom: entry.fault };
   });
+  // A custom fault wins over a built-in fault of the same name.
+  const customOf = (text: string) =>
+    listed.find(({ custom }) => custom?.name === text.split(":")[0])?.custom;
+  return listed.map(({ custom, text }) => ({ text, custom: custom ?? customOf(text) }));
 }
 
 function isCustom(entry: unknown): entry is CustomFault {

@@ -1,6 +1,9 @@
 import { checkOnlyWorkload } from "../../workloads/registry.ts";
 import type { CheckerOptions } from "../checkers/catalog.ts";
+import type { Cluster } from "../cluster/cluster.ts";
+import { endpointIn } from "../cluster/server/roles.ts";
 import type { ServerEndpoint } from "../cluster/server/server.ts";
+import { CLIENT_FAULTS } from "../core/faults/fault-types.ts";
 import { HistoryWriter } from "../history/histories.ts";
 import { plantedBugDetection } from "../hunt/detection/planted-bugs.ts";
 import { openRuns } from "../hunt/run-case.ts";
@@ -11,6 +14,8 @@ import { LogWatch } from "../run/logs/log-watch.ts";
 import { firstSeed } from "../run/plan/plan.ts";
 import { Journal } from "../run/runner/journal.ts";
 import { RunClock } from "../run/runner/run-clock.ts";
+import { traitsOf } from "../system/node-traits.ts";
+import type { System } from "../system/system.ts";
 import { type FaultControls, faultControls } from "./fault-controls.ts";
 import { createRecorder, type Recorder } from "./recorder.ts";
 import { type RunOptions, requestOf } from "./run-options.ts";
@@ -23,7 +28,10 @@ export interface ClusterOptions
     Pick<
       RunOptions,
       "context" | "log" | "nodeCount" | "on" | "out" | "registry" | "seed" | "settings" | "system"
-    > {}
+    > {
+  /** Connects your test to the nodes through a proxy, which `lost-response` and `late-request` need. Default: false. */
+  readonly proxy?: boolean;
+}
 
 /** A running cluster that your test controls. */
 export interface TestCluster extends FaultControls, Recorder {
@@ -41,7 +49,7 @@ export async function withCluster(
   options: ClusterOptions,
   use: (cluster: TestCluster) => unknown,
 ): Promise<RunResult> {
-  const { checkers: _, initial: __, model: ___, ...runOptions } = options;
+  const { checkers: _, initial: __, model: ___, proxy, ...runOptions } = options;
   const workload = checkOnlyWorkload("by-hand", options);
   const given = await requestOf({ ...runOptions, workload, faults: "none", rate: 0 });
   const { flags } = given;
@@ -52,7 +60,9 @@ export async function withCluster(
   const { plan } = testCase;
   const { nodes, seed } = plan;
   const folder = createRunFolder(flags.out, plan);
-  const stage = driver.stage(testCase, folder);
+  const usable = CLIENT_FAULTS.filter((fault) => driver.capabilities[fault] === null);
+  const withProxy = { ...testCase, plan: { ...plan, faults: usable } };
+  const stage = driver.stage(proxy ? withProxy : testCase, folder);
   const writer = new HistoryWriter(folder.file("history.jsonl"));
   const clock = new RunClock(stage.clock);
   const journal = new Journal(clock, (op) => writer.append(op));
@@ -67,7 +77,9 @@ export async function withCluster(
       logWatch.begin((note) => journal.note(note));
       const faults = faultControls({ cluster, endpointOf, journal, roles: plan.roles, seed });
       try {
-        await use({ ...faults, ...createRecorder(journal), nodes: nodes.map(endpointOf) });
+        await asClient(cluster, system, nodes.map(endpointOf), (endpoints) =>
+          use({ ...faults, ...createRecorder(journal), nodes: endpoints }),
+        );
       } finally {
         await faults.heal();
       }
@@ -82,4 +94,19 @@ export async function withCluster(
   const problems = writer.problem === null ? [] : [writer.problem];
   const rates = plantedBugDetection(folder, testCase);
   return resultOf(await finish(folder, testCase, journal.history(), { problems }, rates), folder);
+}
+
+/** Calls `use` with the endpoints of the proxy, if the cluster has one. */
+async function asClient(
+  cluster: Cluster,
+  system: System,
+  nodes: readonly ServerEndpoint[],
+  use: (nodes: readonly ServerEndpoint[]) => unknown,
+): Promise<unknown> {
+  const opening = cluster.clientProxy?.(nodes);
+  if (opening === undefined) return use(nodes);
+  const proxy = await opening;
+  const server = traitsOf(system).server ?? {};
+  const proxied = nodes.map((node) => endpointIn(server, proxy.endpointOf({ ...node, nodes })));
+  return proxy.intercept(() => use(proxied));
 }

@@ -7,6 +7,7 @@ import type { NodeId } from "../core/ids.ts";
 import type { NodeNote } from "../core/verdicts/blocking.ts";
 import type { NotTested } from "../core/verdicts/not-tested.ts";
 import type { NodeView } from "../node/program.ts";
+import type { PlacedEndpoint } from "./server/server.ts";
 
 /**
  * A running system under test, independent of the driver. Every driver passes `cluster.contract.ts`.
@@ -50,8 +51,18 @@ export interface Cluster {
   settledForMs?(): number;
   /** Reports each I/O event just before it happens. Call this before `start`. Absent if the driver cannot see them. */
   watchIo?(listener: IoListener): void;
+  /** The proxy for clients in this process. Undefined unless the plan has a fault between clients and nodes. */
+  clientProxy?(nodes: PlacedEndpoint["nodes"]): Promise<ClientRoutes> | undefined;
   /** Message counts by outcome. Null if the driver cannot observe messages. */
   messageCounts(): MessageCounts | null;
+}
+
+/** The two ways in which a client's connections get to the proxy. */
+export interface ClientRoutes {
+  /** The endpoint with the proxy's ports, which also native addons and child processes can use. */
+  endpointOf(endpoint: PlacedEndpoint): PlacedEndpoint;
+  /** Calls `work`, whose connections to any address of a node go through the proxy. */
+  intercept<T>(work: () => T): T;
 }
 
 /** A write to a socket or a change of a file by a Node.js program. */

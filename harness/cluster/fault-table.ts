@@ -1,5 +1,5 @@
 import { HarnessError } from "../core/errors.ts";
-import type { Injection, InjectionOf } from "../core/faults/fault-types.ts";
+import { type Injection, type InjectionOf, isClientFault } from "../core/faults/fault-types.ts";
 import { ADMINISTRATIVE_FAULTS, FAULT_NAMES, type FaultName } from "../core/faults/faults.ts";
 import type { NodeId } from "../core/ids.ts";
 import type {
@@ -59,6 +59,8 @@ export const PARTITION: FaultHandler<PartitionedLinks, Grudge> = {
 
 /** It depends on the system whether these are possible, so the plan gives the reason. */
 const UP_TO_THE_SYSTEM: readonly FaultName[] = [...ADMINISTRATIVE_FAULTS, "byzantine"];
+export const NO_CLIENT_PROXY =
+  "needs a server or your own service, which Faultline starts with --on local or --on docker";
 export const NOTHING_TO_HEAL: Verification = { holds: true, evidence: null };
 
 /** The faults that have a handler whose needs are met, and the reason for each of the others. */
@@ -131,7 +133,8 @@ function entryOf<Need extends string>(
 ): AnyHandler<Need> | string {
   // The table's type ensures that each handler accepts the target and the parameters of its own fault.
   const entries = table as Partial<Record<FaultName, AnyHandler<Need> | string>>;
-  return entries[fault] ?? table.otherwise ?? "this driver has no handler for it";
+  const otherwise = isClientFault(fault) ? NO_CLIENT_PROXY : table.otherwise;
+  return entries[fault] ?? otherwise ?? "this driver has no handler for it";
 }
 
 /** An `async` function would add microtasks to a step that returns a promise, and so reorder simulated runs. */

@@ -1,4 +1,5 @@
 import type { NodesFolder } from "../cluster/driver.ts";
+import { isClientFault } from "../core/faults/fault-types.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import { deriveSeed } from "../core/random.ts";
 import { createRealClock } from "../core/time/real-clock.ts";
@@ -10,6 +11,7 @@ export function clusterOptionsOf(plan: Plan, folder: NodesFolder) {
   return {
     nodes,
     partitionPorts,
+    hasClientProxy: plan.faults.some(isClientFault),
     clock: createRealClock(),
     dataRoot: folder.nodesPath,
     program: { bugs, settings },

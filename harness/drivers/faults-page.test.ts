@@ -31,7 +31,7 @@ const COLUMNS = [
   {
     title: "`docker`",
     table: DOCKER_FAULTS,
-    notes: { server: "server", dataFolder: "disk", clock: "x86-64" },
+    notes: { server: "server", clientProxy: "proxy", dataFolder: "disk", clock: "x86-64" },
   },
   { title: "existing Compose", table: PROJECT_FAULTS },
   { title: "`kubernetes`", table: OWNED_FAULTS },

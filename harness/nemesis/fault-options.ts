@@ -1,5 +1,6 @@
 import { z } from "zod";
 import type { faultOptionsSchema } from "../core/faults/explicit-values.ts";
+import { durationMs } from "../core/plans/thresholds.ts";
 
 export type FaultOptions = z.infer<typeof faultOptionsSchema>;
 
@@ -7,6 +8,16 @@ export type FaultOptions = z.infer<typeof faultOptionsSchema>;
 export function numberOption(min: number, max: number): z.ZodType<number> {
   const error = `Use an integer from ${min} to ${max}.`;
   return z.coerce.number({ error }).int({ error }).min(min, { error }).max(max, { error });
+}
+
+/** An option whose text is a time such as `200ms`. Its value is in milliseconds. */
+export function durationOption(maxSeconds: number): z.ZodType<number> {
+  const error = `Use a time from 1ms to ${maxSeconds}s.`;
+  const maxMs = 1_000 * maxSeconds;
+  return z
+    .string()
+    .transform((text) => Math.ceil(durationMs(text) ?? 0))
+    .pipe(z.number().min(1, { error }).max(maxMs, { error }));
 }
 
 /** An option that is one of these words. */

@@ -37,6 +37,8 @@ export interface Fault<Name extends string = FaultName> extends FaultTraits {
   readonly targets: readonly string[];
   /** Further targets, which are used only if the user names them. Default: none. */
   readonly otherTargets?: readonly string[];
+  /** Whether `targets` also apply to a system with several roles. Default: the roles take turns. */
+  readonly ignoresRoles?: true;
   /** How the user aimed the fault in this run. The aims take turns. Default: Faultline chooses everything. */
   readonly aims?: readonly FaultAim[];
   /** The value of a start operation that separates these groups of nodes. Omitted if the fault cannot do that. */

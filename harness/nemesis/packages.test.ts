@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { UsageError } from "../core/errors.ts";
+import { CLIENT_FAULTS } from "../core/faults/fault-types.ts";
 import {
   ADMINISTRATIVE_FAULTS,
   FAULT_NAMES,
@@ -108,12 +109,12 @@ test("for any seed, each fault is active alone at least once, with a majority un
 });
 
 // Corruption and Byzantine faults are never combined: Byzantine-tolerant nodes do not also expect corrupted disks.
-const FOR_SERVERS = Object.keys(serverDiskFaults(null));
+const FOR_SERVERS = [...Object.keys(serverDiskFaults(null)), ...CLIENT_FAULTS];
 const allBut = (without) => DRIVEN.filter((name) => ![without, ...FOR_SERVERS].includes(name));
 test.each([
   ["all faults but byzantine", allBut("byzantine")],
   ["all faults but corruption", allBut("corruption")],
-  ["the disk faults for servers", [...FOR_SERVERS, "kill", "pause"]],
+  ["the faults for servers", [...FOR_SERVERS, "kill", "pause"]],
 ])("with %s, each is verified within 17 seconds and none is left active", async (_, faults) => {
   for (let seed = 0; seed < 15; seed++) {
     const { cluster, history } = await run(seed, 17_000, new FakeCluster(5), faults);

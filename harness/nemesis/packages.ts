@@ -102,7 +102,8 @@ export function createNemeses(given: NemesisOptions): Nemeses {
   const faults = [...builtIn, ...defined].map((fault) => withTargets(fault, options));
   const free = faults.filter((it) => !it.isAdminOperation && !it.aims?.some(isAimed));
   const staged = free.filter(({ name }) => usesScenarios && names.some((it) => it === name));
-  const turns = [...TURNS, ...defined.map(({ name }) => name)].filter((name) =>
+  const builtInTurns = TURNS.filter((name) => names.includes(name));
+  const turns = [...builtInTurns, ...defined.map(({ name }) => name)].filter((name) =>
     free.some((fault) => fault.name === name && !staged.includes(fault)),
   );
   const endangered = builtIn.some(({ isLasting }) => isLasting)

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { Capabilities } from "../cluster/cluster.ts";
 import { UsageError } from "../core/errors.ts";
+import { CLIENT_FAULTS, isClientFault } from "../core/faults/fault-types.ts";
 import { FAULT_NAMES } from "../core/faults/faults.ts";
 import { DEFAULT_FAULTS, parseFaults } from "./parse-faults.ts";
 
@@ -21,7 +22,7 @@ test("faults are named one by one, or with all or none; order and repetition do 
     skipped: [],
   });
   expect(parseFaults("none").faults).toEqual([]);
-  expect(parseFaults("all").faults).toEqual(FAULT_NAMES);
+  expect(parseFaults("all").faults).toEqual(FAULT_NAMES.filter((it) => !isClientFault(it)));
   expect(parseFaults(DEFAULT_FAULTS.join()).faults).toEqual(DEFAULT_FAULTS);
 });
 
@@ -34,8 +35,9 @@ test("all means the faults that the driver supports and the system tolerates; th
     { fault: "corruption", why: "no files" },
     { fault: "cpu", why: "needs cgroups" },
     { fault: "clock", why: "the system does not claim to tolerate it" },
+    ...CLIENT_FAULTS.map((fault) => ({ fault, why: expect.stringContaining("name it") })),
   ]);
-  expect(parsed.faults).toHaveLength(FAULT_NAMES.length - 3);
+  expect(parsed.faults).toHaveLength(FAULT_NAMES.length - 5);
 });
 
 test("a fault given by name must be supported, but need not be tolerated", () => {

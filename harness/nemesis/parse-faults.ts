@@ -5,7 +5,7 @@ import {
   MAINTENANCE_OPERATIONS,
   type MaintenanceOperation,
 } from "../core/faults/administration.ts";
-import { displayFaultName, storedFaultName } from "../core/faults/fault-types.ts";
+import { displayFaultName, isClientFault, storedFaultName } from "../core/faults/fault-types.ts";
 import { ADMINISTRATIVE_FAULTS, FAULT_NAMES, type FaultName } from "../core/faults/faults.ts";
 import { meant, unknownName } from "../core/unknown-name.ts";
 import { isAimed, parseFaultList } from "./aim/fault-list.ts";
@@ -120,6 +120,9 @@ function allWithin({ capabilities, tolerated = FAULT_NAMES }: FaultLimits): Pars
   const skipped = FAULT_NAMES.flatMap((fault): readonly SkippedFault[] => {
     const reason = capabilities?.[fault] ?? null;
     if (reason !== null) return [{ fault, why: reason }];
+    // A proxy changes the clients' endpoints, and would break a client that does not use TCP.
+    if (isClientFault(fault))
+      return [{ fault, why: "it puts a proxy between clients and nodes, so name it in --faults" }];
     if (tolerated.includes(fault)) return [];
     return [{ fault, why: "the system does not claim to tolerate it" }];
   });

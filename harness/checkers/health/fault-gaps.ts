@@ -1,4 +1,4 @@
-import { readEvidence } from "../../core/faults/evidence.ts";
+import { evidenceByNode, readEvidence } from "../../core/faults/evidence.ts";
 import { faultCover } from "../../core/faults/fault-cover.ts";
 import { displayFaultName } from "../../core/faults/fault-types.ts";
 import {
@@ -21,7 +21,9 @@ export function whyUntested(fault: string, history: History): NotTested | null {
   const starts = startsOf(fault, history);
   if (!starts.some(({ outcome, isEvident }) => outcome === "installed" && isEvident))
     return neverInjected(fault, starts);
-  return unused(fault, history) ?? droppedNothing(fault, history);
+  return (
+    unused(fault, history) ?? droppedNothing(fault, history) ?? affectedNothing(fault, history)
+  );
 }
 
 /** The injections that had no effect, for a fault that other injections did test. */
@@ -101,6 +103,20 @@ function droppedNothing(fault: string, history: History): NotTested | null {
     fault,
     message: `The fault '${displayFaultName(fault)}' dropped none of the system's own traffic.`,
     hint: "The separated nodes sent each other nothing. Aim the fault at nodes that communicate, and make every service that they depend on a node.",
+  };
+}
+
+/** The heal of a fault between clients and nodes reports how many requests the fault affected. */
+function affectedNothing(fault: string, history: History): NotTested | null {
+  const counts = faultRecords(history)
+    .flatMap(({ record }) => (record.fault === fault ? evidenceByNode(record) : []))
+    .flatMap(({ affectedRequests }) => affectedRequests ?? []);
+  if (counts.length === 0 || counts.some((count) => count > 0)) return null;
+  return {
+    kind: "no-operations",
+    fault,
+    message: `The fault '${fault}' affected no request.`,
+    hint: "Aim it at nodes that clients connect to, and check its match option. It covers only TCP connections to a node's client port.",
   };
 }
 

@@ -5,6 +5,8 @@ import { NS_PER_MS } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { sleep } from "../../core/time/waiting.ts";
 import type { Body, Message } from "../../node/message.ts";
+import { answerProxyRequest, PROXY_REQUEST } from "../proxy/client-faults.ts";
+import { proxyFor, proxyStateSchema } from "../proxy/client-proxy.ts";
 import { endpointIn, roleOf } from "./roles.ts";
 import type { DefiniteFailure, PlacedEndpoint, Server, ServerEndpoint } from "./server.ts";
 import {
@@ -42,6 +44,8 @@ export class ServerAdapter {
   readonly #clock: Clock;
   readonly #server: AdaptedServer;
   readonly #endpoint: ServerEndpoint;
+  readonly #placed: PlacedEndpoint;
+  readonly #whole: AdaptedServer;
   readonly #clients: ServerClientPool;
   readonly #closed = new AbortController();
 
@@ -50,6 +54,8 @@ export class ServerAdapter {
     this.#clock = clock;
     this.#server = roleOf(server, endpoint.name);
     this.#endpoint = endpointIn(server, endpoint);
+    this.#placed = endpoint;
+    this.#whole = server;
     this.#clients = new ServerClientPool(this.#server.client, this.#endpoint);
   }
 
@@ -82,11 +88,23 @@ export class ServerAdapter {
       case TRANSFER_LEADER_REQUEST:
       case MAINTENANCE_REQUEST:
         return administer(this.#server.administration, this.#endpoint, body);
+      case PROXY_REQUEST:
+        return answerProxyRequest(body, this.#placed);
       default:
-        return correlated(body.traceparent, () =>
-          this.#clients.use(src, body.workload, (client) => callClient(client, body)),
-        );
+        return body.proxy ? this.#callThroughProxy(src, body) : this.#call(src, body);
     }
+  }
+
+  #call(src: string, body: Body, endpoint?: ServerEndpoint): Promise<Body> {
+    return correlated(body.traceparent, () =>
+      this.#clients.use(src, body.workload, (client) => callClient(client, body), endpoint),
+    );
+  }
+
+  async #callThroughProxy(src: string, { proxy: state, ...body }: Body): Promise<Body> {
+    const proxy = await proxyFor(proxyStateSchema.parse(state), this.#placed.nodes);
+    const endpoint = endpointIn(this.#whole, proxy.endpointOf(this.#placed));
+    return proxy.intercept(() => this.#call(src, body, endpoint));
   }
 
   async #init(): Promise<Body> {

@@ -26,8 +26,9 @@ export class ServerClientPool {
     src: string,
     workload: unknown,
     work: (client: ServerClient) => Promise<T>,
+    endpoint = this.#endpoint,
   ): Promise<T> {
-    const pooled = this.#acquire(src, workload);
+    const pooled = this.#acquire(src, workload, endpoint);
     pooled.isBusy = true;
     try {
       return await work(await pooled.client);
@@ -52,12 +53,12 @@ export class ServerClientPool {
     this.#pool.clear();
   }
 
-  #acquire(src: string, workload: unknown): PooledClient {
+  #acquire(src: string, workload: unknown, endpoint: ServerEndpoint): PooledClient {
     const known = this.#pool.get(src);
     if (known && !known.isBusy) return known;
     if (known) close(known);
     const pooled: PooledClient = {
-      client: this.#open(workload),
+      client: this.#open(workload, endpoint),
       isBusy: false,
       isDismissed: false,
     };
@@ -69,10 +70,10 @@ export class ServerClientPool {
     return pooled;
   }
 
-  async #open(workload: unknown): Promise<ServerClient> {
+  async #open(workload: unknown, node: ServerEndpoint): Promise<ServerClient> {
     const clients = this.#clients;
     if (!clients) throw new DefiniteFailure(`the role of ${this.#endpoint.name} has no client`);
-    const endpoint = { ...this.#endpoint, ...(typeof workload === "string" && { workload }) };
+    const endpoint = { ...node, ...(typeof workload === "string" && { workload }) };
     try {
       return "open" in clients ? await clients.open(endpoint) : new clients(endpoint);
     } catch (thrown) {

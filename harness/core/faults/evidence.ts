@@ -27,6 +27,8 @@ const factsSchema = z.object({
   lostData: fact(z.string()),
   /** How many of the system's own packets or messages a partition had dropped when it ended. */
   droppedTraffic: fact(z.number()),
+  /** How many responses a fault between clients and a node had dropped, or requests it had delivered late. */
+  affectedRequests: fact(z.number()),
   /** How many packets the firewall dropped since its rules last changed. */
   droppedPackets: fact(z.number()),
   /** The number of probes, or the outcome of each node's probe. */

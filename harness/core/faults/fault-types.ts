@@ -1,6 +1,9 @@
 import { z } from "zod";
 import type { Seed } from "../random.ts";
 
+/** The faults between clients and nodes. */
+export const CLIENT_FAULTS = ["lost-response", "late-request"] as const;
+
 export const FAULT_NAMES = [
   "partition",
   "kill",
@@ -27,6 +30,7 @@ export const FAULT_NAMES = [
   "defragmentation",
   "upgrade",
   "byzantine",
+  ...CLIENT_FAULTS,
 ] as const;
 export type FaultName = (typeof FAULT_NAMES)[number];
 
@@ -43,6 +47,26 @@ const latencySchema = z.discriminatedUnion("kind", [
 const ppmSchema = z.number().int().min(0).max(1_000_000);
 
 export const FAILING_CALLS = ["fsync", "write"] as const;
+
+export function isClientFault(name: string): boolean {
+  return CLIENT_FAULTS.some((it) => it === name);
+}
+
+/** What the client sees: a reset at once, or silence until it closes the connection or the fault is healed. */
+export const CONNECTION_ENDS = ["reset", "hang"] as const;
+
+/** A fault affects this share of the requests to the node that contain the text `match`. */
+const requestSelection = {
+  percent: z.int().min(1).max(100),
+  match: z.string().exactOptional(),
+  connection: z.enum(CONNECTION_ENDS),
+};
+export const clientFaultSchema = z.discriminatedUnion("kind", [
+  z.object({ kind: z.literal("lost-response"), ...requestSelection }),
+  // The request arrives `delayMs` after the client's side of the connection has ended.
+  z.object({ kind: z.literal("late-request"), ...requestSelection, delayMs: z.int().positive() }),
+]);
+export type ClientFault = Readonly<z.infer<typeof clientFaultSchema>>;
 
 /** The faults that stay active on a running node, with their parameters as schedules store them. */
 export const nodeFaultSchema = z.discriminatedUnion("kind", [
@@ -70,6 +94,7 @@ export const nodeFaultSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("disk-error"), call: z.enum(FAILING_CALLS) }),
   z.object({ kind: z.literal("disk-slow"), delayMs: z.int().positive() }),
   z.object({ kind: z.literal("byzantine") }),
+  ...clientFaultSchema.options,
 ]);
 export type NodeFault = Readonly<z.infer<typeof nodeFaultSchema>>;
 export const NODE_FAULTS = nodeFaultSchema.options.map(({ shape }) => shape.kind.value);

@@ -1,6 +1,9 @@
-import type { Capabilities, LinkConditions } from "../../cluster/cluster.ts";
+import type { Session } from "../../client/client.ts";
+import type { Capabilities, ClientRoutes, LinkConditions } from "../../cluster/cluster.ts";
 import { BaseCluster } from "../../cluster/common/base-cluster.ts";
 import type { SessionsOptions } from "../../cluster/common/sessions.ts";
+import { ClientFaults } from "../../cluster/proxy/client-faults.ts";
+import type { ReachedNode } from "../../cluster/server/server.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { deriveSeed, type Seed } from "../../core/random.ts";
 import type { Clock } from "../../core/time/clock.ts";
@@ -15,6 +18,8 @@ export interface RealClusterOptions extends NodeFolders {
   readonly linkConditions?: LinkConditions;
   /** What the driver's probes found. Default: every fault with a handler is attempted. */
   readonly capabilities?: Capabilities;
+  /** Whether the clients of a server connect through a proxy, which faults between clients and nodes need. */
+  readonly hasClientProxy?: boolean;
   readonly seed: Seed;
   readonly clock: Clock;
 }
@@ -25,11 +30,13 @@ export abstract class RealCluster<
   Options extends RealClusterOptions,
 > extends BaseCluster<Member> {
   protected readonly options: Options;
+  protected readonly clientFaults: ClientFaults | null;
   #stopping: Promise<void> | null = null;
 
   constructor(options: Options, sessionsOptions?: SessionsOptions) {
     super(options.nodes, options.clock, sessionsOptions);
     this.options = options;
+    this.clientFaults = options.hasClientProxy ? new ClientFaults(this, options.seed) : null;
   }
 
   /** Called once, and never rejects. */
@@ -40,8 +47,17 @@ export abstract class RealCluster<
   }
 
   stop(): Promise<void> {
-    this.#stopping ??= this.stopNow();
+    this.#stopping ??= this.stopNow().then(() => this.clientFaults?.close());
     return this.#stopping;
+  }
+
+  override openSession(): Session {
+    const session = super.openSession();
+    return this.clientFaults?.proxied(session) ?? session;
+  }
+
+  clientProxy(nodes: readonly ReachedNode[]): Promise<ClientRoutes> | undefined {
+    return this.clientFaults?.ownProxy(nodes);
   }
 
   override nodeNotes(): readonly NodeNote[] {

@@ -30,6 +30,7 @@ export interface MemberSpec extends ContainerNodeOptions, Pick<DockerNodeOptions
   readonly resources: RunResources;
   readonly control: Session;
   readonly byzantine: ByzantineNodes;
+  readonly clientFaults: DockerMember["clientFaults"];
   readonly settingsOf: (incarnation: number) => CommonSettings;
 }
 
@@ -67,6 +68,7 @@ export function createMember(options: DockerClusterOptions, spec: MemberSpec): D
     node,
     disk,
     byzantine,
+    clientFaults: spec.clientFaults,
     traffic: new Traffic({ agent, linkConditions, blockedPorts: partitionPorts, peerPort, peers }),
     limits: new NodeLimits(docker, node),
     clock: server

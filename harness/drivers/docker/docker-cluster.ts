@@ -113,6 +113,7 @@ class DockerCluster extends ContainerCluster<DockerMember, DockerClusterOptions>
       resources,
       control: this.control,
       byzantine: this.byzantine,
+      clientFaults: this.clientFaults,
       settingsOf: (incarnation) => this.settingsOf(id, incarnation),
       onLost,
     });

@@ -1,5 +1,5 @@
 import type { Driver } from "../../cluster/driver.ts";
-import { capabilitiesOf } from "../../cluster/fault-table.ts";
+import { capabilitiesOf, NO_CLIENT_PROXY } from "../../cluster/fault-table.ts";
 import { assert } from "../../core/assert.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { plural } from "../../core/values/plural.ts";
@@ -41,7 +41,7 @@ export async function openDockerDriver(
   ]);
   const ofNodes = servers
     ? { clock, strace, dataFolder: whyNoDisk(servers.server) }
-    : { server: SERVERS_ONLY };
+    : { server: SERVERS_ONLY, clientProxy: NO_CLIENT_PROXY };
   const capabilities = capabilitiesOf(DOCKER_FAULTS, { ...unmet, ...ofNodes });
   const roles = servers && Object.entries(servers.server.roles ?? { [name]: servers.server });
   return {

@@ -6,6 +6,7 @@ import {
   NOTHING_TO_HEAL,
   type PartitionedLinks,
 } from "../../cluster/fault-table.ts";
+import { type ClientFaultTarget, clientFaultHandlers } from "../../cluster/proxy/client-faults.ts";
 import { HarnessError, messageOf } from "../../core/errors.ts";
 import type { FaultName } from "../../core/faults/faults.ts";
 import { waitUntil } from "../common/process-state.ts";
@@ -23,7 +24,11 @@ import type { ServerDisk } from "./syscalls/server-disk.ts";
 const KILL_MS = 3_000;
 
 /** A node together with its fault controls. */
-export interface DockerMember extends Probed, ByzantineTarget, Pick<Pod, "client"> {
+export interface DockerMember
+  extends Probed,
+    ByzantineTarget,
+    ClientFaultTarget,
+    Pick<Pod, "client"> {
   readonly node: DockerNode;
   readonly limits: NodeLimits;
   readonly disk: NodeDisk;
@@ -41,6 +46,7 @@ export interface DockerMember extends Probed, ByzantineTarget, Pick<Pod, "client
 export type DockerNeed =
   | TrafficNeed
   | keyof StorageCapabilities
+  | "clientProxy"
   | "clock"
   | "cpu"
   | "dataFolder"
@@ -52,6 +58,7 @@ export type DockerNeed =
 export const DOCKER_FAULTS: FaultTable<DockerMember, PartitionedLinks, DockerNeed> = {
   ...TRAFFIC_FAULTS,
   ...PROCESS_FAULTS,
+  ...clientFaultHandlers("clientProxy"),
   freeze: {
     needs: ["freezer"],
     inject: ({ node }) => node.freeze(),

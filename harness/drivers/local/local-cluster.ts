@@ -168,6 +168,7 @@ class LocalCluster extends RealCluster<LocalMember, LocalClusterOptions> {
       dataFolder: dataFolderOf(this.options, id),
       links: this.#links,
       byzantine: this.byzantine,
+      clientFaults: this.clientFaults,
       isCorrupted: false,
       isUpgraded: false,
       restart: () => this.#restart(id),

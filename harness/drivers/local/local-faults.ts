@@ -3,6 +3,7 @@ import type { Verification } from "../../cluster/cluster.ts";
 import { BYZANTINE, type ByzantineTarget } from "../../cluster/common/byzantine-nodes.ts";
 import { PROCESS_FAULTS, UPGRADE } from "../../cluster/common/process-faults.ts";
 import { type FaultTable, PARTITION } from "../../cluster/fault-table.ts";
+import { type ClientFaultTarget, clientFaultHandlers } from "../../cluster/proxy/client-faults.ts";
 import { serverDiskFaults } from "../../core/faults/faults.ts";
 import { dropUnsynced } from "../../node/durable-length.ts";
 import { NO_SKEW } from "../../node/skewed-clock.ts";
@@ -14,7 +15,7 @@ import type { LocalNode } from "./local-node.ts";
 import type { RoutedLinks } from "./routed-links.ts";
 
 /** A node together with its fault controls. */
-export interface LocalMember extends ByzantineTarget {
+export interface LocalMember extends ByzantineTarget, ClientFaultTarget {
   readonly node: LocalNode;
   readonly host: HostFaults;
   readonly dataFolder: string;
@@ -92,6 +93,7 @@ export const PROGRAM_FAULTS: LocalFaults = {
 export const SERVER_FAULTS: LocalFaults = {
   ...BINARY_FAULTS,
   ...TRAFFIC_FAULTS,
+  ...clientFaultHandlers(),
   clock: CLOCK,
   upgrade: UPGRADE,
   "power-loss": OWN_DISK,

@@ -1,6 +1,7 @@
 import { UsageError } from "../../core/errors.ts";
 import {
   type AcceptedFaultName,
+  type CONNECTION_ENDS,
   type CRASH_MOMENTS,
   type FAILING_CALLS,
   storedFaultName,
@@ -39,8 +40,14 @@ export interface AimedFault<Fault = AcceptedFaultName, Target extends string = s
   readonly nth?: number;
   /** For `disk-error`: the calls that fail. Default: Faultline varies them. */
   readonly call?: (typeof FAILING_CALLS)[number];
-  /** For `disk-slow`: how much longer each sync takes, such as `"200ms"`. Default: random, from 50 ms to 1 s. */
+  /** The delay of each sync for `disk-slow`, or of a `late-request`, such as `"200ms"`. Default: random, from 50 ms to 1 s. */
   readonly latency?: string;
+  /** For `lost-response` and `late-request`: the share of requests that they affect. Default: random, from 5 to 25. */
+  readonly percent?: number;
+  /** For the same faults: whether the client's connection is reset at once, or hangs. Default: Faultline varies it. */
+  readonly connection?: (typeof CONNECTION_ENDS)[number];
+  /** For the same faults: a text that a request must contain, such as `"COMMIT"`. Default: any request. */
+  readonly match?: string;
 }
 
 /** An entry of a fault list, before its names are checked. */
@@ -50,7 +57,7 @@ export interface ListedFault extends FaultAim {
 
 const OPTIONS = ["target", "between", "duration", "after", "delay"] as const;
 /** The options that only one fault has. `checkAim` checks them against that fault. */
-const OWN_OPTIONS = ["at", "nth", "call", "latency"];
+const OWN_OPTIONS = ["at", "nth", "call", "latency", "percent", "connection", "match"];
 const EVENTS = ["leader-change", "restart", "rare-log"] as const;
 const TRIGGER_HINT = `Write a pattern for log lines between slashes, as in kill:after=/snapshot/, or use one of: ${EVENTS.join(", ")}.`;
 /** A comma or a colon within a pattern separates nothing. */
@@ -165,7 +172,7 @@ export function faultText(given: string | AimedFault<string>): string {
   const pairs = Object.entries(options).flatMap(([name, value]) => {
     checkOption(entry, name);
     if (value === undefined) return [];
-    if (name === "nth" && typeof value === "number") return `nth=${value}`;
+    if (["nth", "percent"].includes(name) && typeof value === "number") return `${name}=${value}`;
     if (name === "after") return `after=${triggerText(entry, value)}`;
     const words: readonly unknown[] = name === "between" && Array.isArray(value) ? value : [value];
     if (words.every((word) => typeof word === "string" && !/[,:]/.test(word)))
@@ -228,7 +235,7 @@ function checkOption(entry: string, name: string): void {
       ? "after"
       : meant(name, [...OPTIONS, ...OWN_OPTIONS]);
   throw new UsageError(`Invalid fault '${entry.trim()}': unknown option '${name}'`, {
-    hint: `${near === null ? "" : `Did you mean '${near}'? `}The options are ${OPTIONS.join(", ")}. Disk faults also have ${OWN_OPTIONS.join(", ")}.`,
+    hint: `${near === null ? "" : `Did you mean '${near}'? `}The options are ${OPTIONS.join(", ")}. Some faults also have ${OWN_OPTIONS.join(", ")}.`,
   });
 }
 

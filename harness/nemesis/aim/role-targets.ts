@@ -10,6 +10,7 @@ export function roleTargets(fault: Fault<string>, { roles = {} }: Layout): reado
   const { isAdminOperation, isCrash, targets, unbounded } = fault;
   if (Object.keys(roles).length < 2 || isAdminOperation || targets.every(needsLeader))
     return targets;
+  if (fault.ignoresRoles) return targets;
   const own = ownTargets(fault);
   const perRole = Object.entries(roles).flatMap(([role, { length }]) => {
     // A fault with a bound is survivable only if it spares a majority of the role.

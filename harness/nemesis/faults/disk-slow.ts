@@ -1,16 +1,8 @@
 import { z } from "zod";
-import { durationMs } from "../../core/plans/thresholds.ts";
+import { durationOption } from "../fault-options.ts";
 import { defineNodeFault } from "../node-faults/define-node-fault.ts";
 
-const MAX_DELAY_MS = 30_000;
-const error = "Use a time from 1ms to 30s.";
-const optionsSchema = z.strictObject({
-  latency: z
-    .string()
-    .transform((text) => Math.ceil(durationMs(text) ?? 0))
-    .pipe(z.number().min(1, { error }).max(MAX_DELAY_MS, { error }))
-    .optional(),
-});
+const optionsSchema = z.strictObject({ latency: durationOption(30).optional() });
 
 export const diskSlow = defineNodeFault({
   name: "disk-slow",

@@ -3,6 +3,7 @@ import { FAULT_NAMES, type FaultName } from "../../core/faults/faults.ts";
 import type { Fault, FaultTraits } from "../fault.ts";
 import { bandwidth } from "./bandwidth.ts";
 import { byzantine } from "./byzantine.ts";
+import { lateRequest, lostResponse } from "./client-faults.ts";
 import { clock } from "./clock.ts";
 import { clog } from "./clog/clog.ts";
 import { compaction } from "./compaction.ts";
@@ -37,6 +38,8 @@ const IN_TURN: readonly Fault[] = [
   clock,
   cpu,
   diskSlow,
+  lostResponse,
+  lateRequest,
   pause,
   freeze,
   memory,

@@ -71,6 +71,9 @@ function isFitting(nodeFault: NodeFault, isMinority: boolean): boolean {
       );
     case "disk-slow":
       return inRange(nodeFault.delayMs, 50, isMinority ? 1_000 : 200);
+    case "lost-response":
+    case "late-request":
+      return inRange(nodeFault.percent, 5, 25);
     case "disk-error":
       return ["fsync", "write"].includes(nodeFault.call);
     case "reset":

@@ -1,6 +1,7 @@
 import type { Capabilities } from "../../cluster/cluster.ts";
 import { INSTALLED } from "../../cluster/server/roles.ts";
 import { UsageError } from "../../core/errors.ts";
+import { isClientFault } from "../../core/faults/fault-types.ts";
 import {
   ADMINISTRATIVE_FAULTS,
   FAULT_NAMES,
@@ -55,7 +56,9 @@ export function faultsOf(
   const isByName = flags.faults !== undefined && flags.faults.trim() !== "all";
   const { faults, skipped } = withoutLinks(parsed, nodes, system);
   const couldApply = (fault: FaultName): boolean =>
-    tolerated.includes(fault) && !isPointless(fault, system, { nodes, settings });
+    tolerated.includes(fault) &&
+    !(isClientFault(fault) && capabilities[fault] !== null) &&
+    !isPointless(fault, system, { nodes, settings });
   const beyondClaim = faults.filter((fault) => !tolerated.includes(fault));
   if (flags.unboundedCorruption && !faults.some((fault) => hasTrait(fault, "unbounded")))
     throw nothingUnbounded();
