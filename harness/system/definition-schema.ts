@@ -62,6 +62,7 @@ const overloadSchema = strictOptions({
 const fieldsSchema = strictOptions({
   ...SYSTEM_FIELDS,
   ...NODE_FIELDS,
+  count: roleSchema.shape.count,
   roles: z.record(z.string(), roleSchema).optional(),
   asRole: strictOptions({
     ready: NODE_FIELDS.ready,

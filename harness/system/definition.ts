@@ -32,7 +32,7 @@ export interface NodeDefinition<
   Key extends string = string,
 > {
   /** The number of nodes. Default: 1 for a role. Without roles, the default is 5, and `--node-count` overrides it. */
-  readonly count?: number;
+  readonly count?: number | ((settings: Settings) => number);
   /** The program and its arguments, started in the folder of the configuration file or the working directory. */
   readonly command?: readonly string[] | ((node: ServerNode<Name, Key>) => readonly string[]);
   /** For the docker driver: an image that the Docker daemon already has. It runs with its own command. */
@@ -124,15 +124,13 @@ export interface RoleDefinition<
   Name extends string = string,
   Key extends string = string,
   Methods extends object = object,
-> extends Omit<NodeDefinition<object, Name, Key>, "count" | "client"> {
+> extends Omit<NodeDefinition<object, Name, Key>, "client"> {
   /** Instantiated once per client. Roles can have different clients. */
   readonly client?:
     | NonNullable<NodeDefinition<Methods, Name, Key>["client"]>
     | (new (
         endpoint: ServerEndpoint<Name, Key>,
       ) => object);
-  /** The number of nodes. Default: 1. */
-  readonly count?: number | ((settings: Settings) => number);
   /** The roles that must be ready before this role starts. */
   readonly dependsOn?: readonly Name[];
   /**

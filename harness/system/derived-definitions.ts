@@ -78,7 +78,7 @@ export function asRole(
   definition: SystemDefinition,
   options: object,
 ): RoleDefinition {
-  const { name, nodeCount } = system;
+  const { name } = system;
   if (definition.roles ?? definition.existing)
     throw new UsageError(`${name} cannot be a role, because it has roles or existing nodes`, {
       hint: `To reuse its roles, write roles: { ...system.definition.roles }.`,
@@ -93,13 +93,14 @@ export function asRole(
   );
   system.checkSettings(given);
   const defaults = Object.fromEntries(system.settings.map((it) => [it.name, it.initial]));
-  const { client, count: _, ...all } = nodeFieldsOf(definition);
+  const { client, count = 1, ...all } = nodeFieldsOf(definition);
+  const settings = { ...defaults, ...given };
   const needsClient = !definition.asRole || (client && Reflect.get(options, "client") === client);
   const fields = needsClient ? all : withoutClientPackages(all, definition.asRole);
   const own: RoleDefinition = {
     ...fields,
     ...(!(fields.port ?? fields.ports) && { port: 8_080 }),
-    origin: { system: name, settings: { ...defaults, ...given }, count: nodeCount ?? 1 },
+    origin: { system: name, settings, count: typeof count === "number" ? count : count(settings) },
   };
   return merged(own, Object.fromEntries(entries.filter(([key]) => !settingNames.includes(key))));
 }

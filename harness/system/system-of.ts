@@ -64,7 +64,7 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
     }),
     claimOf: (given, ...context) => claimOf(definition, { ...defaults, ...given }, ...context),
     hasLeaders: rolesOf(nodes).some(({ isLeader }) => isLeader !== undefined),
-    ...(count && { nodeCount: count }),
+    ...(count && { nodeCount: typeof count === "number" ? count : count(defaults) }),
     ...(configurations && { configurations }),
     ...(runDefaults && { runDefaults }),
     ...(rate && { runDefaults: { rate, ...runDefaults } }),

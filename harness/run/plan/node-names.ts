@@ -29,9 +29,9 @@ export function layoutOf(
   const isSimulated = (role: Role): boolean =>
     flags.on === "sim" && server !== null && hasEngines(server, role, system.name);
   if (defined === undefined) {
-    if (!server || !isSimulated(server)) return { nodes: nodesOf(flags, system) };
+    if (!server || !isSimulated(server)) return { nodes: nodesOf(flags, system, settings) };
     assertOneNode(system.name, flags.nodeCount, "Remove --node-count");
-    return { nodes: nodesOf({ ...flags, nodeCount: 1 }, system) };
+    return { nodes: nodesOf({ ...flags, nodeCount: 1 }, system, settings) };
   }
   const counted = Object.entries(defined).map(([name, role]): [string, Role] => {
     if (!isSimulated(role)) return [name, role];
@@ -86,8 +86,13 @@ function countedRoles(server: Server | null): Server["roles"] {
  * `--node-count`, or the names in `--nodes`.
  * @throws UsageError for invalid names.
  */
-function nodesOf({ nodeCount, nodes }: RunFlags, system: System): readonly NodeId[] {
-  const existing = traitsOf(system).server?.existing;
+function nodesOf(
+  { nodeCount, nodes }: RunFlags,
+  system: System,
+  settings: Plan["settings"],
+): readonly NodeId[] {
+  const { server } = traitsOf(system);
+  const existing = server?.existing;
   if (existing && !("kubernetes" in existing)) return existingNodes(existing, nodeCount, system);
   const isBinary = traitsOf(system).binary !== null;
   if (nodes !== undefined) {
@@ -99,7 +104,12 @@ function nodesOf({ nodeCount, nodes }: RunFlags, system: System): readonly NodeI
     });
   }
   const first = isBinary && nodeCount !== undefined ? 0 : 1;
-  const length = nodeCount ?? system.nodeCount ?? NODE_COUNT;
+  const defined = server?.count?.(settingsOf(server, settings)) ?? system.nodeCount;
+  const length = nodeCount ?? defined ?? NODE_COUNT;
+  if (!Number.isInteger(length) || length < 1 || length > MOST.nodes)
+    throw new UsageError(`The count of ${system.name} is ${length}`, {
+      hint: `Return an integer from 1 to ${MOST.nodes} from its count function.`,
+    });
   return Array.from({ length }, (_, position) => `n${first + position}`);
 }
 
