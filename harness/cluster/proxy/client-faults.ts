@@ -9,7 +9,7 @@ import { CLIENT_FAULTS, type ClientFault } from "../../core/faults/fault-types.t
 import type { NodeId } from "../../core/ids.ts";
 import type { Seed } from "../../core/random.ts";
 import type { Body } from "../../node/message.ts";
-import type { Cluster, Verification } from "../cluster.ts";
+import type { ClientRoutes, Cluster, Verification } from "../cluster.ts";
 import { type FaultHandler, NOTHING_TO_HEAL } from "../fault-table.ts";
 import type { PlacedEndpoint } from "../server/server.ts";
 import { closeProxy, type ProxyState, proxyFor, proxyStateSchema } from "./client-proxy.ts";
@@ -62,7 +62,7 @@ export class ClientFaults {
   }
 
   /** The proxy of this process, for a test that is its own client. */
-  ownProxy(nodes: PlacedEndpoint["nodes"]) {
+  ownProxy(nodes: PlacedEndpoint["nodes"]): Promise<ClientRoutes> {
     return proxyFor(this.#state, nodes);
   }
 
