@@ -86,7 +86,13 @@ export async function withCluster(
     } finally {
       logWatch.stop();
       await cluster.stop();
-      journal.note({ note: "finished", messages: cluster.messageCounts(), ...logWatch.close() });
+      const ioSites = cluster.ioSites?.();
+      journal.note({
+        note: "finished",
+        messages: cluster.messageCounts(),
+        ...(ioSites && { ioSites }),
+        ...logWatch.close(),
+      });
       writer.close();
     }
   });

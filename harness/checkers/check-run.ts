@@ -90,6 +90,7 @@ function documentOf(
 ): VerdictDocument {
   const notes = harnessNotes(history);
   const { seed, system, workload, driver, bugs, startedAt, reproduce } = plan;
+  const finished = notesOf(notes, "finished").at(-1);
   return {
     schema: 1,
     valid,
@@ -105,16 +106,16 @@ function documentOf(
     checkers: results,
     ops: countOutcomes(history),
     nemesis: countFaults(history),
-    messages: notesOf(notes, "finished").at(-1)?.messages ?? null,
+    messages: finished?.messages ?? null,
     incidents: notesOf(notes, "incident").map(({ node, kind, message }) => ({
       node,
       kind,
       message,
     })),
     problems: notesOf(notes, "problem").map(({ message }) => message),
-    interrupted:
-      notesOf(notes, "interrupted").length > 0 || notesOf(notes, "finished").length === 0,
-    hash: notesOf(notes, "finished").at(-1)?.hash ?? null,
+    interrupted: notesOf(notes, "interrupted").length > 0 || finished === undefined,
+    ...(finished?.ioSites && { ioSites: finished.ioSites }),
+    hash: finished?.hash ?? null,
     reproduce,
   };
 }

@@ -2,6 +2,7 @@ import type { Session } from "../client/client.ts";
 import type { Evidence } from "../core/faults/evidence.ts";
 import type { Injection, InjectionOf, ProcessInjection } from "../core/faults/fault-types.ts";
 import type { FaultName } from "../core/faults/faults.ts";
+import type { IoSite } from "../core/faults/io-sites.ts";
 import type { Incident } from "../core/history/notes.ts";
 import type { NodeId } from "../core/ids.ts";
 import type { NodeNote } from "../core/verdicts/blocking.ts";
@@ -53,6 +54,8 @@ export interface Cluster {
   watchIo?(listener: IoListener): void;
   /** The proxy for clients in this process. Undefined unless the plan has a fault between clients and nodes. */
   clientProxy?(nodes: PlacedEndpoint["nodes"]): Promise<ClientRoutes> | undefined;
+  /** The syncs and renames that the servers have made so far. Null or absent if they are not recorded. */
+  ioSites?(): readonly IoSite[] | null;
   /** Message counts by outcome. Null if the driver cannot observe messages. */
   messageCounts(): MessageCounts | null;
 }

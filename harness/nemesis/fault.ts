@@ -2,10 +2,12 @@ import type { z } from "zod";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { FaultAim, FaultName } from "../core/faults/faults.ts";
 import type { NodeId } from "../core/ids.ts";
+import type { Plan } from "../core/plans/plan.ts";
 import type { Seed } from "../core/random.ts";
 import type { Clock } from "../core/time/clock.ts";
 import type { Json } from "../core/values/json.ts";
 import type { Administered } from "./admin-requests.ts";
+import type { FaultOptions } from "./fault-options.ts";
 import type { NodeHolds } from "./node-holds.ts";
 import type { Nemesis } from "./package.ts";
 import type { Shrinking } from "./shrinking.ts";
@@ -26,6 +28,18 @@ export interface FaultTraits {
   readonly isLasting?: true;
   /** The options that only this fault has. They are given as text. Default: none. */
   readonly options?: z.ZodObject;
+  /** Why valid options do not fit each other or the system, or null if they do. */
+  checkOptions?(
+    options: FaultOptions,
+    system: AimedSystem,
+  ): { readonly problem: string; readonly hint: string } | null;
+}
+
+/** What an aim is checked against. A property that is undefined is not checked. */
+export interface AimedSystem extends Pick<Plan, "nodes" | "roles"> {
+  readonly hasLeaders?: boolean | undefined;
+  readonly isOpaque?: boolean;
+  readonly ioSites?: boolean | undefined;
 }
 
 /** A type of fault: its targets, and how it is injected and healed. The built-in faults are in `faults/`. */
@@ -66,6 +80,7 @@ export interface NemesisContext {
   readonly cluster: Cluster;
   readonly seed: Seed;
   readonly holds: NodeHolds;
+  readonly roles?: Plan["roles"] | undefined;
   /** Nodes that corruption may destroy permanently. Default: none. */
   readonly endangered?: readonly NodeId[];
   /** True if scenarios control the timing, so faults wait only for a leader. Default: false. */

@@ -217,3 +217,11 @@ describe("names", () => {
     expect(new Set(names).size).toBe(names.length);
   });
 });
+
+test("a single real node gets every crash point, although it has no followers", async () => {
+  const cluster = Object.assign(new FakeCluster(1), { driver: "docker" });
+  cluster.elect("n1");
+  const { history } = await run(1, 60_000, cluster, ["crash-point"]);
+  const outcomes = faultRecords(history).map(({ record }) => record.outcome);
+  expect(new Set(outcomes)).toEqual(new Set(["installed", "healed"]));
+});

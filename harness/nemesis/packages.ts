@@ -2,7 +2,6 @@ import type { Cluster } from "../cluster/cluster.ts";
 import { UsageError } from "../core/errors.ts";
 import type { FaultAim, FaultName } from "../core/faults/faults.ts";
 import type { ScheduledFault } from "../core/faults/schedule.ts";
-import type { Plan } from "../core/plans/plan.ts";
 import type { Generator } from "../generator/generator.ts";
 import { any } from "../generator/index.ts";
 import { aiming, checkAim } from "./aim/aim.ts";
@@ -37,7 +36,6 @@ export { DEFAULT_FAULTS, parseFaults, withAdministration } from "./parse-faults.
 export interface FaultSetting extends Omit<NemesisContext, "endangered" | "holds"> {
   /** Allow any kind of corruption on any node. No system is guaranteed to survive this. */
   readonly unboundedDamage?: boolean;
-  readonly roles?: Plan["roles"] | undefined;
   /** Default: a fault does not wait for nodes to be ready. */
   readonly rejoin?: RejoinGate | null;
   /** Default: the system has no leaders. */
@@ -209,7 +207,13 @@ function boundedBy(fault: Fault, { unboundedDamage }: FaultSetting): Fault {
 /** The fault with the targets that this run chooses from. It still accepts all of its own. */
 function withTargets(fault: Fault<string>, options: NemesisOptions): Fault<string> {
   const { name, otherTargets = [], targets: usual } = fault;
-  const targets = options.targets?.[name] ?? usual;
+  const { driver, nodes } = options.cluster;
+  // A single node has no followers. The simulator keeps that target, so that its seeds keep their runs.
+  const possible =
+    nodes.length === 1 && driver !== "sim" && usual.length > 1
+      ? usual.filter((it) => it !== "followers")
+      : usual;
+  const targets = options.targets?.[name] ?? possible;
   if (targets.length === 0)
     throw new UsageError(`The fault '${name}' has an empty list of targets`, {
       hint: `Choose at least one of: ${usual.join(", ")}.`,

@@ -9,6 +9,7 @@ import { durationMs, THRESHOLD_NAMES, type ThresholdName } from "../core/plans/t
 import { TOPOLOGY_NAMES } from "../core/plans/topology.ts";
 import type { ClaimedModel } from "../core/verdicts/consistency.ts";
 import {
+  BOOLEAN,
   commaSeparated,
   integer,
   type Kind,
@@ -188,6 +189,11 @@ export const COMMON = {
     ),
     flipFlop: toggle(
       "inject and heal faults at random times, as Maelstrom does, instead of in targeted scenarios",
+    ),
+    ioSites: option(
+      BOOLEAN,
+      "on Docker: list the syncs and renames that servers make, by file pattern",
+      { defaultText: "on with the crash-point fault" },
     ),
     unboundedCorruption: toggle(
       "let the corruption and byzantine faults hit any data on any number of nodes, which no system is guaranteed to survive",

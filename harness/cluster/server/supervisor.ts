@@ -92,6 +92,7 @@ export class Supervisor {
         if (fault.kind !== "crash-point") return injected;
         return injected.then((verification) => {
           if (verification?.holds) this.#held.add(node);
+          else if (inner.state(node) !== "down") this.#held.delete(node);
           return verification;
         });
       },

@@ -124,6 +124,14 @@ export type Injection =
       readonly kind: "crash-point";
       readonly points: readonly CrashPoint[];
       readonly withinMs: number;
+      /** How long the call waits before the crash, while the other threads go on. Default: 0. */
+      readonly stallMs?: number;
+      /** Default: `power-loss`. */
+      readonly by?: (typeof CRASH_KINDS)[number] | undefined;
+      /** The node is down, and starts with the points in place. `withinMs` counts from when it is ready. */
+      readonly startsNode?: boolean;
+      /** Runs while the node is stopped at the point, before other nodes can notice the crash. */
+      readonly onReached?: () => Promise<void>;
     }
   /** Kills the node and gives one chunk that just changed its old contents back. If none changed, it keeps running. */
   | { readonly kind: "stale-chunk"; readonly seed: Seed };
@@ -137,13 +145,19 @@ export const CRASH_MOMENTS = [
   "after-rename",
 ] as const;
 
+export const CRASH_KINDS = ["power-loss", "kill"] as const;
+export const CRASH_PHASES = ["start", "failover"] as const;
+
 /** A moment at the `nth` system call of a kind from now on. */
 export interface CrashPoint {
   readonly at: (typeof CRASH_MOMENTS)[number];
   readonly nth: number;
+  /** A pattern for `matchesFile`. Default: any file. */
+  readonly file?: string;
 }
 
 export const FILE_CORRUPTION_KINDS = ["bit-flip", "misdirected", "truncate", "wipe"] as const;
+export const CORRUPTED_DATA = ["new", "any"] as const;
 
 /** A corruption to inject. `seed` determines the file and the offset. */
 export interface FileCorruption {
@@ -155,6 +169,10 @@ export interface FileCorruption {
   readonly kind: (typeof FILE_CORRUPTION_KINDS)[number];
   readonly bound: CorruptionBound;
   readonly seed: Seed;
+  /** For a server: a pattern for `matchesFile`. Default: any file. */
+  readonly file?: string | undefined;
+  /** For a server: `new` is the data that it wrote after the cluster was ready, if there is any. Default: `any`. */
+  readonly data?: (typeof CORRUPTED_DATA)[number] | undefined;
 }
 
 /**

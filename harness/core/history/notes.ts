@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { ioSiteSchema } from "../faults/io-sites.ts";
 import { NEMESIS, NS_PER_MS, type TimeNs } from "../ids.ts";
 import { type Overload, overloadSchema } from "../plans/overload.ts";
 import type { JsonObject } from "../values/json.ts";
@@ -146,6 +147,7 @@ const noteSchema = z.discriminatedUnion("note", [
     limits: z
       .array(z.object({ message: z.string(), hint: z.string().exactOptional() }))
       .exactOptional(),
+    ioSites: z.array(ioSiteSchema).readonly().exactOptional(),
     /** A hash of all events of the run, if the driver is deterministic. */
     hash: z.string().exactOptional(),
   }),

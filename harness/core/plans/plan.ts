@@ -191,6 +191,8 @@ export const planSchema = z
      * only corruption that the host detects, on a minority of nodes.
      */
     unboundedDamage: z.boolean().exactOptional(),
+    /** Whether the syncs and renames of servers are intercepted from their start. Default: false. */
+    ioSites: z.boolean().exactOptional(),
     /** Whether every second client only reads. Default: false. */
     readers: z.boolean().exactOptional(),
     /**

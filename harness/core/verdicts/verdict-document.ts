@@ -1,3 +1,4 @@
+import type { IoSite } from "../faults/io-sites.ts";
 import type { Json } from "../values/json.ts";
 import type { NotTested } from "./not-tested.ts";
 import type { CheckerResult, Validity } from "./verdict.ts";
@@ -59,6 +60,8 @@ export interface VerdictDocument {
   /** Harness errors that did not prevent the analysis. */
   readonly problems: readonly string[];
   readonly interrupted: boolean;
+  /** The syncs and renames that the servers made. Absent unless the run recorded them. */
+  readonly ioSites?: readonly IoSite[];
   /**
    * A hash of all events of a simulated run. The same plan gives the same hash on any machine. Null for other drivers.
    */

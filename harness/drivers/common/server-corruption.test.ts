@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, statSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { canCorruptServerFiles, corruptServerFiles } from "./server-corruption.ts";
+import { blockHashesIn, canCorruptServerFiles, corruptServerFiles } from "./server-corruption.ts";
 
 /** A server's data folder: a log with preallocated space, and a file in a subfolder. */
 function folder() {
@@ -41,4 +41,21 @@ test("cannot corrupt an empty folder, and does not support misdirected writes fo
   expect(canCorruptServerFiles(empty, corruption)).toBe(false);
   expect(canCorruptServerFiles(folder(), corruption)).toBe(true);
   expect(canCorruptServerFiles(folder(), { ...corruption, kind: "misdirected" })).toBe(false);
+});
+
+test("favors the data that clients wrote over initial files and small metadata, unless told otherwise", () => {
+  const filesHit = (options) =>
+    Array.from({ length: 10 }, (_, seed) => {
+      const path = folder();
+      writeFileSync(join(path, "catalog"), "initial".repeat(50_000));
+      const initial = blockHashesIn(path);
+      for (const name of ["vote", "epoch", "offset"]) writeFileSync(join(path, name), "1");
+      writeFileSync(join(path, "log"), "a record".repeat(400));
+      const corruption = { kind: "bit-flip", bound: "none", seed, ...options };
+      return corruptServerFiles(path, corruption, initial).evidence.file;
+    });
+  expect(new Set(filesHit({ data: "new" }))).toEqual(new Set(["log"]));
+  expect(filesHit({})).toContain("catalog");
+  expect(new Set(filesHit({ data: "new", file: "snap/*" }))).toEqual(new Set(["snap/db"]));
+  expect(canCorruptServerFiles(folder(), { kind: "bit-flip", file: "*.wal" })).toBe(false);
 });

@@ -4,6 +4,7 @@ import { PERFECT_LINKS } from "../../cluster/cluster.ts";
 import type { ByzantineNodes } from "../../cluster/common/byzantine-nodes.ts";
 import { askRealtime } from "../../cluster/common/node-requests.ts";
 import { writeNodeCommand } from "../../cluster/server/command-file.ts";
+import type { IoSite } from "../../core/faults/io-sites.ts";
 import { stderrFileOf } from "../common/node-notes.ts";
 import type { CommonSettings } from "../common/real-cluster.ts";
 import { CLIENT_PORT, PEER_PORT } from "../containers/container-cluster.ts";
@@ -20,6 +21,8 @@ import type { Pod } from "./pod.ts";
 import type { RunResources } from "./run-resources.ts";
 import { dataFolderOf, roleInImage, serverContainer } from "./server-container.ts";
 import { DATA_FOLDER } from "./storage/node-disk.ts";
+import { withIoAgent } from "./syscalls/io-agent.ts";
+import { IoWatch } from "./syscalls/io-watch.ts";
 import { ServerDisk } from "./syscalls/server-disk.ts";
 
 export interface MemberSpec extends ContainerNodeOptions, Pick<DockerNodeOptions, "onLost"> {
@@ -28,6 +31,7 @@ export interface MemberSpec extends ContainerNodeOptions, Pick<DockerNodeOptions
   readonly pod: Pod;
   readonly peerPort: number;
   readonly resources: RunResources;
+  readonly sites: Map<string, IoSite>;
   readonly control: Session;
   readonly byzantine: ByzantineNodes;
   readonly clientFaults: DockerMember["clientFaults"];
@@ -44,13 +48,15 @@ export function createMember(options: DockerClusterOptions, spec: MemberSpec): D
   const disk = resources.disks.of(id);
   const dataFolder = server ? dataFolderOf(roleInImage(server, id)) : DATA_FOLDER;
   const programClock = server ? null : programClockOf(spec);
-  const node = new DockerNode({
+  const node: DockerNode = new DockerNode({
     ...spec,
     disk,
     async containerSpec(incarnation) {
       await programClock?.beforeStart();
-      return containerSpec(options, spec, member.isUpgraded, programClock, incarnation);
+      const next = containerSpec(options, spec, member.isUpgraded, programClock, incarnation);
+      return io ? withIoAgent(next) : next;
     },
+    onStarted: async (container, incarnation) => io?.onStarted(container, incarnation),
     async onReady() {
       await member.limits.onReady();
       await member.clock?.onReady?.();
@@ -59,6 +65,10 @@ export function createMember(options: DockerClusterOptions, spec: MemberSpec): D
     causeOf: (ended, lastOutput) => causeOf(member, ended, lastOutput),
   });
   const helper = { docker, image, labels: resources.labels };
+  const io =
+    options.watchesIo && dataFolder !== undefined
+      ? new IoWatch({ ...spec, ...helper, name: `${name}-io`, node, dataFolder })
+      : null;
   const containerId = () => node.container?.container.id ?? null;
   const member: DockerMember = {
     id,
@@ -74,7 +84,13 @@ export function createMember(options: DockerClusterOptions, spec: MemberSpec): D
     clock: server
       ? new ServerClock({ ...helper, name: `${name}-clock`, containerId })
       : programClock,
-    serverDisk: new ServerDisk({ ...helper, name: `${name}-strace` }, node, disk, dataFolder ?? ""),
+    serverDisk: new ServerDisk(
+      { ...helper, name: `${name}-strace` },
+      node,
+      disk,
+      dataFolder ?? "",
+      io,
+    ),
     usesDisk: dataFolder !== undefined,
     injected: new Set(),
     isUpgraded: false,

@@ -5,6 +5,7 @@ import { startInOrder } from "../../cluster/server/roles.ts";
 import { type PlacedEndpoint, reachedAt } from "../../cluster/server/server.ts";
 import { assert } from "../../core/assert.ts";
 import { HarnessError } from "../../core/errors.ts";
+import type { IoSite } from "../../core/faults/io-sites.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { within } from "../common/within.ts";
 import { ContainerCluster } from "../containers/container-cluster.ts";
@@ -33,6 +34,7 @@ class DockerCluster extends ContainerCluster<DockerMember, DockerClusterOptions>
   readonly driver = "docker";
   protected readonly controls: FaultControls;
   readonly #runId = randomUUID().replaceAll("-", "").slice(0, RUN_ID_CHARS);
+  readonly #sites = new Map<string, IoSite>();
   #reaper: Reaper | null = null;
   #starting: Promise<void> | null = null;
 
@@ -68,6 +70,11 @@ class DockerCluster extends ContainerCluster<DockerMember, DockerClusterOptions>
     }
   }
 
+  ioSites(): readonly IoSite[] | null {
+    if (!this.options.watchesIo) return null;
+    return [...this.#sites].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, site]) => site);
+  }
+
   protected endpointOf(id: NodeId): PlacedEndpoint {
     const { program, upgraded } = this.options;
     const reached = ({ address, client, id }: DockerMember) =>
@@ -95,6 +102,8 @@ class DockerCluster extends ContainerCluster<DockerMember, DockerClusterOptions>
         starts.push(start);
         return start;
       });
+      if (this.options.marksInitialData)
+        await Promise.all([...this.members.values()].map(({ disk }) => disk.markInitialData()));
     } catch (thrown) {
       // No container may be created after the cleanup has begun.
       for (const { node } of this.members.values()) node.stop();
@@ -111,6 +120,7 @@ class DockerCluster extends ContainerCluster<DockerMember, DockerClusterOptions>
       pod,
       peerPort: this.addressOf(id, "").peerPort,
       resources,
+      sites: this.#sites,
       control: this.control,
       byzantine: this.byzantine,
       clientFaults: this.clientFaults,

@@ -15,6 +15,7 @@ import { inImages } from "./in-images.ts";
 import type { ServerInImage } from "./options.ts";
 import { dataFolderOf } from "./server-container.ts";
 import { sweepDeadRuns } from "./sweep.ts";
+import { whyNoIoAgent } from "./syscalls/io-agent.ts";
 import { whyNoStrace } from "./syscalls/strace.ts";
 import { inTrialRun } from "./trial-run.ts";
 
@@ -34,10 +35,11 @@ export async function openDockerDriver(
     nodes.kind === "server"
       ? await inImages({ base, daemon, onProgress: printStatus, system: name }, nodes, settings)
       : null;
-  const [unmet, clock, strace] = await Promise.all([
+  const [unmet, clock, strace, noIoAgent] = await Promise.all([
     probeDocker(daemon, image),
     servers && inTrialRun((runId) => whyNoServerClocks(daemon, image, runId)),
     servers && inTrialRun((runId) => whyNoStrace(daemon, image, runId)),
+    servers && inTrialRun((runId) => whyNoIoAgent(daemon, image, runId)),
   ]);
   const ofNodes = servers
     ? { clock, strace, dataFolder: whyNoDisk(servers.server) }
@@ -51,8 +53,13 @@ export async function openDockerDriver(
     }),
     stage({ plan }, folder) {
       const common = { ...clusterOptionsOf(plan, folder), capabilities, daemon, image };
+      if (plan.ioSites && noIoAgent) printStatus(noIoAgent);
+      const disks = {
+        watchesIo: plan.ioSites === true && noIoAgent === null,
+        marksInitialData: plan.faults.includes("corruption"),
+      };
       const cluster = createDockerCluster(
-        servers ? { ...common, ...servers } : { ...common, entry: entryOf(nodes) },
+        servers ? { ...common, ...servers, ...disks } : { ...common, entry: entryOf(nodes) },
       );
       return { clock: common.clock, cluster, play: (work) => work() };
     },

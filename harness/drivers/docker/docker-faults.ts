@@ -119,7 +119,7 @@ export const DOCKER_FAULTS: FaultTable<DockerMember, PartitionedLinks, DockerNee
   },
   "crash-point": {
     needs: ["server", "dataFolder", "strace", "powerLoss"],
-    inject: onDisk(({ serverDisk }, { points, withinMs }) => serverDisk.crashAt(points, withinMs)),
+    inject: onDisk(({ serverDisk }, crash) => serverDisk.crashAt(crash)),
   },
   "disk-error": {
     needs: ["server", "dataFolder", "strace"],

@@ -1,4 +1,5 @@
 import type { Verification } from "../../cluster/cluster.ts";
+import type { InjectionOf } from "../../core/faults/fault-types.ts";
 import type { FaultName } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Json } from "../../core/values/json.ts";
@@ -17,6 +18,7 @@ export interface DockerNodeOptions extends ContainerNodeOptions {
   readonly disk: NodeDisk;
   /** The container to start for incarnation 1, 2, and so on. */
   readonly containerSpec: (incarnation: number) => Promise<NodeContainerSpec>;
+  readonly onStarted: (container: NodeContainer, incarnation: number) => Promise<void>;
   /** Called for each incarnation when it is ready. */
   readonly onReady: () => Promise<void>;
   /** The active fault that caused an exit, if there is evidence for one. */
@@ -53,18 +55,29 @@ export class DockerNode extends ContainerNode<NodeContainer, DockerNodeOptions> 
   }
 
   /** See `NodeDisk.losePower`. */
-  losePower(keepsMetadata = false): Promise<Verification> {
-    return this.queue.take(async () => {
-      const incarnation = this.current;
-      if (!incarnation) return this.end(null, "SIGKILL");
-      let end: Verification = NOT_KILLED;
-      const lost = await this.options.disk.losePower(async () => {
-        end = await this.end(incarnation, "SIGKILL");
-        // Copying a file mounts the disk.
-        await this.saveLogs();
-      }, keepsMetadata);
-      return both(end, lost);
-    });
+  losePower(): Promise<Verification> {
+    return this.queue.take(() => this.#losePower(this.current, false));
+  }
+
+  /** Also crashes a node that is starting, although a start holds the queue until the node is ready or has exited. */
+  async crash(by: InjectionOf<"crash-point">["by"], keepsMetadata: boolean): Promise<Verification> {
+    const incarnation = this.current;
+    const killed = this.end(incarnation, "SIGKILL");
+    const crashed = this.queue.take(() =>
+      by === "kill" ? killed : this.#losePower(incarnation, keepsMetadata),
+    );
+    return (await Promise.all([killed, crashed]))[1];
+  }
+
+  async #losePower(incarnation: Incarnation<NodeContainer> | null, keepsMetadata: boolean) {
+    if (!incarnation) return this.end(null, "SIGKILL");
+    let end: Verification = NOT_KILLED;
+    const lost = await this.options.disk.losePower(async () => {
+      end = await this.end(incarnation, "SIGKILL");
+      // Copying a file mounts the disk.
+      await this.saveLogs();
+    }, keepsMetadata);
+    return both(end, lost);
   }
 
   /** Returns null if the disk has no data that this kind of corruption applies to. */
@@ -134,7 +147,15 @@ export class DockerNode extends ContainerNode<NodeContainer, DockerNodeOptions> 
 
   protected async startContainer(incarnation: number): Promise<NodeContainer> {
     await this.newest?.removed;
-    return NodeContainer.start(await this.options.containerSpec(incarnation));
+    const container = await NodeContainer.start(await this.options.containerSpec(incarnation));
+    try {
+      await this.options.onStarted(container, incarnation);
+    } catch (thrown) {
+      this.newest = container;
+      await container.kill();
+      throw thrown;
+    }
+    return container;
   }
 
   protected override onReady(): Promise<void> {

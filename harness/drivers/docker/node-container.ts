@@ -29,6 +29,8 @@ export interface NodeContainerSpec {
   readonly program: BuiltInProgram | null;
   /** The server's command, or null to use the image's default. */
   readonly command: readonly string[] | null;
+  /** A program that replaces the image's entry point, and a tar archive that contains it. Default: none. */
+  readonly wrapper?: { readonly entryPoint: readonly string[]; readonly archive: Buffer };
   /** Default: the image's. */
   readonly workingFolder?: string;
   /** The absolute paths of log files to copy next to `stderrFile`. */
@@ -82,9 +84,14 @@ export class NodeContainer {
 
   /** @throws HarnessError if Docker fails to start the container. */
   static async start(spec: NodeContainerSpec): Promise<NodeContainer> {
-    const { docker, files, name, program, stderrFile } = spec;
+    const { docker, files, name, program, stderrFile, wrapper } = spec;
     const request = docker.createContainer(creationOf(spec));
     const container = await dockerRequest(`create container ${name}`, request);
+    if (wrapper)
+      await dockerRequest(
+        `write the entry point of ${name}`,
+        container.putArchive(wrapper.archive, { path: "/" }),
+      );
     if (files.length > 0) {
       await dockerRequest(
         `write files of ${name}`,
@@ -239,11 +246,13 @@ function creationOf(spec: NodeContainerSpec): Dockerode.ContainerCreateOptions {
     Env: [...env],
     Labels: labels,
     ...(spec.workingFolder && { WorkingDir: spec.workingFolder }),
+    ...(spec.wrapper && { Entrypoint: [...spec.wrapper.entryPoint] }),
     ...rest,
     HostConfig: {
       NetworkMode: `container:${netContainerId}`,
       Mounts: [...mounts],
       LogConfig: { Type: "json-file", Config: MAX_LOG_FILES },
+      ...(spec.wrapper && { Init: false }),
       ...HostConfig,
     },
   };

@@ -43,6 +43,10 @@ export interface ServerVersion {
 
 interface ClusterOfContainers extends Omit<ContainerClusterOptions, "server"> {
   readonly daemon: Daemon;
+  /** Whether to intercept the syncs and renames of servers from their start. Default: false. */
+  readonly watchesIo?: boolean;
+  /** Whether to remember what the servers wrote before the clients started, for `corruption`. Default: false. */
+  readonly marksInitialData?: boolean;
   /** The image for all containers, with the tools and the compiled programs in `/faultline`. */
   readonly image: string;
 }

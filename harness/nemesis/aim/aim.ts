@@ -7,7 +7,7 @@ import type { NodeId } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import type { Json } from "../../core/values/json.ts";
-import type { Fault } from "../fault.ts";
+import type { AimedSystem, Fault } from "../fault.ts";
 import type { Nemesis } from "../package.ts";
 import { needsLeader } from "../targets.ts";
 import { listedFaultText } from "./fault-list.ts";
@@ -76,11 +76,7 @@ function nodesNamed(name: string, { nodes, roles = {} }: Layout): readonly NodeI
 }
 
 /** @throws UsageError if the fault cannot be aimed this way in this system. */
-export function checkAim(
-  fault: Fault<string>,
-  aim: FaultAim,
-  system: Layout & { readonly hasLeaders?: boolean | undefined },
-): void {
+export function checkAim(fault: Fault<string>, aim: FaultAim, system: AimedSystem): void {
   const name = displayFaultName(fault.name);
   const invalid = (problem: string, hint: string): UsageError =>
     new UsageError(`Invalid fault '${listedFaultText({ ...aim, fault: name })}': ${problem}`, {
@@ -101,6 +97,8 @@ export function checkAim(
     const problem = fault.options?.safeParse({ [option]: value }).error?.issues[0]?.message;
     if (problem !== undefined) throw invalid(`${option} cannot be '${value}'`, problem);
   }
+  const misfit = aim.options && fault.checkOptions?.(aim.options, system);
+  if (misfit) throw invalid(misfit.problem, misfit.hint);
   if (durationMs !== undefined && fault.isAdminOperation)
     throw invalid("an admin operation has no duration", "Remove the duration.");
   if (after !== undefined && fault.isAdminOperation)

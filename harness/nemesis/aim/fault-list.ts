@@ -2,7 +2,10 @@ import { UsageError } from "../../core/errors.ts";
 import {
   type AcceptedFaultName,
   type CONNECTION_ENDS,
+  type CORRUPTED_DATA,
+  type CRASH_KINDS,
   type CRASH_MOMENTS,
+  type CRASH_PHASES,
   type FAILING_CALLS,
   storedFaultName,
 } from "../../core/faults/fault-types.ts";
@@ -36,8 +39,20 @@ export interface AimedFault<Fault = AcceptedFaultName, Target extends string = s
   readonly delay?: string;
   /** For `crash-point`: the system call, and whether the node crashes before or after it. Default: Faultline varies it. */
   readonly at?: (typeof CRASH_MOMENTS)[number];
-  /** For `crash-point`: which of a thread's calls, counted from the injection. Default: 1 if `at` is given. */
+  /** For `crash-point`: which call, counted from the injection. Default: 1 if `at` is given. */
   readonly nth?: number;
+  /** For `crash-point` and `corruption`: a pattern for files in a server's data folder, such as `"wal/*.log"`. Default: any file. */
+  readonly file?: string;
+  /** For `crash-point`: how long the call waits before the crash while other threads go on, such as `"300ms"`. Default: none if `at` is given. */
+  readonly stall?: string;
+  /** For `crash-point`: restart the node, and crash it while it catches up. `failover` kills the leader before that restart. */
+  readonly during?: (typeof CRASH_PHASES)[number];
+  /** For `crash-point`: the nodes to kill at the same moment: `leader`, `all`, roles or nodes. Default: none. */
+  readonly with?: Target | readonly Target[];
+  /** For `crash-point`: `kill` keeps the data that was not synced. Default: `power-loss`. */
+  readonly by?: (typeof CRASH_KINDS)[number];
+  /** For `corruption` of a server: `new` hits data that was written after the cluster was ready. Default: mostly `new`. */
+  readonly data?: (typeof CORRUPTED_DATA)[number];
   /** For `disk-error`: the calls that fail. Default: Faultline varies them. */
   readonly call?: (typeof FAILING_CALLS)[number];
   /** The delay of each sync for `disk-slow`, or of a `late-request`, such as `"200ms"`. Default: random, from 50 ms to 1 s. */
@@ -57,7 +72,21 @@ export interface ListedFault extends FaultAim {
 
 const OPTIONS = ["target", "between", "duration", "after", "delay"] as const;
 /** The options that only one fault has. `checkAim` checks them against that fault. */
-const OWN_OPTIONS = ["at", "nth", "call", "latency", "percent", "connection", "match"];
+const OWN_OPTIONS = [
+  "at",
+  "nth",
+  "file",
+  "stall",
+  "during",
+  "with",
+  "by",
+  "data",
+  "call",
+  "latency",
+  "percent",
+  "connection",
+  "match",
+];
 const EVENTS = ["leader-change", "restart", "rare-log"] as const;
 const TRIGGER_HINT = `Write a pattern for log lines between slashes, as in kill:after=/snapshot/, or use one of: ${EVENTS.join(", ")}.`;
 /** A comma or a colon within a pattern separates nothing. */
@@ -174,7 +203,8 @@ export function faultText(given: string | AimedFault<string>): string {
     if (value === undefined) return [];
     if (["nth", "percent"].includes(name) && typeof value === "number") return `${name}=${value}`;
     if (name === "after") return `after=${triggerText(entry, value)}`;
-    const words: readonly unknown[] = name === "between" && Array.isArray(value) ? value : [value];
+    const words: readonly unknown[] =
+      ["between", "with"].includes(name) && Array.isArray(value) ? value : [value];
     if (words.every((word) => typeof word === "string" && !/[,:]/.test(word)))
       return `${name}=${words.join("+")}`;
     throw new UsageError(`Invalid fault '${entry}': ${name} cannot be ${JSON.stringify(value)}`, {

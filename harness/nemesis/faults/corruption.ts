@@ -1,5 +1,7 @@
+import { z } from "zod";
 import type { Cluster, Verification } from "../../cluster/cluster.ts";
 import {
+  CORRUPTED_DATA,
   type CorruptionBound,
   FILE_CORRUPTION_KINDS,
   type FileCorruption,
@@ -7,12 +9,23 @@ import {
 import type { NodeId } from "../../core/ids.ts";
 import { random, type Seed } from "../../core/random.ts";
 import type { Fault } from "../fault.ts";
+import { type FaultOptions, wordOption } from "../fault-options.ts";
 import { KILLING_FAULT, type ProcessFault, processFault } from "../processes/process-fault.ts";
 
 const CORRUPTION_KINDS: Readonly<Record<CorruptionBound, readonly FileCorruption["kind"][]>> = {
   "found-out": ["bit-flip", "misdirected"],
   none: FILE_CORRUPTION_KINDS,
 };
+
+const optionsSchema = z.strictObject({
+  file: z
+    .string()
+    .regex(/^(?!\.?\/)/, {
+      error: "Give a pattern relative to the data folder, such as wal/*.log.",
+    })
+    .optional(),
+  data: wordOption(CORRUPTED_DATA).optional(),
+});
 
 /**
  * The bounded fault corrupts only a minority, in ways that the host detects, and those nodes may never return. Any
@@ -29,7 +42,15 @@ const BOUNDED: ProcessFault = {
   targets: ["one", "minority"],
   isLasting: true,
   keepsToMinority: true,
-  inject: (cluster, node, seed) => corrupt(cluster, node, seed, "found-out"),
+  options: optionsSchema,
+  checkOptions: (_, { isOpaque }) =>
+    isOpaque === false
+      ? { problem: "only servers take file and data", hint: "Remove the option." }
+      : null,
+  // Only Docker corrupts the files of servers.
+  chooseOptions: (_, stream, { driver }) =>
+    driver === "docker" && stream.chance(4, 5) ? { data: "new" } : {},
+  inject: (cluster, node, seed, options) => corrupt(cluster, node, seed, "found-out", options),
 };
 
 export const corruption: ProcessFault & Fault = {
@@ -38,7 +59,7 @@ export const corruption: ProcessFault & Fault = {
     ...BOUNDED,
     targets: ["one", "minority", "majority", "all"],
     keepsToMinority: false,
-    inject: (cluster, node, seed) => corrupt(cluster, node, seed, "none"),
+    inject: (cluster, node, seed, options) => corrupt(cluster, node, seed, "none", options),
   }),
 };
 
@@ -48,11 +69,18 @@ async function corrupt(
   node: NodeId,
   seed: Seed,
   bound: CorruptionBound,
+  given: FaultOptions,
 ): Promise<Verification | null> {
+  const options = optionsSchema.parse(given);
   for (const kind of random(seed, "damage").shuffle(CORRUPTION_KINDS[bound])) {
-    const corruption = { kind, bound, seed };
+    const corruption = { kind, bound, seed, ...options };
     const verification = await nodeFaults.inject(node, { kind: "corruption", corruption });
     if (verification) return verification;
   }
-  return null;
+  if (options.file === undefined) return null;
+  return {
+    holds: false,
+    evidence: null,
+    unsupported: `${node} has no data in a file that matches ${options.file}`,
+  };
 }

@@ -9,7 +9,7 @@ import { clog } from "./clog/clog.ts";
 import { compaction } from "./compaction.ts";
 import { corruption } from "./corruption.ts";
 import { cpu } from "./cpu.ts";
-import { crashPoint } from "./crash-point.ts";
+import { crashPoint } from "./crash-point/crash-point.ts";
 import { defragmentation } from "./defragmentation.ts";
 import { diskError } from "./disk-error.ts";
 import { diskFull } from "./disk-full.ts";

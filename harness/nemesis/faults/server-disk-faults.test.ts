@@ -17,7 +17,7 @@ async function inject(entry, { cluster = new FakeCluster(3), holds = new NodeHol
 }
 
 test.each([
-  ["crash-point:target=n2:at=after-rename:nth=7", "powered off n2; n2: after call 7"],
+  ["crash-point:target=n2:at=after-rename:nth=7", "crashed n2; n2: after call 7"],
   ["disk-error:target=n2:call=write", "n2: write fails with EIO"],
   ["disk-slow:target=n2:latency=1.5s", "n2: each sync takes 1500 ms longer"],
 ])("%s takes its options, and its effect repeats it with another seed", async (entry, expected) => {

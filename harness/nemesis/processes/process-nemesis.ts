@@ -49,6 +49,8 @@ export interface ProcessFault extends FaultTraits {
   readonly awaitsWrites: boolean;
   /** Whether injection waits until the node does something. No other node is tried if it does not, as that takes long. */
   readonly waitsForNode?: true;
+  /** Chooses options that the user left open. They are recorded, so a stored schedule does not depend on this function. */
+  chooseOptions?(given: FaultOptions, stream: Random, cluster: Cluster): FaultOptions;
   /** What happened to a node, for the description of the record. Default: nothing is added. */
   describe?(evidence: Json): string | null;
   /** `seed` is specific to this injection and node. Returns null, changing nothing, if there is nothing to act on. */
@@ -108,7 +110,8 @@ export class ProcessNemesis extends FaultNemesis<NodeTarget, ExplicitNodes> {
       stalledMs > 0 &&
       this.#clock !== null &&
       (await stallDisks(this.cluster, this.#clock, chosen.nodes, stalledMs));
-    const { effects, seeds } = await this.#injectAll(chosen.nodes, start, spec);
+    const options = this.#optionsOf(spec, start);
+    const { effects, seeds } = await this.#injectAll(chosen.nodes, start, spec, options);
     const labels = {
       verified: (hit: readonly NodeId[]) => `${injectedLabel} ${hit.join(" ")}`,
       unverified: `not verified as ${injectedLabel}`,
@@ -121,15 +124,24 @@ export class ProcessNemesis extends FaultNemesis<NodeTarget, ExplicitNodes> {
     });
     const remark =
       [...details, ...(chosen.remark === null ? [] : [chosen.remark])].join("; ") || null;
-    const options = optionsOf(spec);
     const effect = {
       ...this.#effectOf(seeds),
       ...(isStalled && { stalledMs }),
-      ...(options && { options }),
+      ...(Object.keys(options).length > 0 && { options }),
     };
     return {
       ...recordOfStart(effects, { fault: name, target, labels, remark }),
       ...(seeds.size > 0 && { effect }),
+    };
+  }
+
+  #optionsOf(spec: Spec, start: number): FaultOptions {
+    if (spec.kind === "explicit") return spec.explicit.options ?? {};
+    const { chooseOptions, name } = this.#fault;
+    const given = spec.options ?? {};
+    return {
+      ...chooseOptions?.(given, random(this.seed, name, "options", start), this.cluster),
+      ...given,
     };
   }
 
@@ -178,10 +190,10 @@ export class ProcessNemesis extends FaultNemesis<NodeTarget, ExplicitNodes> {
     chosen: readonly NodeId[],
     start: number,
     spec: Spec,
+    options: FaultOptions,
   ): Promise<{ readonly effects: readonly Effect[]; readonly seeds: ReadonlyMap<NodeId, Seed> }> {
     const mayReplace = spec.kind === "target" && !this.#fault.waitsForNode;
     const order = mayReplace ? this.#order(start, spec.among) : [];
-    const options = optionsOf(spec) ?? {};
     const effects: Effect[] = [];
     const seeds = new Map<NodeId, Seed>();
     for (let next = chosen; next.length > 0; ) {
@@ -289,8 +301,4 @@ export class ProcessNemesis extends FaultNemesis<NodeTarget, ExplicitNodes> {
     this.#affected.delete(node);
     this.#holds.release(node, this.#fault.name);
   }
-}
-
-function optionsOf(spec: Spec): FaultOptions | undefined {
-  return spec.kind === "target" ? spec.options : spec.explicit.options;
 }

@@ -145,6 +145,7 @@ export class FakeCluster implements Cluster {
       case "crash-point": {
         if (isEmpty) return { holds: false, evidence: null, unsupported: `${node} made no call` };
         const [point] = nodeFault.points;
+        await nodeFault.onReached?.();
         const { holds } = await this.#perform("crash-at", node, "down");
         return { holds, evidence: { ...point, call: `call ${point?.nth}` } };
       }

@@ -29,6 +29,7 @@ export function effortLines(data: RunData): readonly Line[] {
   return [
     ...(roles === null ? [] : [{ label: "nodes", text: roles, rows: 2, spare: true }]),
     ...faultLines(data),
+    ...ioSiteLines(data),
     { label: "operations", text: `${countText(total.invoked)}: ${counts}` },
     { label: "availability", text: availabilityText(data) },
     ...byTypeLines(data),
@@ -45,6 +46,23 @@ function detectionLine(data: RunData): readonly Line[] {
   const often = bugs.filter(({ caught, runs }) => 2 * caught >= runs).length;
   const text = `${often} of ${countOf(bugs.length, "planted bug")} detected in at least half of the ${like} like this one`;
   return [{ label: "detection", text, rows: 2, spare: true }];
+}
+
+function ioSiteLines({ verdict: { ioSites } }: RunData): readonly Line[] {
+  if (ioSites === undefined) return [];
+  const crashed = ioSites.filter(({ crashes }) => crashes > 0).length;
+  const names = ioSites
+    .toSorted((a, b) => b.crashes - a.crashes || b.calls.running - a.calls.running)
+    .map(({ call, file }) => `${call} ${file}`);
+  const text = `${names.length} in verdict.json, ${crashed} with a crash: ${names.join(", ")}`;
+  return [
+    {
+      label: "I/O sites",
+      text: names.length === 0 ? "no sync or rename" : text,
+      rows: 2,
+      spare: true,
+    },
+  ];
 }
 
 function blockingLines({ verdict }: RunData): readonly Line[] {

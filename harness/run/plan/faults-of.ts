@@ -38,6 +38,7 @@ export function faultsOf(
   | "aimedFaults"
   | "faults"
   | "faultsBeyondClaim"
+  | "ioSites"
   | "leftOutFaults"
   | "optionalFaults"
   | "unboundedDamage"
@@ -66,9 +67,16 @@ export function faultsOf(
     nodes,
     ...(roles && { roles }),
     hasLeaders: system.hasLeaders,
+    isOpaque: traitsOf(system).isOpaque,
+    ioSites: flags.ioSites,
   });
+  if (flags.ioSites && capabilities["crash-point"] !== null)
+    throw new UsageError(`--io-sites is not available here: ${capabilities["crash-point"]}`, {
+      hint: "Use it with --on docker, for a server with a data folder.",
+    });
   return {
     faults,
+    ...((flags.ioSites ?? faults.includes("crash-point")) && { ioSites: true }),
     ...(aimedFaults.length > 0 && { aimedFaults }),
     leftOutFaults: isByName ? skipped : skipped.filter(({ fault }) => couldApply(fault)),
     ...(isByName || faults.length === 0 ? {} : { optionalFaults: faults }),

@@ -65,11 +65,13 @@ export async function runPlan(given: RunOptions): Promise<History> {
   }
   noteBlocked(options, journal);
   const limits = cluster.limits?.().map(({ kind: _, ...limit }) => limit) ?? [];
+  const ioSites = cluster.ioSites?.();
   journal.note({
     note: "finished",
     messages,
     ...logs,
     ...(limits.length > 0 && { limits }),
+    ...(ioSites && { ioSites }),
     ...(watch ? { hash: watch.hash() } : {}),
   });
   return journal.history();

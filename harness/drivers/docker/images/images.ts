@@ -103,6 +103,7 @@ function recipes(base: BaseImage): { readonly tools: Recipe; readonly node: Reci
   const toolsFiles = [
     read("Dockerfile", "docker", "Dockerfile"),
     read("queue-agent.c", "harness/drivers/network/agent/queue/queue-agent.c"),
+    read("io-agent.c", "harness/drivers/docker/syscalls/io-agent.c"),
   ];
   const toolsTag = `${TOOLS}:${hashOf(toolsFiles, base.id)}`;
   const programs = programFiles(root).map((file) => ({ ...file, path: `app/${file.path}` }));

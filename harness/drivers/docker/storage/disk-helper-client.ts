@@ -20,6 +20,7 @@ export interface DiskHelperClient {
   cutPower(node: string, keepsMetadata?: boolean): Promise<PowerCut>;
   setFlushOnRename(node: string, isOn: boolean): Promise<void>;
   snapshot(node: string): Promise<void>;
+  markInitialData(node: string): Promise<void>;
   sync(node: string): Promise<void>;
   fill(node: string): Promise<Space>;
   free(node: string): Promise<Space>;
@@ -44,6 +45,8 @@ export function connectDiskHelper(streams: HelperStreams): DiskHelperClient {
     setFlushOnRename: async (node, isOn) =>
       void (await line.ask(doneSchema, { op: "flush-on-rename", node, isOn })),
     snapshot: async (node) => void (await line.ask(doneSchema, { op: "snapshot", node })),
+    markInitialData: async (node) =>
+      void (await line.ask(doneSchema, { op: "mark-initial-data", node })),
     sync: async (node) => void (await line.ask(doneSchema, { op: "sync", node })),
     fill: (node) => line.ask(spaceSchema, { op: "fill", node }),
     free: (node) => line.ask(spaceSchema, { op: "free", node }),

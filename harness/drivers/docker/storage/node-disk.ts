@@ -27,6 +27,8 @@ export interface NodeDisk {
   setFlushOnRename(isOn: boolean): Promise<void>;
   /** Remembers the contents of all files, for `stale` damage. */
   snapshot(): Promise<void>;
+  /** Remembers which blocks exist now, so that corruption can favor those that are written later. */
+  markInitialData(): Promise<void>;
   /** Syncs the disk, so that its current contents survive a power loss. */
   sync(): Promise<void>;
   /** Whether the disk has any data that this kind of corruption applies to. */
@@ -160,6 +162,7 @@ function nodeDisk(
     },
     setFlushOnRename: (isOn) => helper.setFlushOnRename(node, isOn),
     snapshot: () => helper.snapshot(node),
+    markInitialData: () => helper.markInitialData(node),
     sync: () => helper.sync(node),
     canCorrupt: (corruption) => helper.canCorrupt(node, corruption),
     corrupt: (corruption) => helper.corrupt(node, corruption),

@@ -1,14 +1,17 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Verification } from "../../../cluster/cluster.ts";
 import { HarnessError } from "../../../core/errors.ts";
-import type { CrashPoint, NodeFault } from "../../../core/faults/fault-types.ts";
+import type { CrashPoint, InjectionOf, NodeFault } from "../../../core/faults/fault-types.ts";
 import type { Seed } from "../../../core/random.ts";
+import type { JsonObject } from "../../../core/values/json.ts";
 import { SerialQueue } from "../../common/serial-queue.ts";
 import type { DockerNode } from "../docker-node.ts";
 import type { NodeDisk } from "../storage/node-disk.ts";
+import type { IoWatch } from "./io-watch.ts";
 import { STOP, Strace, type StraceSpec, type Tampering } from "./strace.ts";
 
 export type TracedNodeFault = Extract<NodeFault, { kind: "disk-error" | "disk-slow" }>;
+type Crash = InjectionOf<"crash-point">;
 
 const CALLS = {
   fsync: ["fsync", "fdatasync", "msync"],
@@ -31,6 +34,7 @@ export class ServerDisk {
   readonly #node: DockerNode;
   readonly #disk: NodeDisk;
   readonly #dataFolder: string;
+  readonly #io: IoWatch | null;
   /** A process can have only one tracer. */
   readonly #queue = new SerialQueue();
   #active: TracedNodeFault | null = null;
@@ -38,7 +42,14 @@ export class ServerDisk {
   /** The calls that the active node fault hit in earlier incarnations. */
   #earlierCalls = 0;
 
-  constructor(spec: StraceSpec, node: DockerNode, disk: NodeDisk, dataFolder: string) {
+  constructor(
+    spec: StraceSpec,
+    node: DockerNode,
+    disk: NodeDisk,
+    dataFolder: string,
+    io: IoWatch | null,
+  ) {
+    this.#io = io;
     this.#spec = spec;
     this.#node = node;
     this.#disk = disk;
@@ -51,29 +62,67 @@ export class ServerDisk {
   }
 
   /** Stops the first process that reaches one of the points, and cuts the power. The evidence names the call. */
-  async crashAt(points: readonly CrashPoint[], withinMs: number): Promise<Verification> {
+  async crashAt(crash: Crash): Promise<Verification> {
+    const { points, startsNode, withinMs } = crash;
     this.#assertUntraced();
-    const mayKeepMetadata = points.some(keepsMetadata);
+    const mayKeepMetadata = crash.by !== "kill" && points.some(keepsMetadata);
     if (mayKeepMetadata) await this.#disk.setFlushOnRename(false);
+    const crashed = await (this.#io ? this.#crashHeld(this.#io, crash) : this.#crashTraced(crash));
+    if (mayKeepMetadata && !crashed?.holds) await this.#disk.setFlushOnRename(true);
+    const calls = points.map(({ at }) => at.split("-")[1]).join(" or ");
+    const file = points[0]?.file === undefined ? "" : ` on ${points[0].file}`;
+    const what = `did not reach the chosen ${calls} call${file}`;
+    return (
+      crashed ?? this.#notReached(startsNode ? `${what} during its restart or` : what, withinMs)
+    );
+  }
+
+  async #crashHeld(io: IoWatch, crash: Crash): Promise<Verification | null> {
+    const { points, stallMs = 0, startsNode, withinMs } = crash;
+    let failedStart: Verification | null = null;
+    const held = await io.hold(points, async (signal) => {
+      const start = startsNode ? await this.#node.restart() : null;
+      if (start?.holds === false) failedStart = start;
+      else await sleep(withinMs, undefined, { signal });
+    });
+    if (held === null) return failedStart;
+    const { call, point, site, stopNode } = held;
+    if (stallMs > 0) await sleep(stallMs);
+    if (!(await stopNode()))
+      return { holds: false, evidence: { call, error: "the node exited while its call was held" } };
+    return this.#crashStopped(crash, point, { call, site, stallMs });
+  }
+
+  /** For a server that started without the I/O agent. strace can attach at any time, but cannot choose a file or stall. */
+  async #crashTraced(crash: Crash): Promise<Verification | null> {
+    const { points, withinMs } = crash;
     const strace = await this.#attach(tamperingAt(points));
     await strace?.untilTampered(withinMs);
     // A thread can still reach its point while strace detaches.
     if (strace?.first === null) await strace.detach();
     const call = strace?.first ?? "";
     const point = points.find((it) => callsOf(it).includes(call.split("(")[0] ?? ""));
-    if (point === undefined) {
-      if (mayKeepMetadata) await this.#disk.setFlushOnRename(true);
-      const wanted = points.map(({ at }) => at.split("-")[1]).join(" or ");
-      return this.#notReached(`did not reach the chosen ${wanted} call`, withinMs);
-    }
+    if (point === undefined) return null;
     try {
-      const { evidence, holds } = await this.#node.losePower(keepsMetadata(point));
       // What strace prints after the arguments describes the means of stopping the process.
       const shown = call.replace(/\) = .*/, ")");
-      return { holds, evidence: { ...point, call: shown, powerLoss: evidence } };
+      return await this.#crashStopped(crash, point, { call: shown });
     } finally {
       await strace?.detach();
     }
+  }
+
+  async #crashStopped(
+    { by, onReached }: Crash,
+    point: CrashPoint,
+    seen: JsonObject,
+  ): Promise<Verification> {
+    await onReached?.();
+    const { evidence, holds } = await this.#node.crash(by, keepsMetadata(point));
+    return {
+      holds,
+      evidence: { ...point, ...seen, [by === "kill" ? "kill" : "powerLoss"]: evidence },
+    };
   }
 
   /** Watches the files for a second, and gives one chunk that changed its old contents back. */

@@ -5,7 +5,11 @@ import type { Json } from "../../../../core/values/json.ts";
 import { recordFiles } from "../../../../node/durable-length.ts";
 import { canCorruptFiles, corruptRecordFiles } from "../../../common/file-corruption.ts";
 import { serveRequests } from "../../../common/requests/serve-requests.ts";
-import { canCorruptServerFiles, corruptServerFiles } from "../../../common/server-corruption.ts";
+import {
+  blockHashesIn,
+  canCorruptServerFiles,
+  corruptServerFiles,
+} from "../../../common/server-corruption.ts";
 import { run } from "./commands.ts";
 import { Disk } from "./disk.ts";
 import { CLOCKS_FOLDER, DISKS_FOLDER, type DiskHelperRequest, requestSchema } from "./protocol.ts";
@@ -15,6 +19,7 @@ import { Snapshot } from "./snapshot.ts";
 
 const disks = new Map<string, Disk>();
 const snapshots = new Map<string, Snapshot>();
+const initialData = new Map<string, ReadonlySet<string>>();
 
 serveRequests({
   requestSchema,
@@ -43,6 +48,9 @@ async function perform(request: DiskHelperRequest): Promise<Json> {
     case "snapshot":
       snapshots.set(node, new Snapshot(disk.folder));
       return {};
+    case "mark-initial-data":
+      initialData.set(node, blockHashesIn(disk.folder));
+      return {};
     case "sync":
       await run("sync", "-f", disk.folder);
       return {};
@@ -63,12 +71,9 @@ async function perform(request: DiskHelperRequest): Promise<Json> {
     case "corrupt":
       if (request.corruption.kind === "stale")
         return { ...snapshotOf(node).restoreChunk(request.corruption.seed) };
-      return {
-        ...(isThirdParty(disk) ? corruptServerFiles : corruptRecordFiles)(
-          disk.folder,
-          request.corruption,
-        ),
-      };
+      return isThirdParty(disk)
+        ? { ...corruptServerFiles(disk.folder, request.corruption, initialData.get(node)) }
+        : { ...corruptRecordFiles(disk.folder, request.corruption) };
     case "set-clock":
       setClock(node, request.line);
       return {};

@@ -1,5 +1,9 @@
 import { z } from "zod";
-import { FILE_CORRUPTION_KINDS, type FileCorruption } from "../../../../core/faults/fault-types.ts";
+import {
+  CORRUPTED_DATA,
+  FILE_CORRUPTION_KINDS,
+  type FileCorruption,
+} from "../../../../core/faults/fault-types.ts";
 import { id, json } from "../../../common/requests/reply.ts";
 
 /**
@@ -24,6 +28,8 @@ const corruption: z.ZodType<DiskCorruption> = z.union([
     kind: z.enum(FILE_CORRUPTION_KINDS),
     bound: z.enum(["found-out", "none"]),
     seed: count,
+    file: z.string().optional(),
+    data: z.enum(CORRUPTED_DATA).optional(),
   }),
   z.strictObject({ kind: z.literal("stale"), seed: count }),
 ]);
@@ -36,6 +42,7 @@ export const requestSchema = z.discriminatedUnion("op", [
   z.strictObject({ id, op: z.literal("flush-on-rename"), node, isOn: z.boolean() }),
   /** Remembers the contents of all files, for `stale` damage. */
   z.strictObject({ id, op: z.literal("snapshot"), node }),
+  z.strictObject({ id, op: z.literal("mark-initial-data"), node }),
   /** Syncs the disk, so that its current contents survive a power loss. */
   z.strictObject({ id, op: z.literal("sync"), node }),
   z.strictObject({ id, op: z.literal("fill"), node }),

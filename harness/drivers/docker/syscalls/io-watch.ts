@@ -1,0 +1,138 @@
+import { posix } from "node:path";
+import type { CrashPoint } from "../../../core/faults/fault-types.ts";
+import { filePatternOf, type IoSite, matchesFile } from "../../../core/faults/io-sites.ts";
+import type { DockerNode } from "../docker-node.ts";
+import type { NodeContainer } from "../node-container.ts";
+import { IoAgent, type IoCall } from "./io-agent.ts";
+import type { StraceSpec } from "./strace.ts";
+
+/** Further files count as one site. A server may name its files after keys. */
+const MAX_SITES = 200;
+/** Docker reports exits with a delay. */
+const EXIT_REPORT_MS = 10_000;
+
+export interface IoWatchSpec extends StraceSpec {
+  readonly node: DockerNode;
+  readonly dataFolder: string;
+  /** The sites of the whole cluster. */
+  readonly sites: Map<string, IoSite>;
+  readonly onLost: (how: string) => void;
+}
+
+/** A call whose thread waits at a crash point. */
+export interface HeldCall {
+  readonly point: CrashPoint;
+  readonly call: string;
+  readonly site: Pick<IoSite, "call" | "file">;
+  /** Stops all other threads too, and counts the crash. False if the node has exited. */
+  stopNode(): Promise<boolean>;
+}
+
+interface Trap {
+  /** For each point, the number of calls until it is reached. */
+  readonly remaining: Map<CrashPoint, number>;
+  readonly onReached: (held: HeldCall) => void;
+  reached: CrashPoint | null;
+}
+
+/** Counts the syncs and renames of a node by site, over all its incarnations, and holds the call at a crash point. */
+export class IoWatch {
+  readonly #spec: IoWatchSpec;
+  #agent: IoAgent | null = null;
+  #trap: Trap | null = null;
+  /** The calls are handled in order, because one that reaches a point can still fail. */
+  #handled: Promise<unknown> = Promise.resolve();
+
+  constructor(spec: IoWatchSpec) {
+    this.#spec = spec;
+  }
+
+  async onStarted(container: NodeContainer, incarnation: number): Promise<void> {
+    const { name, node, onLost } = this.#spec;
+    const helper = { ...this.#spec, name: `${name}-${incarnation}` };
+    const mode = this.#trap ? "hold" : "watch";
+    let phase: keyof IoSite["calls"] = incarnation === 1 ? "firstStart" : "restart";
+    this.#agent = await IoAgent.start(helper, container.container.id, mode, (call, agent) => {
+      const site = this.#siteOf(call);
+      if (node.state !== "down") phase = "running";
+      const calls = { ...site.calls, [phase]: site.calls[phase] + 1 };
+      this.#store({ ...site, calls, nodes: [...new Set([...site.nodes, node.id])].sort() });
+      if (call.id !== "") this.#handled = this.#handled.then(() => this.#onHeld(call, agent));
+    });
+    void this.#agent.ended.then(async (problem) => {
+      if (node.container !== container) return;
+      await container.endWithin(EXIT_REPORT_MS);
+      if (node.container === container) onLost(`lost the helper that watches its disk. ${problem}`);
+    });
+  }
+
+  /** Waits for the first call that reaches one of the points. Null if there is none when `giveUp` resolves. */
+  async hold(points: readonly CrashPoint[], giveUp: (signal: AbortSignal) => Promise<unknown>) {
+    const done = new AbortController();
+    const found: HeldCall[] = [];
+    const reached = new Promise((resolve) => {
+      const remaining = new Map(points.map((point) => [point, point.nth]));
+      this.#trap = { remaining, reached: null, onReached: (held) => resolve(found.push(held)) };
+    });
+    await this.#agent?.send("hold");
+    await Promise.race([reached, giveUp(done.signal)]);
+    done.abort();
+    this.#handled = this.#handled.then(() => found.length === 0 && this.#disarm());
+    await this.#handled;
+    return found[0] ?? null;
+  }
+
+  #disarm(): void {
+    this.#trap = null;
+    void this.#agent?.send("watch");
+  }
+
+  async #onHeld(call: IoCall, agent: IoAgent): Promise<void> {
+    const trap = this.#trap;
+    const site = this.#siteOf(call);
+    const isAt = ({ at, file = "**" }: CrashPoint): boolean =>
+      at.endsWith(site.call) &&
+      [this.#fileOf(call), call.paths.at(-1) ?? ""].some((path) => matchesFile(file, path));
+    // A stalled disk completes no sync. A checkpoint could otherwise save the data of a stalled log.
+    if (trap?.reached && (site.call === "fsync" || isAt(trap.reached))) return;
+    const [point, remaining = 0] = [...(trap?.remaining ?? [])].find(([it]) => isAt(it)) ?? [];
+    if (!trap || trap.reached || !point) return void agent.send(`pass ${call.id}`);
+    trap.remaining.set(point, remaining - 1);
+    const isReached =
+      remaining <= 1 && (point.at.startsWith("before") || (await agent.send(`perform ${call.id}`)));
+    if (!isReached) return void agent.send(`pass ${call.id}`);
+    trap.reached = point;
+    trap.onReached({
+      point,
+      call: `${call.name}(${call.paths.map((path) => JSON.stringify(path)).join(", ")})`,
+      site: { call: site.call, file: site.file },
+      stopNode: async () => {
+        const isStopped = await agent.send("stop");
+        this.#trap = null;
+        const latest = this.#siteOf(call);
+        if (isStopped) this.#store({ ...latest, crashes: latest.crashes + 1 });
+        return isStopped;
+      },
+    });
+  }
+
+  /** Relative to the data folder, unless the file is outside of it. */
+  #fileOf({ paths }: IoCall): string {
+    const path = posix.normalize(paths.at(-1) ?? "");
+    const relative = posix.relative(this.#spec.dataFolder, path) || ".";
+    return relative.split("/")[0] === ".." ? path : relative;
+  }
+
+  #siteOf(ioCall: IoCall): IoSite {
+    const { sites } = this.#spec;
+    const call = ioCall.name === "rename" ? "rename" : "fsync";
+    const pattern = filePatternOf(this.#fileOf(ioCall));
+    const file = sites.size < MAX_SITES || sites.has(`${call} ${pattern}`) ? pattern : "**";
+    const calls = { firstStart: 0, restart: 0, running: 0 };
+    return sites.get(`${call} ${file}`) ?? { call, file, nodes: [], calls, crashes: 0 };
+  }
+
+  #store(site: IoSite): void {
+    this.#spec.sites.set(`${site.call} ${site.file}`, site);
+  }
+}
