@@ -1,12 +1,15 @@
-import type { Collection, MongoClient } from "mongodb";
+import type { ClientSession, Collection, MongoClient } from "mongodb";
 import {
   DefiniteFailure,
+  type MicroOperation,
   type ServerClient,
   type ServerEndpoint,
 } from "../../../harness/cluster/server/server.ts";
+import { messageOf } from "../../../harness/core/errors.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
-import { connectToPrimary, TIMEOUT_MS } from "./connection.ts";
+import { COLLECTION, connectToPrimary, DATABASE, TIMEOUT_MS } from "./connection.ts";
 import { SETTINGS } from "./settings.ts";
+import { inTransaction } from "./transaction.ts";
 
 interface Entry {
   readonly _id: string;
@@ -69,25 +72,66 @@ export class MongodbClient implements ServerClient {
     );
   }
 
+  async txn(operations: readonly MicroOperation[]): Promise<readonly MicroOperation[]> {
+    const { transactionReads: level, transactionWrites: w } = SETTINGS.read(
+      this.#endpoint.settings,
+    );
+    const concerns = {
+      ...(level !== "unset" && { readConcern: { level } }),
+      ...(w !== "unset" && { writeConcern: writeConcernOf(w) }),
+    };
+    return this.#request((entries, client) =>
+      inTransaction(client, concerns, async (session) => {
+        const results: MicroOperation[] = [];
+        for (const operation of operations)
+          results.push(await execute(entries, session, operation));
+        return results;
+      }),
+    );
+  }
+
   close(): void {
     this.#client?.then((client) => client.close()).catch(() => {});
     this.#client = null;
   }
 
-  async #request<T>(work: (entries: Collection<Entry>) => Promise<T>): Promise<T> {
+  async #request<T>(
+    work: (entries: Collection<Entry>, client: MongoClient) => Promise<T>,
+  ): Promise<T> {
     const { reads, writes } = SETTINGS.read(this.#endpoint.settings);
     this.#client ??= connectToPrimary(this.#endpoint);
     try {
-      const entries = (await this.#client).db("faultline").collection<Entry>("kv", {
-        readConcern: { level: reads },
-        writeConcern: { w: writes === "1" ? 1 : writes, wtimeoutMS: TIMEOUT_MS },
+      const client = await this.#client.catch((thrown) => {
+        throw new DefiniteFailure(messageOf(thrown), { served: false });
       });
-      return await work(entries);
+      const entries = client.db(DATABASE).collection<Entry>(COLLECTION, {
+        readConcern: { level: reads },
+        writeConcern: writeConcernOf(writes),
+      });
+      return await work(entries, client);
     } catch (thrown) {
+      if (thrown instanceof DefiniteFailure && thrown.served) throw thrown;
       // The next request looks up the primary again.
       this.close();
       const { code } = thrown as { readonly code?: unknown };
       throw REFUSALS.includes(code) ? new DefiniteFailure(String(thrown)) : thrown;
     }
   }
+}
+
+function writeConcernOf(w: "majority" | "1") {
+  return { w: w === "1" ? 1 : w, wtimeoutMS: TIMEOUT_MS };
+}
+
+async function execute(
+  entries: Collection<Entry>,
+  session: ClientSession,
+  [f, key, value]: MicroOperation,
+): Promise<MicroOperation> {
+  const filter = { _id: String(key) };
+  if (f === "r") return [f, key, (await entries.findOne(filter, { session }))?.value ?? null];
+  if (f !== "w" && f !== "append") throw new Error(`the micro-operation '${f}' is not supported`);
+  const update = { [f === "w" ? "$set" : "$push"]: { value }, $inc: { revision: 1 } };
+  await entries.updateOne(filter, update, { session, upsert: true });
+  return [f, key, value];
 }

@@ -4,12 +4,19 @@ import {
   type ReachedNode,
   type ServerEndpoint,
 } from "../../../harness/cluster/server/server.ts";
+import { topologyOf } from "./topology.ts";
 
 /** Shorter than the client's request timeout. */
 export const TIMEOUT_MS = 800;
 
+export const DATABASE = "faultline";
+export const COLLECTION = "kv";
+
 /** Connects directly to this node, regardless of its role. */
-async function connectTo({ host, port }: ReachedNode): Promise<MongoClient> {
+async function connectTo(
+  { host, port }: ReachedNode,
+  timeoutMs = TIMEOUT_MS,
+): Promise<MongoClient> {
   const { MongoClient: Client } = await import("mongodb");
   const client = new Client(`mongodb://${host}:${port}`, {
     directConnection: true,
@@ -17,7 +24,7 @@ async function connectTo({ host, port }: ReachedNode): Promise<MongoClient> {
     retryWrites: false,
     connectTimeoutMS: TIMEOUT_MS,
     serverSelectionTimeoutMS: TIMEOUT_MS,
-    socketTimeoutMS: TIMEOUT_MS,
+    socketTimeoutMS: timeoutMs,
   });
   return client.connect();
 }
@@ -26,8 +33,9 @@ async function connectTo({ host, port }: ReachedNode): Promise<MongoClient> {
 export async function withClient<T>(
   node: ReachedNode,
   work: (client: MongoClient) => Promise<T>,
+  timeoutMs = TIMEOUT_MS,
 ): Promise<T> {
-  const client = await connectTo(node);
+  const client = await connectTo(node, timeoutMs);
   return work(client).finally(() => client.close());
 }
 
@@ -46,10 +54,12 @@ export async function roleOf(client: MongoClient): Promise<Role> {
 }
 
 /**
- * Connects to the primary that this node reports, so a client stays on its node's side of a partition.
+ * Connects to the router, or else to the primary that this node reports, so a client stays on its node's side of a partition.
  * @throws DefiniteFailure if the node knows no primary.
  */
 export async function connectToPrimary(endpoint: ServerEndpoint): Promise<MongoClient> {
+  const { router } = topologyOf(endpoint);
+  if (router) return connectTo(router);
   const own = await connectTo(endpoint);
   const { isWritablePrimary, primary } = await roleOf(own).catch((thrown) => refuse(own, thrown));
   if (isWritablePrimary) return own;

@@ -1,4 +1,4 @@
-import { choice } from "../../../harness/system/settings.ts";
+import { choice, integer } from "../../../harness/system/settings.ts";
 import { defineServerSettings, VERSION_SETTINGS } from "../server-settings.ts";
 
 export const SETTINGS = defineServerSettings("mongodb", {
@@ -8,5 +8,19 @@ export const SETTINGS = defineServerSettings("mongodb", {
     "linearizable",
     "linearizable: reads are confirmed with a majority; local: reads use the primary's local state",
   ),
+  "transaction-writes": choice(
+    ["majority", "1", "unset"],
+    "majority",
+    "write concern of transactions; unset: only the collection has one, which transactions ignore",
+  ),
+  "transaction-reads": choice(
+    ["snapshot", "majority", "local", "unset"],
+    "snapshot",
+    "read concern of transactions; unset: only the collection has one, which transactions ignore",
+  ),
+  shards: integer(0, "number of shards; 0: one replica set without a router", {
+    least: 0,
+    most: 8,
+  }),
   ...VERSION_SETTINGS,
 });

@@ -1,48 +1,50 @@
-import type { ServerCluster } from "../../../harness/cluster/server/server.ts";
+import type { ServerEndpoint } from "../../../harness/cluster/server/server.ts";
 import { UsageError } from "../../../harness/core/errors.ts";
 import { installedVersion } from "../../../harness/core/optional-packages.ts";
 import { isAtLeast } from "../../../harness/core/values/version-order.ts";
 import { type DefinedSystem, defineSystem } from "../../../harness/system/define-system.ts";
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";
-import { pollUntil } from "../poll-until.ts";
 import { MongodbClient } from "./client.ts";
 import { roleOf, withClient } from "./connection.ts";
 import { SETTINGS } from "./settings.ts";
+import { isReady, setup } from "./setup.ts";
+import { commandOf, nodeCountOf, topologyOf } from "./topology.ts";
+
+const TRANSACTION_WORKLOADS = [
+  "list-append",
+  "rw-register",
+  "write-skew",
+  "long-fork",
+  "lost-update",
+];
 
 /** Uses conda-forge's builds. In containers, the vendor's image comes first if Docker has it. */
 export const mongodb: DefinedSystem = defineSystem({
   name: "mongodb",
   summary: "MongoDB: a replicated document store (conda-forge; public image not run yet)",
-  count: 3,
+  count: nodeCountOf,
   image: "mongo:7.0",
   commandInImage: true,
   program: "mongod",
   condaPackage: "mongodb",
   clientPackages: ["mongodb"],
-  command: ({ dataFolder, port }) => [
-    "mongod",
-    "--replSet=faultline",
-    "--bind_ip_all",
-    `--port=${port}`,
-    `--dbpath=${dataFolder}`,
-    "--wiredTigerCacheSizeGB=0.25",
-  ],
+  command: commandOf,
   ports: { client: 27017 },
   dataFolder: "/data/db",
   // The journal alone takes 200 MB.
   diskMegabytes: 1_024,
-  ready: (node) => withClient(node, roleOf),
+  ready: isReady,
   readyTimeout: 40,
   setup,
-  isLeader: async (node) => (await withClient(node, roleOf)).isWritablePrimary,
+  isLeader,
   client: MongodbClient,
   versionCommand: ["mongod", "--version"],
   runningVersion: (node) =>
     withClient(node, async (client) => (await client.db().admin().buildInfo()).version),
   settings: SETTINGS.list,
   checkSettings,
-  workloads: ["register", "set", "queue", "sessions"],
+  workloads: ["register", "set", "queue", "sessions", ...TRANSACTION_WORKLOADS],
   claims,
 });
 
@@ -58,27 +60,18 @@ function checkSettings(given: Settings, version?: string): void {
     );
 }
 
-/** Initiates the replica set, and waits until each node knows the primary. */
-async function setup({ nodes, signal }: ServerCluster): Promise<void> {
-  const members = nodes.map(({ address: { host, port } }, _id) => ({
-    _id,
-    host: `${host}:${port}`,
-  }));
-  const settings = { electionTimeoutMillis: 1_000, heartbeatIntervalMillis: 250 };
-  const replSetInitiate = { _id: "faultline", members, settings };
-  for (const node of nodes)
-    await pollUntil(`${node.name} to join the replica set`, signal, () =>
-      withClient(node, async (client) => {
-        const { isWritablePrimary, primary, secondary } = await roleOf(client);
-        if (isWritablePrimary || secondary) return primary !== null;
-        if (node === nodes[0]) await client.db("admin").command({ replSetInitiate });
-        return false;
-      }),
-    );
+/** With shards, faults target the primary of the first shard, unless it has no member that could take over. */
+async function isLeader(node: ServerEndpoint): Promise<boolean> {
+  const { router, shards } = topologyOf(node);
+  const members = shards[0]?.members ?? [];
+  if (router && (members.length < 2 || !members.some(({ name }) => name === node.name)))
+    return false;
+  return (await withClient(node, roleOf)).isWritablePrimary;
 }
 
 /** Without a majority write concern, acknowledged writes can be lost when a new primary is elected. */
-function claims(given: Settings): ClaimDefinition {
+function claims(given: Settings, workload = "register"): ClaimDefinition {
+  if (TRANSACTION_WORKLOADS.includes(workload)) return transactionClaims(given);
   const { reads, writes } = SETTINGS.read(given);
   const isSafe = reads === "linearizable" && writes === "majority";
   return {
@@ -87,5 +80,16 @@ function claims(given: Settings): ClaimDefinition {
     assumptions: isSafe
       ? "A majority of nodes can reach each other, and disks do not lose synced data."
       : "No other primary is elected.",
+  };
+}
+
+/** A transaction's read concern guarantees nothing unless the transaction commits with a majority. */
+function transactionClaims(given: Settings): ClaimDefinition {
+  const { transactionReads: reads, transactionWrites: writes } = SETTINGS.read(given);
+  const isSafe = writes === "majority" && (reads === "snapshot" || reads === "majority");
+  return {
+    models: isSafe ? [reads === "snapshot" ? "snapshot-isolation" : "read-committed"] : null,
+    sources: ["https://mongodb.com/docs/manual/reference/read-concern/"],
+    assumptions: isSafe ? "Disks do not lose synced data." : "No other primary is elected.",
   };
 }
