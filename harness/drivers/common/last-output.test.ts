@@ -1,4 +1,4 @@
-import { mkdtempSync } from "node:fs";
+import { mkdtempSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -11,4 +11,12 @@ test("collapses repeated lines into one line with a count", () => {
   expect(output.text()).toBe(
     "Its last lines of stdout:\n    a  (2 times)\n    b\n    a\nIts stderr was empty.",
   );
+});
+
+test("keeps the cause above a long Java stack trace", () => {
+  const output = new LastOutput(join(mkdtempSync(join(tmpdir(), "last-output-")), "stderr.log"));
+  const frames = Array.from({ length: 50 }, (_, line) => `\tat Log.append(Log.java:${line})\n`);
+  writeSync(output.stderrFd, `IOException: No space left\n${frames.join("")}Shutting down\n`);
+  output.close();
+  expect(output.text()).toMatch(/No space left\n.*java:0.*\n.*java:1.*\n.*\n +Shutting down$/);
 });

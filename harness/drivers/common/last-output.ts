@@ -3,7 +3,9 @@ import { LOG_LIMIT_BYTES, limitLog } from "../../cluster/common/log-limit.ts";
 
 const LINES = 32;
 const LINE_CHARS = 2_000;
-const STDERR_TAIL_BYTES = 16 * 1024;
+const STDERR_TAIL_BYTES = 64 * 1024;
+/** One stack trace of a JVM would fill all lines and hide its cause, so only its first frames are kept. */
+const LONG_JAVA_TRACE = /((?:^\tat .*\n){2})(?:\tat .*\n)+/gm;
 /** How often to check the log size. A node that writes at full speed can fill a disk within minutes. */
 const SIZE_CHECK_INTERVAL_MS = 100;
 
@@ -67,6 +69,7 @@ export class LastOutput {
     readSync(this.stderrFd, bytes, 0, bytes.length, fromByte);
     return bytes
       .toString("utf8")
+      .replace(LONG_JAVA_TRACE, "$1\t...\n")
       .split("\n")
       .filter(Boolean)
       .slice(-LINES)
