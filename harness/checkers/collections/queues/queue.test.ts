@@ -308,10 +308,10 @@ test("with redelivery, duplicates are counted but allowed, and order is not chec
 });
 
 test("an indeterminate dequeue does not excuse an element that a log has lost", async () => {
-  const before = [put(1), put(2), put(3), take(1), taking(null)];
+  const before = [put(1), put(2), put(3), take(1), take(1), taking(null)];
   const withLog = (...result) =>
     check(oneByOne(...before, { ...take(null), f: "read-log", result }));
-  expect(await withLog(1, 2, 3)).toMatchObject({ valid: true, details: { duplicated: 0 } });
+  expect(await withLog(1, 2, 3)).toMatchObject({ valid: true, details: { duplicated: 1 } });
   expect(await withLog(1, 3)).toMatchObject({ valid: false, details: { lost: 1 } });
   expect(await withLog(1, 2, 3, 4)).toMatchObject({ valid: false, details: { unexpected: 1 } });
 });

@@ -43,12 +43,15 @@ const MAX_PER_ANOMALY = 5;
  */
 export function queue({
   claimed,
-  mayComeAgain = false,
+  mayComeAgain: isBroker = false,
   settleMs = SETTLE_MS,
 }: QueueOptions): Checker {
   return {
     name: "queue",
     async check(history, budget) {
+      // A log redelivers like any broker, also when its history is checked without the workload.
+      const mayComeAgain =
+        isBroker || history.operations.some(({ invoke }) => invoke.f === "read-log");
       const requirements = requirementsOf(claimed ?? ["no-lost-writes"], mayComeAgain);
       const surveys = surveysOf(history, settleMs);
       const render = (draft: DraftFinding) => renderFinding(draft, history);
@@ -106,8 +109,7 @@ async function orderOf(
   budget: CheckBudget,
   known: readonly Finding[],
 ): Promise<Order> {
-  if (history.operations.some(({ invoke }) => invoke.f === "drain" || invoke.f === "read-log"))
-    return ORDER_OF_DRAINS;
+  if (history.operations.some(({ invoke }) => invoke.f === "drain")) return ORDER_OF_DRAINS;
   const keyOf = ({ key }: Finding) => (key === undefined ? undefined : canonicalJson(key));
   const reportedKeys = new Set(known.map(keyOf));
   const fifoChecker = linearizable({ model: "fifo-queue", initial: null });
