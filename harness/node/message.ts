@@ -17,3 +17,7 @@ export interface Message {
 /** Maelstrom's services, to which any node can send messages. */
 export const SERVICE_NAMES = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"] as const;
 export type ServiceName = (typeof SERVICE_NAMES)[number];
+
+export function errorReply(code: number, text: string): Body {
+  return { type: "error", code, text };
+}

@@ -1,5 +1,5 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
-import type { Body } from "../../../harness/node/message.ts";
+import { type Body, errorReply } from "../../../harness/node/message.ts";
 import type { Request } from "../../../harness/node/program.ts";
 import { isVoter } from "./configuration.ts";
 import { configurationOf, type Raft } from "./state.ts";
@@ -33,11 +33,14 @@ export class LeadershipTransfer {
   begin(request: Request, to: NodeId): void {
     const { env, settings } = this.#raft;
     if (this.#current) {
-      env.reply(request, error(11, `a leadership transfer to ${this.#current.to} is in progress`));
+      env.reply(
+        request,
+        errorReply(11, `a leadership transfer to ${this.#current.to} is in progress`),
+      );
     } else if (to === env.self) {
       env.reply(request, { type: "raft.transfer_ok", leader: to });
     } else if (!isVoter(configurationOf(this.#raft), to)) {
-      env.reply(request, error(12, `${to} is not a voting member`));
+      env.reply(request, errorReply(12, `${to} is not a voting member`));
     } else {
       this.#current = { request, to, told: false };
       env.note("handover", { to });
@@ -64,12 +67,12 @@ export class LeadershipTransfer {
     const current = this.#current;
     if (!current) return;
     if (leader === current.to) this.#end({ type: "raft.transfer_ok", leader });
-    else this.#end(error(11, `${leader} became the leader instead of ${current.to}`));
+    else this.#end(errorReply(11, `${leader} became the leader instead of ${current.to}`));
   }
 
   /** Handles {@link HANDOVER_TIMER}. The message may still be in flight, so the error is indefinite (code 0). */
   onTimer(): void {
-    if (this.#current) this.#end(error(0, `${this.#current.to} did not take over in time`));
+    if (this.#current) this.#end(errorReply(0, `${this.#current.to} did not take over in time`));
   }
 
   #end(reply: Body): void {
@@ -78,8 +81,4 @@ export class LeadershipTransfer {
     this.#current = null;
     env.clearTimer(HANDOVER_TIMER);
   }
-}
-
-function error(code: number, text: string): Body {
-  return { type: "error", code, text };
 }

@@ -1,5 +1,5 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
-import type { Body } from "../../../harness/node/message.ts";
+import { type Body, errorReply } from "../../../harness/node/message.ts";
 import type { Request } from "../../../harness/node/program.ts";
 import { type Configuration, isVoter } from "./configuration.ts";
 import type { Leadership } from "./leadership.ts";
@@ -120,16 +120,17 @@ export class Membership {
     const unknownNode = [...add, ...remove].find(
       (node) => node !== env.self && !env.peers.includes(node),
     );
-    if (unknownNode !== undefined) return error(12, `${unknownNode} is not a node of this cluster`);
+    if (unknownNode !== undefined)
+      return errorReply(12, `${unknownNode} is not a node of this cluster`);
     const stay = [...configuration.voters, ...add].some((node) => !remove.includes(node));
-    if (!stay) return error(12, "no member would be left");
+    if (!stay) return errorReply(12, "no member would be left");
     if (this.#change || configuration.next || log.configurationIndex > state.commitIndex) {
-      return error(11, "another membership change is in progress");
+      return errorReply(11, "another membership change is in progress");
     }
     // An earlier leader's uncommitted configuration could still take effect (Ongaro, "bug in single-server membership
     // changes", raft-dev, 2015).
     if (state.commitIndex < leadership.firstIndex && !bugs.has("single-server-race")) {
-      return error(11, "this leader has not committed an entry of its own term yet");
+      return errorReply(11, "this leader has not committed an entry of its own term yet");
     }
     return null;
   }
@@ -175,7 +176,7 @@ export class Membership {
 
   #abort(why: string): void {
     const { env, state } = this.#raft;
-    if (this.#change) env.reply(this.#change.request, error(11, why));
+    if (this.#change) env.reply(this.#change.request, errorReply(11, why));
     state.leadership?.setLearners([], 0, 0);
     this.#change = null;
   }
@@ -186,8 +187,4 @@ function isSingle(before: readonly NodeId[], after: readonly NodeId[]): boolean 
   const added = after.filter((node) => !before.includes(node));
   const removed = before.filter((node) => !after.includes(node));
   return added.length + removed.length === 1;
-}
-
-function error(code: number, text: string): Body {
-  return { type: "error", code, text };
 }

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { canonicalJson, type Json } from "../../../harness/core/values/json.ts";
 import { START_BALANCE } from "../../../harness/core/verdicts/accounts.ts";
-import type { Body } from "../../../harness/node/message.ts";
+import { type Body, errorReply } from "../../../harness/node/message.ts";
 
 /** The workloads for a store that supports `txn` requests. The first is the default. */
 export const TRANSACTION_WORKLOADS = [
@@ -85,10 +85,6 @@ export function applied(before: Json, writes: readonly Write[]): Json {
 /** An account's balance after adding `delta`. */
 export function balanceAfter(before: Json, delta: number): number {
   return (typeof before === "number" ? before : START_BALANCE) + delta;
-}
-
-export function errorReply(code: number, text: string): Body {
-  return { type: "error", code, text };
 }
 
 function refused(code: number, text: string): { readonly refused: Body } {

@@ -1,9 +1,9 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
+import { errorReply } from "../../../harness/node/message.ts";
 import type { Request } from "../../../harness/node/program.ts";
 import { isNewer, type Members } from "./members.ts";
 import type { Quorum } from "./node.ts";
 import type { Replica } from "./replica.ts";
-import { errorReply } from "./replies.ts";
 import type { MemberChange } from "./requests.ts";
 import type { Rounds } from "./rounds.ts";
 

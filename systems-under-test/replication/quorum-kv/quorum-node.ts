@@ -1,6 +1,6 @@
 import { assertNever } from "../../../harness/core/assert.ts";
 import type { NodeId } from "../../../harness/core/ids.ts";
-import type { Body } from "../../../harness/node/message.ts";
+import { type Body, errorReply } from "../../../harness/node/message.ts";
 import type {
   DiskContents,
   Env,
@@ -18,7 +18,6 @@ import { GOSSIP_TIMER } from "./membership.ts";
 import { type PeerMessage, peerMessageSchema } from "./messages.ts";
 import type { Quorum } from "./node.ts";
 import { createParts, type Parts, type QuorumSetup } from "./parts.ts";
-import { errorReply } from "./replies.ts";
 import { parseRequest } from "./requests.ts";
 import { TOMBSTONE_TIMER } from "./tombstones.ts";
 

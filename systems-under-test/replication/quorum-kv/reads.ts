@@ -1,10 +1,10 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
 import { jsonEqual } from "../../../harness/core/values/json.ts";
+import { errorReply } from "../../../harness/node/message.ts";
 import type { Request } from "../../../harness/node/program.ts";
 import type { Quorum } from "./node.ts";
 import { type Copy, type FetchRounds, holdersOf, mergeOf, readQuorum } from "./read-quorum.ts";
 import type { Replica } from "./replica.ts";
-import { errorReply } from "./replies.ts";
 import type { Key, State } from "./values.ts";
 import { type ReplicateRounds, writeQuorum } from "./write-quorum.ts";
 

@@ -1,10 +1,9 @@
 import { assertNever } from "../../../harness/core/assert.ts";
-import type { Body } from "../../../harness/node/message.ts";
+import { type Body, errorReply } from "../../../harness/node/message.ts";
 import type { Request } from "../../../harness/node/program.ts";
 import type { Quorum } from "./node.ts";
 import { mergeOf, readQuorum } from "./read-quorum.ts";
 import type { CoordinatorParts } from "./reads.ts";
-import { errorReply } from "./replies.ts";
 import { compareStamps, type Stamp } from "./stamps.ts";
 import type { GrowingValues, Key, StampedValues, State } from "./values.ts";
 import { writeQuorum } from "./write-quorum.ts";

@@ -1,6 +1,6 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
 import { canonicalJson, type Json } from "../../../harness/core/values/json.ts";
-import type { Body } from "../../../harness/node/message.ts";
+import { type Body, errorReply } from "../../../harness/node/message.ts";
 import type {
   DiskContents,
   Env,
@@ -111,7 +111,7 @@ export class ShardedNode implements NodeProgram {
     const position = sharding.positionOf(body.key ?? null);
     const key = canonicalJson(body.key ?? null);
     if (position === null)
-      return error(12, `sharding=range needs keys that are integers from 0, but got ${key}`);
+      return errorReply(12, `sharding=range needs keys that are integers from 0, but got ${key}`);
     const owned = this.store.ownedAt(position);
     const row = this.store.rows.get(key);
     if (!owned) {
@@ -124,10 +124,10 @@ export class ShardedNode implements NodeProgram {
     const shard = sharding.nameOf(owned, key);
     const isCas = body.type === "cas";
     const creates = body.type === "write" || (isCas && body.create_if_not_exists === true);
-    if (!row && !creates) return { ...error(20, "no such key"), shard };
+    if (!row && !creates) return { ...errorReply(20, "no such key"), shard };
     if (row && body.type === "read") return { type: "read_ok", value: row.value, shard };
     if (row && isCas && canonicalJson(row.value) !== canonicalJson(body.from ?? null))
-      return { ...error(22, "the key has another value"), observed: row.value, shard };
+      return { ...errorReply(22, "the key has another value"), observed: row.value, shard };
     this.#write(key, position, (isCas ? body.to : body.value) ?? null);
     return { type: `${body.type}_ok`, shard };
   }
@@ -144,7 +144,7 @@ export class ShardedNode implements NodeProgram {
   #find(request: Request): void {
     const { tag } = request.body;
     if (typeof tag !== "string") {
-      this.#reply(request, error(12, "'find' needs a field 'tag' that is a string"));
+      this.#reply(request, errorReply(12, "'find' needs a field 'tag' that is a string"));
     } else if (this.#setup.settings.index === "local") {
       this.#local.find(request, tag);
     } else {
@@ -155,8 +155,8 @@ export class ShardedNode implements NodeProgram {
 
   /** Clients follow the field `leader`, as they do for a Raft follower. */
   #redirect(node: NodeId | undefined): Body {
-    if (node === undefined || node === this.#env.self) return error(11, "the shard is moving");
-    return { ...error(11, `wrong node; ask ${node}`), leader: node };
+    if (node === undefined || node === this.#env.self) return errorReply(11, "the shard is moving");
+    return { ...errorReply(11, `wrong node; ask ${node}`), leader: node };
   }
 
   #gossipTo(peer: NodeId): void {
@@ -168,8 +168,4 @@ export class ShardedNode implements NodeProgram {
   #reply(request: Request, body: Body): void {
     this.store.whenDurable(() => this.#env.reply(request, body));
   }
-}
-
-function error(code: number, text: string): Body {
-  return { type: "error", code, text };
 }

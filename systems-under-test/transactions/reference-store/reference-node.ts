@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { NodeId } from "../../../harness/core/ids.ts";
-import type { Body } from "../../../harness/node/message.ts";
+import { type Body, errorReply } from "../../../harness/node/message.ts";
 import type {
   DiskContents,
   Env,
@@ -9,7 +9,7 @@ import type {
   Request,
   TimerName,
 } from "../../../harness/node/program.ts";
-import { errorReply, parseTransaction } from "../../kit/building-blocks/transaction-operations.ts";
+import { parseTransaction } from "../../kit/building-blocks/transaction-operations.ts";
 import { Peers } from "../../kit/peers.ts";
 import type { Setup } from "../../kit/program-system.ts";
 import { readRecords } from "../../kit/read-records.ts";

@@ -1,9 +1,8 @@
 import type { Json } from "../../../harness/core/values/json.ts";
-import type { Body } from "../../../harness/node/message.ts";
+import { type Body, errorReply } from "../../../harness/node/message.ts";
 import type { Request } from "../../../harness/node/program.ts";
 import { keyPosition } from "../../kit/building-blocks/key-position.ts";
 import {
-  errorReply,
   type Operation,
   parseTransaction,
 } from "../../kit/building-blocks/transaction-operations.ts";

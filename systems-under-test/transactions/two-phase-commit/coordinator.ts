@@ -1,9 +1,7 @@
 import type { NodeId } from "../../../harness/core/ids.ts";
+import { errorReply } from "../../../harness/node/message.ts";
 import type { Request } from "../../../harness/node/program.ts";
-import {
-  type Operation as ClientOperation,
-  errorReply,
-} from "../../kit/building-blocks/transaction-operations.ts";
+import type { Operation as ClientOperation } from "../../kit/building-blocks/transaction-operations.ts";
 import { type Attempt, replyTo, sharesOf } from "./attempt.ts";
 import type { Decisions } from "./decisions.ts";
 import type { PeerMessageOf } from "./messages.ts";
