@@ -7,6 +7,7 @@ import { HUNT_OPTIONS } from "../options/hunt-options.ts";
 import { parseOptions } from "../options/parse-options.ts";
 import { huntPlans } from "./hunt-plan.ts";
 import { huntFlagsOf } from "./hunt-request.ts";
+import { saveRun } from "./save-run.ts";
 import { saveAndShrink } from "./search-seeds.ts";
 
 test.each([
@@ -21,4 +22,15 @@ test.each([
     message: expect.stringContaining("Seed 1 is not deterministic"),
     hint: expect.stringContaining(words),
   });
+});
+
+test("a violation that is gone in a run with the same hash is not reported", async () => {
+  const out = mkdtempSync(join(tmpdir(), "faultline-repeat-"));
+  const flags = huntFlagsOf(parseOptions(HUNT_OPTIONS, { runTime: 1, out }), { system: raftKv });
+  const plan = huntPlans(flags, new Date())(1);
+  const { hash } = await saveRun(plan, out, flags.subject, false);
+  const find = { group: "set-full/duplicated-element", plan, run: { hash } };
+  await expect(saveAndShrink(find, flags, null, {})).rejects.toThrow(
+    "did not occur in a second run",
+  );
 });

@@ -120,6 +120,14 @@ export const saveAndShrink: SaveViolation = async (
       },
     );
   }
+  // The hash covers the events of the nodes, and not what a client keeps in memory.
+  if (run.group === null)
+    throw new HarnessError(
+      `Seed ${plan.seed} is not deterministic: ${group} did not occur in a second run`,
+      {
+        hint: "A client, workload or checker probably keeps state from one seed to the next. Move that state out of module-level variables.",
+      },
+    );
   if (!shrink) return { run, shrunk: null };
   if (!isFollowUp) printStatus(`Shrinking seed ${plan.seed}, which is saved in ${run.folder} ...`);
   const options = { out, subject, interrupt, onProgress, candidates: workers };
