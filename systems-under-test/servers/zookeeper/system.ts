@@ -124,7 +124,7 @@ function configurationOf({ dataFolder, nodes, ports }: ServerNode): string {
 function claims(given: Settings): ClaimDefinition {
   const isSynced = SETTINGS.read(given).reads === "synced";
   return {
-    models: ["sequential"],
+    models: ["sequential", "no-lost-writes"],
     sources: [
       "https://zookeeper.apache.org/doc/r3.10.0/developer/programmers-guide/consistency-guarantees/",
     ],
