@@ -61,10 +61,10 @@ test("a late request arrives whole after the reset, and before the heal ends", a
 });
 
 test.each([
-  ["lost-response", ["old", "new"]],
-  ["late-request", ["new", "old"]],
-])("%s keeps a matching request waiting until the heal", async (kind, order) => {
-  const fault = { kind, connection: "hang", match: "old", delayMs: 1 };
+  ["lost-response", "old", ["old", "new"]],
+  ["late-request", "0x6c64", ["new", "old"]],
+])("%s keeps a matching request waiting until the heal", async (kind, match, order) => {
+  const fault = { kind, connection: "hang", match, delayMs: 1 };
   const { heal, received, send } = await setUp(fault);
   const socket = send("old");
   const response = responseOf(socket);

@@ -112,10 +112,14 @@ class ClientProxy implements ClientRoutes {
     const chosen = this.#state.faults.find(
       ({ fault: { match = "", percent }, node, since }) =>
         node === to &&
-        request.includes(match) &&
+        contains(request, match) &&
         (!this.#used.has(since) || this.#random.chance(percent, 100)),
     );
     if (chosen) this.#used.add(chosen.since);
     return chosen?.fault;
   }
+}
+
+function contains(request: Buffer, match: string): boolean {
+  return match.startsWith("0x") ? request.includes(match.slice(2), "hex") : request.includes(match);
 }

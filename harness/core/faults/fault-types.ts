@@ -55,7 +55,7 @@ export function isClientFault(name: string): boolean {
 /** What the client sees: a reset at once, or silence until it closes the connection or the fault is healed. */
 export const CONNECTION_ENDS = ["reset", "hang"] as const;
 
-/** A fault affects this share of the requests to the node that contain the text `match`. */
+/** A fault affects this share of the requests to the node that contain `match`: a text, or hex bytes after `0x`. */
 const requestSelection = {
   percent: z.int().min(1).max(100),
   match: z.string().exactOptional(),

@@ -7,7 +7,10 @@ import { defineNodeFault } from "../node-faults/define-node-fault.ts";
 const lostOptions = z.strictObject({
   percent: numberOption(1, 100).optional(),
   connection: wordOption(CONNECTION_ENDS).optional(),
-  match: z.string().exactOptional(),
+  match: z
+    .string()
+    .regex(/^(?!0x)|^0x([0-9a-fA-F]{2})+$/, "After 0x, use two hex digits for each byte.")
+    .exactOptional(),
 });
 const lateOptions = lostOptions.extend({ latency: durationOption(10).optional() });
 
