@@ -14,12 +14,14 @@ export class KafkaClient implements ServerClient {
   readonly #brokers: Brokers;
   readonly #group: Group;
   readonly #producer: Producer;
+  readonly #bumpsEpoch: boolean;
   #transactional: Producer | null = null;
   #openTransaction: string | null = null;
 
   constructor(endpoint: ServerEndpoint) {
-    const { acks, idempotence } = SETTINGS.read(endpoint.settings);
+    const { acks, idempotence, transactionProtocol } = SETTINGS.read(endpoint.settings);
     const isIdempotent = idempotence && acks === "all";
+    this.#bumpsEpoch = transactionProtocol === "2";
     this.#brokers = new Brokers(endpoint);
     this.#group = new Group(this.#brokers, endpoint.workload ?? "faultline");
     this.#producer = new Producer(this.#brokers, { acks, isIdempotent });
@@ -85,7 +87,10 @@ export class KafkaClient implements ServerClient {
     const isAbandoned = ![null, transaction].includes(this.#openTransaction);
     const options = { acks: "all", isIdempotent: true, transactionalId } as const;
     if (isAbandoned || !this.#transactional)
-      this.#transactional = new Producer(this.#brokers, options);
+      this.#transactional = new Producer(this.#brokers, {
+        ...options,
+        bumpsEpoch: this.#bumpsEpoch,
+      });
     this.#openTransaction = transaction;
     return { offset: await this.#transactional.append(key, msg) };
   }

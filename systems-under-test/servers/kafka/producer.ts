@@ -1,3 +1,4 @@
+import type * as Library from "@platformatic/kafka";
 import { assert } from "../../../harness/core/assert.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
 import { type Brokers, notSent, type Target, topicOf } from "./brokers.ts";
@@ -12,6 +13,8 @@ export interface ProducerOptions {
   readonly acks: keyof typeof ACKS;
   readonly isIdempotent: boolean;
   readonly transactionalId?: string;
+  /** Version 2 of the transaction protocol (KIP-890): each end raises the epoch, and brokers add partitions themselves. */
+  readonly bumpsEpoch?: boolean;
 }
 
 interface Identity {
@@ -38,20 +41,27 @@ export class Producer {
    * @returns the message's offset.
    */
   async append(key: string, message: Json, { mayDuplicate = false } = {}): Promise<number> {
-    const { acks, isIdempotent, transactionalId } = this.#options;
+    const { acks, bumpsEpoch, isIdempotent, transactionalId } = this.#options;
     const identity = isIdempotent ? (this.#identity ?? (await this.#initialize())) : null;
     this.#identity = null;
-    if (identity && transactionalId) await this.#addToTransaction(transactionalId, identity, key);
+    if (identity && transactionalId && !bumpsEpoch)
+      await this.#addToTransaction(transactionalId, identity, key);
     const sequence = identity?.sequences.get(key) ?? 0;
     const topic = topicOf(key);
     const records = [{ topic, value: Buffer.from(JSON.stringify(message)) }];
     const send = isIdempotent || mayDuplicate ? "sendWithRetries" : "send";
     const response = await this.#brokers[send](["leader", key], (kafka, connection) =>
-      kafka.produceV9.api.async(connection, ACKS[acks], REPLICATION_TIMEOUT_MS, records, {
-        ...identity,
-        transactionalId,
-        sequences: new kafka.NumericMap([[`${topic}:0`, sequence]]),
-      }),
+      (bumpsEpoch ? produceV12(kafka) : kafka.produceV9.api).async(
+        connection,
+        ACKS[acks],
+        REPLICATION_TIMEOUT_MS,
+        records,
+        {
+          ...identity,
+          transactionalId,
+          sequences: new kafka.NumericMap([[`${topic}:0`, sequence]]),
+        },
+      ),
     );
     assert(typeof response === "object", "only acks=0 has no response");
     identity?.sequences.set(key, sequence + 1);
@@ -61,17 +71,21 @@ export class Producer {
 
   /** @returns whether the transaction was committed. After a failed `append`, it is always aborted. */
   async endTransaction(commit: boolean): Promise<boolean> {
-    const { transactionalId: id = "" } = this.#options;
+    const { bumpsEpoch, transactionalId: id = "" } = this.#options;
     const identity = this.#identity;
     if (identity === null) {
       this.#identity = await this.#initialize();
       return false;
     }
     this.#identity = null;
-    await this.#brokers.sendWithRetries(["transaction", id], (kafka, connection) =>
-      kafka.endTxnV3.api.async(connection, id, identity.producerId, identity.producerEpoch, commit),
+    const request = [id, identity.producerId, identity.producerEpoch, commit] as const;
+    this.#identity = await this.#brokers.sendWithRetries(
+      ["transaction", id],
+      (kafka, connection) =>
+        bumpsEpoch
+          ? endTxnV5(kafka).async(connection, ...request)
+          : kafka.endTxnV3.api.async(connection, ...request).then(() => identity),
     );
-    this.#identity = identity;
     return commit;
   }
 
@@ -94,4 +108,27 @@ export class Producer {
       kafka.addPartitionsToTxnV3.api.async(connection, [transaction]),
     );
   }
+}
+
+/** The library lacks the requests of protocol 2. This one differs from version 11 only in its number. */
+function produceV12({ createAPI, produceV11 }: typeof Library): typeof produceV11.api {
+  return createAPI(produceV11.api.key, 12, produceV11.createRequest, produceV11.parseResponse);
+}
+
+/** Its response adds the identity for the next transaction. */
+function endTxnV5({ createAPI, endTxnV4 }: typeof Library) {
+  const parse = (id: number, key: number, version: number, reader: Library.Reader): Identity => {
+    endTxnV4.parseResponse(id, key, version, reader);
+    return {
+      producerId: reader.readInt64(),
+      producerEpoch: reader.readInt16(),
+      sequences: new Map(),
+    };
+  };
+  return createAPI<Parameters<typeof endTxnV4.createRequest>, Identity>(
+    endTxnV4.api.key,
+    5,
+    endTxnV4.createRequest,
+    parse,
+  );
 }

@@ -1,4 +1,5 @@
 import { UsageError } from "../../../harness/core/errors.ts";
+import { isAtLeast } from "../../../harness/core/values/version-order.ts";
 import { choice, flag, integer } from "../../../harness/system/settings.ts";
 import type { Settings } from "../../../harness/system/system.ts";
 import { defineServerSettings, VERSION_SETTINGS } from "../server-settings.ts";
@@ -14,11 +15,23 @@ export const SETTINGS = defineServerSettings("kafka", {
   }),
   "unclean-election": flag(false, "whether a replica that is not in sync may become the leader"),
   idempotence: flag(true, "whether brokers discard a producer's duplicates; acks=1 turns it off"),
+  "transaction-protocol": choice(
+    ["1", "2"],
+    "1",
+    "the clients' transaction protocol; 2 gives each transaction a new epoch, and needs Kafka 4",
+  ),
   ...VERSION_SETTINGS,
 });
 
-/** Refuses the same combination as Kafka's own producer. */
-export function checkSettings(given: Settings): void {
+export function checkSettings(given: Settings, version?: string): void {
+  if (SETTINGS.read(given).transactionProtocol === "2" && version && !isAtLeast(version, "4"))
+    throw new UsageError(
+      `kafka: transaction-protocol=2 needs Kafka 4, but the version is ${version}`,
+      {
+        hint: "Remove one of the two settings.",
+      },
+    );
+  // Kafka's own producer refuses this combination too.
   if (SETTINGS.read(given).acks === "1" && given.idempotence === "true")
     throw new UsageError("kafka: idempotence=true needs acks=all, but acks is 1", {
       hint: "Remove one of the two settings.",

@@ -13,3 +13,9 @@ test("only an idempotent producer may retry without duplicates, and it needs ack
   expect(() => kafka.checkSettings({ acks: "1" })).not.toThrow();
   expect(() => kafka.checkSettings({ acks: "1", idempotence: "true" })).toThrow("needs acks=all");
 });
+
+test("version 2 of the transaction protocol needs Kafka 4", () => {
+  const settings = { "transaction-protocol": "2" };
+  expect(() => kafka.checkSettings(settings, "4.0.2")).not.toThrow();
+  expect(() => kafka.checkSettings(settings, "3.9.2")).toThrow("needs Kafka 4");
+});
