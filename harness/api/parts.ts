@@ -127,7 +127,13 @@ export {
   wholeNumberOf,
   wordOf as keywordName,
 } from "../core/values/exact.ts";
-export { canonicalJson, compareJson, jsonEqual } from "../core/values/json.ts";
+export {
+  canonicalJson,
+  compareJson,
+  jsonEqual,
+  /** @internal */
+  membersOf,
+} from "../core/values/json.ts";
 export {
   /** @internal */
   PersistentList,
