@@ -22,6 +22,8 @@ const VERSIONS = [
   ["mongodb", "8", "local"],
   ["kafka", "3.9", "local"],
   ["kafka", "4", "local"],
+  ["cassandra", "5.0.0", "local"],
+  ["cassandra", "5.0", "local"],
 ];
 const INSTALL_TIMEOUT_MS = 900_000;
 

@@ -30,7 +30,8 @@ test.each([
 test.each(cassandra.configurations.filter((it) => it.shows))(
   "$name shows $shows",
   async (configuration) => {
-    const verdict = await run([...argumentsOf(cassandra, configuration), "--on", "docker"]);
+    const driver = configuration.faults?.[0].startsWith("power-loss") ? "docker" : "local";
+    const verdict = await run([...argumentsOf(cassandra, configuration), "--on", driver]);
     expect(anomaliesIn(verdict), verdict.reason).toContain(configuration.shows);
   },
 );
