@@ -36,11 +36,12 @@ import { text } from "./text/text.ts";
 import { uniqueIds } from "./unique-ids/unique-ids.ts";
 import { watch } from "./watch/watch.ts";
 import type { Workload } from "./workload.ts";
+import { writeOnce } from "./write-once/write-once.ts";
 import { writeSkew } from "./write-skew/write-skew.ts";
 
 export { WORKLOAD_REQUESTS } from "./requests.ts";
 export type { Workload, WorkloadOptions } from "./workload.ts";
-export { register };
+export { register, writeOnce };
 
 export const WORKLOADS: readonly Workload[] = [
   register,
@@ -78,6 +79,7 @@ export const WORKLOADS: readonly Workload[] = [
   smallestNode,
   group,
   configuration,
+  writeOnce,
 ];
 
 /** A workload that generates no operations and only checks them. */

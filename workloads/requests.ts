@@ -38,4 +38,5 @@ export const WORKLOAD_REQUESTS = {
   "smallest-node": ["connect", "create", "children", "await", "delete"],
   group: ["connect", "create", "children", "delete"],
   configuration: ["get", "multi"],
+  "write-once": ["write", "readReplica"],
 } as const;

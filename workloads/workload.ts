@@ -86,6 +86,8 @@ export interface Workload extends OldWorkloadMembers<RequiredOperations> {
   readonly lookInstead?: (op: OpTemplate) => OpTemplate;
   /** A message sent to each node after every start, before any client request. Default: none. */
   introduction?(options: Pick<WorkloadOptions, "nodes" | "topology">): Body;
+  /** For the audit: the operation that stores a number for good, as a key's only value or in a set. Default: none. */
+  readonly writesOnce?: "write" | "add";
   /** The final operations end when none has succeeded for this long. Default: 10 seconds. */
   readonly finalTimeoutMs?: number;
   /** Operation types that have no timeout, because their client limits its own waiting. Default: none. */

@@ -52,7 +52,8 @@ export function huntPlans(flags: HuntFlags, startedAt: Date): (seed: Seed) => Pl
   };
   const latency = planted.find((bug) => bug.latency)?.latency;
   const drawSettings = settingsSampler(base, system);
-  const ending = planted.some((bug) => bug.showsInTheEnd) ? HEALED : endingOf(system);
+  const ending =
+    usual.audit || planted.some((bug) => bug.showsInTheEnd) ? HEALED : endingOf(system);
   const fixedNodes = run.nodeCount === undefined ? null : base.nodes;
   const drawn = (seed: Seed): Plan =>
     isService

@@ -235,6 +235,14 @@ export const COMMON = {
       "in the simulator: check the nodes' internal state after every event; --no-invariants checks only the client history",
       { default: true },
     ),
+    audit: toggle(
+      "at the end, restart each node and check that its own copy has all acknowledged writes; selects the workload write-once or set",
+    ),
+    auditTimeout: option(
+      seconds(0.1),
+      "seconds that the audit waits for an incomplete replica that makes no progress",
+      { defaultText: "20" },
+    ),
     checkerTimeout: option(
       positive(MOST.timeLimitS, "a number of seconds"),
       "seconds allowed for checking the history of a run",

@@ -24,6 +24,7 @@ export function checkedRunOf(testCase: Case): CheckedRun {
   const claimed = claimedBy(testCase);
   return {
     plan,
+    claimed,
     checkers: workload.checkers(claimed, plan.settings),
     remarks: plan.isOneOfMany ? [] : (workload.remarks?.(claimed) ?? []),
     traits: traitsOf(system),

@@ -194,6 +194,11 @@ export function runOnCluster(
         if (process !== NEMESIS) onSession?.(process, session.id);
         return workload.openClient(session, node, workloadOptions);
       },
+      audit: plan.audit,
+      ...(traits.isOpaque && {
+        openSession: () =>
+          withContext(notifyingOnClose(cluster.openSession()), workload.name, () => undefined),
+      }),
       liveness: livenessOf(testCase, (client, attempt) =>
         requiredOperationsOf(workload)(client, workloadOptions, attempt),
       ),

@@ -86,6 +86,7 @@ const fieldsSchema = strictOptions({
   toleratedOutage: secondsSchema.optional(),
   recoveryTimeout: msSchema.optional(),
   needsOperator: z.boolean().optional(),
+  repairsOnRequest: z.boolean().optional(),
   callTimeout: secondsSchema.optional(),
   overload: overloadSchema.optional(),
   failOnLog: logPatternsSchema.optional(),

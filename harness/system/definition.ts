@@ -246,6 +246,8 @@ export interface SystemDefinition<
   readonly recoveryTimeout?: number;
   /** The system may stay down until an operator helps, so that is UNKNOWN and not INVALID. Default: whether it has a `recover` hook. */
   readonly needsOperator?: boolean;
+  /** A replica may lack writes until an operator starts a repair, so the audit requires only that some replica has each write. Default: false. */
+  readonly repairsOnRequest?: boolean;
   /** The time that a client waits for a response, after which the outcome is unknown. Default: 1. */
   readonly callTimeout?: number;
   /** Log lines that make a run invalid, in addition to panics and failed assertions. */

@@ -78,6 +78,7 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
     ...(experimental && { experimental }),
     ...(callTimeout && { callTimeoutMs: Math.ceil(1_000 * callTimeout) }),
     ...(needsOperator && { needsOperator }),
+    ...(definition.repairsOnRequest && { repairsOnRequest: true }),
     ...(recoveryTimeout && { recoveryTimeoutMs: recoveryTimeout }),
     ...(toleratedOutage && { toleratedOutageMs: Math.ceil(1_000 * toleratedOutage) }),
     ...(longestMs("failoverTime") > 0 && { failoverMs: longestMs("failoverTime") }),

@@ -192,6 +192,10 @@ export interface System {
   readonly rejoinMs?: number;
   /** Whether the system may stay down until an operator helps. The simulator then reports that as UNKNOWN. */
   readonly needsOperator?: boolean;
+  /** Whether a replica may lack writes until an operator starts a repair. */
+  readonly repairsOnRequest?: boolean;
+  /** Whether a built-in program serves the audit's `readReplica` request. */
+  readonly readsReplicas?: boolean;
   /** How long the simulator waits for recovery after the last heal. Default: between 10 minutes and 5 hours. */
   readonly recoveryTimeoutMs?: number;
   /** The longest fault under which the guarantees hold. Default: any. */

@@ -1,6 +1,8 @@
 import type { Plan } from "../../core/plans/plan.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
+import type { ClaimedModel } from "../../core/verdicts/consistency.ts";
 import type { NotTested } from "../../core/verdicts/not-tested.ts";
+import { audit } from "../audit/audit.ts";
 import { availability } from "../health/availability.ts";
 import { blocking } from "../health/blocking.ts";
 import { exceptions } from "../health/exceptions.ts";
@@ -16,6 +18,8 @@ import { thresholds } from "../health/thresholds.ts";
 /** What the checkers need to know about a run, besides its history. */
 export interface CheckedRun {
   readonly plan: Plan;
+  /** Null if the system states no models. */
+  readonly claimed: readonly ClaimedModel[] | null;
   /** The workload's checkers. Its `remarks` only inform, and never make a run invalid. */
   readonly checkers: readonly Checker[];
   readonly remarks: readonly Checker[];
@@ -53,6 +57,7 @@ export function checkersOf(run: CheckedRun, hasFailedAssertion = false): readonl
     ...(plan.thresholds === undefined ? [] : [thresholds(plan.thresholds)]),
     ...(plan.availability === undefined ? [] : [servedShare(plan.availability)]),
     ...checkers,
+    ...(plan.audit ? [audit(plan.audit, run.claimed)] : []),
   ];
   return [
     ...(own.length === 0 ? [NO_CHECKER] : own),

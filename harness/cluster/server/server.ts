@@ -124,6 +124,11 @@ export interface ServerClient {
     key: string,
     after: number | null,
   ): Promise<readonly (readonly [revision: number, value: Json])[] | null>;
+  /**
+   * For `--audit`: returns this node's own copy of each key, without asking another node. A value is as for `read`, or
+   * false if the node is not meant to store the key.
+   */
+  readReplica?(keys: readonly string[]): Promise<readonly (Json | undefined)[]>;
   /** Called when the client's process is retired: after an operation times out, or at the end of the run. */
   close?(): void;
 }

@@ -3,6 +3,7 @@ import { ioSiteSchema } from "../faults/io-sites.ts";
 import { NEMESIS, NS_PER_MS, type TimeNs } from "../ids.ts";
 import { type Overload, overloadSchema } from "../plans/overload.ts";
 import type { JsonObject } from "../values/json.ts";
+import { auditRangeSchema } from "./audit.ts";
 import type { History } from "./history.ts";
 import { LOG_ANOMALIES } from "./log-lines.ts";
 import type { Op } from "./op.ts";
@@ -125,6 +126,15 @@ const noteSchema = z.discriminatedUnion("note", [
   }),
   /** The final reads start. All earlier operations have completed. */
   z.object({ note: z.literal("final-phase") }),
+  /** What the audit found in a node's own copy of the data, or the error that ended the audit there. */
+  z.object({
+    note: z.literal("audit"),
+    node: z.string(),
+    ranges: z.array(auditRangeSchema),
+    error: z.string().exactOptional(),
+  }),
+  /** All replicas have been audited. */
+  z.object({ note: z.literal("audit-end") }),
   /** The workload stopped before the time limit, because a longer history could not have been checked. */
   z.object({ note: z.literal("memory-short"), hint: z.string() }),
   /** The user stopped the run. Only cleanup follows. */

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { FAULT_NAMES, faultAimSchema } from "../faults/faults.ts";
 import { scheduleSchema } from "../faults/schedule.ts";
+import { AUDITED_OPERATIONS } from "../history/audit.ts";
 import { logPatternSchema } from "../history/log-lines.ts";
 import { MOCK_FAULTS } from "../history/notes.ts";
 import { CONSISTENCY_MODELS, TRANSACTION_MODELS } from "../verdicts/consistency.ts";
@@ -44,6 +45,18 @@ export const DEFAULT_TRANSACTION_SHAPE: TransactionShape = {
 const binarySchema = z
   .object({ path: z.string(), args: z.array(z.string()).readonly() })
   .readonly();
+
+const auditSchema = z
+  .object({
+    operation: z.enum(AUDITED_OPERATIONS),
+    /** Whether each node is killed and restarted before it is read. */
+    restarts: z.boolean(),
+    /** How long an incomplete replica may go without gaining a write. */
+    timeoutMs: z.number().int().positive(),
+    repairsOnRequest: z.boolean(),
+  })
+  .readonly();
+export type Audit = z.infer<typeof auditSchema>;
 
 /** Everything that determines a run: plan.json. */
 export const planSchema = z
@@ -167,6 +180,8 @@ export const planSchema = z
       })
       .readonly()
       .exactOptional(),
+    /** The audit of replicas that ends the run. Default: none. */
+    audit: auditSchema.exactOptional(),
     checkerTimeoutMs: z.number().int().positive(),
     /** Whether transactions without a known anomaly are valid even if a model is undecided. Default: false. */
     allowUndecided: z.boolean().exactOptional(),

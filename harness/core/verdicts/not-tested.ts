@@ -12,6 +12,7 @@
  * - `no-failover`: no other node took over while the leader was faulty, or the leader is unknown.
  * - `recovery`: the run ended too soon after the last heal to show recovery.
  * - `final-reads`: some final reads never succeeded.
+ * - `audit`: a replica was still behind, needs a repair, or was not restarted.
  * - `time-limit`: the run stopped early because memory ran short.
  * - `operation`: the system does not support an operation type of the workload.
  * - `logs`: the nodes' logs were empty, or were not checked completely.
@@ -30,6 +31,7 @@ export type NotTestedKind =
   | "no-failover"
   | "recovery"
   | "final-reads"
+  | "audit"
   | "time-limit"
   | "operation"
   | "logs"

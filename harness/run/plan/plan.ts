@@ -1,5 +1,5 @@
 import { randomInt } from "node:crypto";
-import { register, WORKLOADS, type Workload } from "../../../workloads/registry.ts";
+import { register, WORKLOADS, type Workload, writeOnce } from "../../../workloads/registry.ts";
 import { claimedModelsNamed } from "../../checkers/catalog.ts";
 import type { Capabilities } from "../../cluster/cluster.ts";
 import { plannedMockFaults } from "../../cluster/server/mocks.ts";
@@ -28,6 +28,7 @@ import { faultlineCommand } from "../../options/command-line.ts";
 import { plannedEngines } from "../../simulator/engines.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import type { System } from "../../system/system.ts";
+import { auditOf, mayHave } from "./audit-of.ts";
 import { faultTimingOf } from "./fault-timing.ts";
 import { faultsOf } from "./faults-of.ts";
 import { layoutOf } from "./node-names.ts";
@@ -71,9 +72,10 @@ export function planOf(
     settings,
     ...(roles && { roles }),
   });
-  const workload = ownWorkload
-    ? understood(ownWorkload, system).name
+  const chosen = ownWorkload
+    ? understood(ownWorkload, system)
     : workloadOf(flags, system, settings);
+  const workload = chosen.name;
   const knownFailures = [...new Set([...(system.knownFailures ?? []), ...flags.knownFailures])];
   return {
     schema: 1,
@@ -123,6 +125,7 @@ export function planOf(
     noiseSeed: seed,
     livenessMs: 0,
     nemesisIntervalMs: Math.round(flags.faultInterval * 1_000),
+    ...auditOf(flags, system, chosen, capabilities),
     checkerTimeoutMs: Math.round(flags.checkerTimeout * 1_000),
     ...(flags.allowUndecided && { allowUndecided: true }),
     seed,
@@ -212,11 +215,10 @@ function assertKnown(workload: Workload, name: string, known: readonly string[])
   );
 }
 
-function workloadOf(
-  { workload: given }: RunFlags,
-  tested: System,
-  settings: Plan["settings"],
-): string {
+function workloadOf(flags: RunFlags, tested: System, settings: Plan["settings"]): Workload {
+  const canWrite = traitsOf(tested).server === null || mayHave(tested, "write");
+  const forAudit = canWrite ? writeOnce.name : "set";
+  const given = flags.workload ?? (flags.audit ? forAudit : undefined);
   const {
     bugs,
     configurations = [],
@@ -234,7 +236,9 @@ function workloadOf(
   const name = given ?? suitable?.[0] ?? workloads?.[0] ?? "lin-kv";
   const found = findNamed("workload", name, [...ownWorkloads, ...WORKLOADS]);
   const workload = (ownWorkloads.includes(found) ? understood(found, tested) : found).name;
-  if (suitable === null || suitable.includes(workload)) return workload;
+  // A client opts in to the audit with its method alone, so the system need not list this workload.
+  if (found === writeOnce && canWrite) return found;
+  if (suitable === null || suitable.includes(workload)) return found;
   const example = [...configurations, ...bugs].find((it) => it.workload === workload)?.settings;
   const set = Object.entries(example ?? {}).map((pair) => pair.join("="));
   throw new UsageError(

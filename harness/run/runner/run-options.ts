@@ -1,3 +1,4 @@
+import type { Session } from "../../client/client.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
 import type { RunConnections, Watch } from "../../cluster/driver.ts";
 import type { History } from "../../core/history/history.ts";
@@ -33,6 +34,10 @@ export interface RunOptions extends RunConnections {
   readonly finalGenerator: Generator | ((history: History) => Generator | null) | null;
   /** The final operations end when none has succeeded for this long. Default: {@link FINAL_TIMEOUT_MS}. */
   readonly finalTimeoutMs?: number | undefined;
+  /** Follows the final operations. Default: none. */
+  readonly audit?: Plan["audit"] | undefined;
+  /** Opens a session for the audit, which never sends a request on to another node. Default: the cluster's own. */
+  readonly openSession?: () => Session;
   /** How long a started node may take to be ready. Extends the heal and final timeouts. Default: 0. */
   readonly startMs?: number | undefined;
   /** The longest grace period that a role has set. Default: 0. */

@@ -7,6 +7,7 @@ import { blockedSpans } from "../../core/verdicts/blocking.ts";
 import type { Generator, ThreadId } from "../../generator/generator.ts";
 import { any, concat, nemesis, nothing, onLane, timeLimit } from "../../generator/index.ts";
 import type { Nemesis, NemesisPackage } from "../../nemesis/package.ts";
+import { auditReplicas } from "./audit.ts";
 import { awaitConnections } from "./await-recovery.ts";
 import { Interpreter } from "./interpreter.ts";
 import { Journal } from "./journal.ts";
@@ -117,6 +118,8 @@ async function drive(options: RunOptions, journal: Journal): Promise<void> {
     if (clients)
       await awaitRecovery({ ...options, ...limits }, journal, interpreter, clients.resume());
     if (!interpreter.isHalted) await end(options, journal, interpreter);
+    const { audit } = options;
+    if (audit && !interpreter.isHalted) await auditReplicas({ ...options, audit }, journal);
   } finally {
     interrupt.removeEventListener("abort", noteInterrupt);
     for (const worker of workers.values()) worker.close();

@@ -18,7 +18,7 @@ interface Parts {
   readonly onProgress: () => void;
 }
 
-type LeaderRequest = Exclude<ParsedRequest, { kind: "refused" | "members" }>;
+type LeaderRequest = Exclude<ParsedRequest, { kind: "refused" | "members" | "replica" }>;
 
 /** Handles client requests. */
 export class Clients {
@@ -39,6 +39,10 @@ export class Clients {
       const { next, voters } = log.configuration;
       const { leader } = state;
       env.reply(request, { type: "raft.members_ok", members: voters, next, leader });
+    } else if (parsed.kind === "replica") {
+      const isMember = log.configuration.voters.includes(env.self);
+      const value = parsed.keys.map((key) => isMember && this.#parts.reads.local(key));
+      env.reply(request, { type: "readReplica_ok", value });
     } else if (this.#parts.pending.has(request)) {
       env.note("request-repeated", { client: request.client });
     } else if (!state.leadership) {

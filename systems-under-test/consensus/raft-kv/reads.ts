@@ -48,6 +48,11 @@ export class Reads {
     this.serve();
   }
 
+  /** This node's own value, which can be stale. */
+  local(key: Json): Json {
+    return this.#machine.read(key).value ?? null;
+  }
+
   /** Answers the reads that are ready, and starts the next round if a read needs it. */
   serve(): void {
     const { state } = this.#raft;

@@ -10,6 +10,7 @@ export type ParsedRequest =
   | { readonly kind: "read"; readonly key: Json }
   | { readonly kind: "change"; readonly command: Command }
   | { readonly kind: "members" }
+  | { readonly kind: "replica"; readonly keys: readonly string[] }
   | ({ readonly kind: "change-members" } & MemberChange)
   | { readonly kind: "transfer"; readonly to: NodeId }
   | { readonly kind: "refused"; readonly reply: Body };
@@ -22,14 +23,19 @@ export interface MemberChange {
 const ADMINISTRATION = ["raft.members", "raft.change", "raft.transfer"];
 
 const nodes = z.array(z.string()).readonly().default([]);
+const replicaReadSchema = z.tuple([z.array(z.string())]);
 const memberChangeSchema = z.object({ add: nodes, remove: nodes }).readonly();
 
 /**
- * Parses a Maelstrom `lin-kv` request or an admin request. Anything else is rejected with error 10 (unknown type) or 12
- * (missing or malformed field).
+ * Parses a Maelstrom `lin-kv` request, an admin request or the audit's read. Anything else is rejected with error 10
+ * (unknown type) or 12 (missing or malformed field).
  */
 export function parseRequest(request: Request): ParsedRequest {
   if (ADMINISTRATION.includes(request.body.type)) return parseAdministration(request.body);
+  if (request.body.type === "readReplica") {
+    const [keys] = replicaReadSchema.safeParse(request.body.arguments).data ?? [];
+    return keys ? { kind: "replica", keys } : malformed("'readReplica' takes a list of keys");
+  }
   const command = commandOf(request, "raft-kv", ADMINISTRATION);
   if ("refused" in command) return { kind: "refused", reply: command.refused };
   if (command.op === "read") return { kind: "read", key: command.key };

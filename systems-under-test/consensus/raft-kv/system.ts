@@ -19,6 +19,7 @@ export const raftKv = programSystem({
   administration: RAFT_ADMINISTRATION,
   votersOf: RAFT_ADMINISTRATION.membersAtStart,
   deduplicatesRequests: true,
+  readsReplicas: true,
   claimOf: () => ({
     models: ["linearizable"],
     tolerates: [...DEFAULT_TOLERATED_FAULTS, "corruption"],

@@ -22,6 +22,8 @@ interface TxnResponse {
 
 /** The revision of a missing key. Every write has a higher revision. */
 const ABSENT = "0";
+/** etcd's default for `--max-txn-ops`. */
+const MAX_TXN_OPERATIONS = 128;
 
 /** Transactions work as in Jepsen's etcd tests: read all keys at one revision, then write only if none has changed. */
 export class EtcdClient implements ServerClient {
@@ -38,6 +40,16 @@ export class EtcdClient implements ServerClient {
   async read(key: string): Promise<Json> {
     const { kvs } = await this.#call<RangeResponse>("range", this.#range(key));
     return valueIn(kvs);
+  }
+
+  /** A node serves a transaction by itself if all its reads are serializable. */
+  async readReplica(keys: readonly string[]): Promise<readonly Json[]> {
+    const values: Json[] = [];
+    for (let from = 0; from < keys.length; from += MAX_TXN_OPERATIONS) {
+      const found = await this.#readAll(keys.slice(from, from + MAX_TXN_OPERATIONS), true);
+      values.push(...[...found.values()].map(valueIn));
+    }
+    return values;
   }
 
   async write(key: string, value: Json): Promise<void> {
@@ -106,8 +118,11 @@ export class EtcdClient implements ServerClient {
     return succeeded;
   }
 
-  async #readAll(keys: readonly string[]): Promise<ReadonlyMap<string, RangeResponse["kvs"]>> {
-    const success = keys.map((key) => ({ requestRange: this.#range(key) }));
+  async #readAll(
+    keys: readonly string[],
+    serializable = this.#serializable,
+  ): Promise<ReadonlyMap<string, RangeResponse["kvs"]>> {
+    const success = keys.map((key) => ({ requestRange: { key: encoded(key), serializable } }));
     const { responses = [] } = await this.#call<TxnResponse>("txn", { success });
     return new Map(keys.map((key, at) => [key, responses[at]?.response_range.kvs]));
   }

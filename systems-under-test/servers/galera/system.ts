@@ -9,6 +9,14 @@ import { filesOf } from "./files.ts";
 import { isReady, recover } from "./recover.ts";
 import { SETTINGS } from "./settings.ts";
 
+class GaleraClient extends sqlClient({ ...DIALECT, begin: () => ["START TRANSACTION"] }) {
+  /** Every node serves reads from its own copy. */
+  async readReplica(keys: readonly string[]) {
+    const reads = await this.txn(keys.map((key) => ["r", key, null]));
+    return reads.map(([, , value]) => value);
+  }
+}
+
 /** Uses Debian's packages. Every node accepts reads and writes, and certifies every transaction. */
 export const galera: DefinedSystem = defineSystem({
   name: "galera",
@@ -26,7 +34,7 @@ export const galera: DefinedSystem = defineSystem({
   readyTimeout: 60,
   setup: createTable,
   recover,
-  client: sqlClient({ ...DIALECT, begin: () => ["START TRANSACTION"] }),
+  client: GaleraClient,
   // Nodes detect a failed peer after 1.5 seconds.
   runDefaults: { faultInterval: 10, concurrency: "8n", timeLimit: 40 },
   versionCommand: ["mariadbd", "--version"],

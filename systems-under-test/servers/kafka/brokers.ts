@@ -103,6 +103,10 @@ export class Brokers {
     }
   }
 
+  isStoredAtHome(key: string): boolean {
+    return this.#replicasOf(key).includes(brokerIdOf(this.#endpoint));
+  }
+
   close(): void {
     this.#isClosed = true;
     for (const { socket } of this.#connections.values()) socket.destroy();
@@ -140,11 +144,15 @@ export class Brokers {
   }
 
   /** Consecutive keys prefer consecutive brokers as their leaders, so a fault on any node hits a leader. */
-  async #createTopic(key: string): Promise<void> {
+  #replicasOf(key: string): number[] {
     const { length } = this.#endpoint.nodes;
     const first = Buffer.from(key).reduce((sum, byte) => sum + byte, 0);
     const ids = Array.from({ length }, (_, at) => 1 + ((first + at) % length));
-    const assignments = [{ partitionIndex: 0, brokerIds: ids.slice(0, REPLICATION_FACTOR) }];
+    return ids.slice(0, REPLICATION_FACTOR);
+  }
+
+  async #createTopic(key: string): Promise<void> {
+    const assignments = [{ partitionIndex: 0, brokerIds: this.#replicasOf(key) }];
     const defaults = { numPartitions: -1, replicationFactor: -1, configs: [] };
     const topics = [{ ...defaults, name: topicOf(key), assignments }];
     await this.send(["home"], (kafka, connection) =>

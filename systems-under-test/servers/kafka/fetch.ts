@@ -1,6 +1,6 @@
 import type { fetchV12 } from "@platformatic/kafka";
 import type { Json } from "../../../harness/core/values/json.ts";
-import { type Brokers, topicOf } from "./brokers.ts";
+import { type Brokers, type Target, topicOf } from "./brokers.ts";
 
 const MAX_BYTES = 65_536;
 const READ_COMMITTED = 1;
@@ -18,11 +18,16 @@ export interface Fetched {
 }
 
 /** Returns the next committed messages of a key. */
-export async function fetchFrom(brokers: Brokers, key: string, from: number): Promise<Fetched> {
+export async function fetchFrom(
+  brokers: Brokers,
+  key: string,
+  from: number,
+  target: Target = ["leader", key],
+): Promise<Fetched> {
   const anyEpoch = { currentLeaderEpoch: -1, lastFetchedEpoch: -1 };
   const range = { fetchOffset: BigInt(from), partitionMaxBytes: MAX_BYTES };
   const topics = [{ topicId: topicOf(key), partitions: [{ partition: 0, ...anyEpoch, ...range }] }];
-  const { responses } = await brokers.send(["leader", key], (kafka, connection) =>
+  const { responses } = await brokers.send(target, (kafka, connection) =>
     kafka.fetchV12.api.async(connection, ...FETCH_OPTIONS, topics, [], ""),
   );
   const partition = responses[0]?.partitions[0];
@@ -51,10 +56,10 @@ export function committedIn(partition: fetchV12.FetchResponsePartition, from: nu
 }
 
 /** Returns all committed messages of a key. A part of them would look like lost writes, so that is an error. */
-export async function fetchAll(brokers: Brokers, key: string): Promise<Json[]> {
+export async function fetchAll(brokers: Brokers, key: string, target?: Target): Promise<Json[]> {
   const messages: Json[] = [];
   for (let from = 0; ; ) {
-    const { end, msgs, next } = await fetchFrom(brokers, key, from);
+    const { end, msgs, next } = await fetchFrom(brokers, key, from, target);
     messages.push(...msgs.map(([, message]) => message));
     if (end) return messages;
     if (next <= from) throw new Error(`${topicOf(key)} cannot be read beyond offset ${from}`);

@@ -7,7 +7,7 @@ import {
 } from "../../../harness/cluster/server/server.ts";
 import { messageOf } from "../../../harness/core/errors.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
-import { COLLECTION, connectToPrimary, DATABASE, TIMEOUT_MS } from "./connection.ts";
+import { COLLECTION, connectToPrimary, DATABASE, TIMEOUT_MS, withClient } from "./connection.ts";
 import { SETTINGS } from "./settings.ts";
 import { inTransaction } from "./transaction.ts";
 
@@ -40,6 +40,21 @@ export class MongodbClient implements ServerClient {
       entries.findOne({ _id: key }, { maxTimeMS: TIMEOUT_MS }),
     );
     return found?.value ?? null;
+  }
+
+  async readReplica(keys: readonly string[]): Promise<readonly Json[]> {
+    if (SETTINGS.read(this.#endpoint.settings).shards > 0)
+      throw new Error("the audit does not support shards, so run it with shards=0");
+    const local = { readPreference: "nearest", readConcern: { level: "local" } } as const;
+    const found = await withClient(this.#endpoint, (client) =>
+      client
+        .db(DATABASE)
+        .collection<Entry>(COLLECTION)
+        .find({ _id: { $in: keys } }, local)
+        .toArray(),
+    );
+    const values = new Map(found.map(({ _id, value }) => [_id, value]));
+    return keys.map((key) => values.get(key) ?? null);
   }
 
   async write(key: string, value: Json): Promise<void> {

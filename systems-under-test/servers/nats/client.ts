@@ -7,6 +7,7 @@ import {
 import type { Json } from "../../../harness/core/values/json.ts";
 import { BUCKET, connectTo, openBucket, replicasFor, TIMEOUT_MS } from "./connection.ts";
 import { Queues } from "./queues.ts";
+import { bucketOn } from "./replica.ts";
 import { SETTINGS } from "./settings.ts";
 
 type Entry = Pick<KvEntry, "revision" | "string">;
@@ -50,6 +51,11 @@ export class NatsClient implements ServerClient {
 
   async read(key: string): Promise<Json> {
     return valueIn(await this.#get(key));
+  }
+
+  async readReplica(keys: readonly string[]): Promise<readonly Json[]> {
+    const values = await bucketOn((await this.#open()).connection, this.#endpoint.name);
+    return keys.map((key) => values !== null && (values.get(key) ?? null));
   }
 
   async write(key: string, value: Json): Promise<void> {

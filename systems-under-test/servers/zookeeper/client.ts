@@ -39,6 +39,13 @@ export class ZookeeperClient implements ServerClient {
     return found === null ? null : JSON.parse(found.text);
   }
 
+  /** Every node serves reads from its own copy. */
+  async readReplica(keys: readonly string[]): Promise<readonly Json[]> {
+    const values: Json[] = [];
+    for (const key of keys) values.push(await this.read(key));
+    return values;
+  }
+
   async write(key: string, value: Json): Promise<void> {
     for (let tries = 1; tries <= MAX_TRIES; tries++) {
       if (await this.#set(key, value, ANY_VERSION)) return;

@@ -1,0 +1,157 @@
+import { type AuditedWrite, type AuditRange, auditedWrites } from "../../core/history/audit.ts";
+import type { History } from "../../core/history/history.ts";
+import { notedLines } from "../../core/history/notes.ts";
+import type { Audit } from "../../core/plans/plan.ts";
+import { plural } from "../../core/values/plural.ts";
+import type { Checker } from "../../core/verdicts/checker.ts";
+import type { ClaimedModel } from "../../core/verdicts/consistency.ts";
+import type { NotTested } from "../../core/verdicts/not-tested.ts";
+import { renderFinding } from "../../core/verdicts/render.ts";
+import { joinText, opRange, type Text, text } from "../../core/verdicts/text.ts";
+import { isClaimed } from "../by-claim.ts";
+import { verdictOn, withLostWrites } from "../findings.ts";
+
+const SHOWN_RANGES = 3;
+
+/** `at` is the position among all audited writes. */
+type Write = AuditedWrite & { readonly at: number };
+
+interface Replica {
+  readonly node: string;
+  readonly error: string | undefined;
+  /** The first wrong value. */
+  readonly found: string | undefined;
+  readonly writes: Readonly<Record<AuditRange["state"], readonly Write[]>>;
+}
+
+/** Compares each node's own copy of the data, as the audit noted it, with the acknowledged writes. */
+export function audit(plan: Audit, claimed: readonly ClaimedModel[] | null): Checker {
+  return {
+    name: "audit",
+    anomalies: {
+      "replica-hole":
+        "A replica lacks acknowledged writes that another replica has. It has applied later writes, so it is not just behind.",
+      "replica-mismatch": "A replica has a value that was never written to that key.",
+    },
+    async check(history) {
+      const all = auditedWrites(history, plan.operation).map((write, at) => ({ ...write, at }));
+      const replicas = replicasIn(history, all);
+      const anywhere = (state: AuditRange["state"]) =>
+        new Set(replicas.flatMap(({ writes }) => writes[state]));
+      const [present, skipped] = [anywhere("present"), anywhere("hole")];
+      const unfinished = whyUnfinished(replicas, history);
+      const unseen = all.filter((write) => !present.has(write));
+      const lost = unfinished ? [] : unseen.filter((write) => skipped.has(write));
+      const findingOn = (anomaly: string, writes: readonly Write[], summary: string) => {
+        const ranges = consecutive(writes);
+        const message = text`${summary}: ${rangesText(ranges, plan)}.`;
+        const ops = [...new Set(ranges.slice(0, SHOWN_RANGES).flat())].map((it) => it.acknowledged);
+        return writes.length === 0 ? [] : [renderFinding({ anomaly, message, ops }, history)];
+      };
+      const damage = replicas.flatMap(({ found, node, writes }) => {
+        const holes = writes.hole.filter((write) => present.has(write));
+        const lacks = `Node ${node} lacks ${plural(holes.length, "acknowledged write")}, although it has later ones`;
+        const differs = `Node ${node} has a wrong value, such as ${found}, for ${plural(writes.wrong.length, "key")}`;
+        return [
+          ...findingOn("replica-hole", holes, lacks),
+          ...findingOn("replica-mismatch", writes.wrong, differs),
+        ];
+      });
+      const findings = [
+        ...(isClaimed("no-lost-writes", claimed)
+          ? findingOn("lost-write", lost, "No replica has these acknowledged writes")
+          : []),
+        ...(plan.repairsOnRequest ? [] : damage),
+      ];
+      const undecided = unseen.length - lost.length;
+      const whyUndecided = `No replica has ${plural(undecided, "acknowledged write")}, but the nodes may only be behind, or not store those keys. Raise --audit-timeout, and check readReplica.`;
+      const counts = replicas.map(({ node, writes: { behind, hole, present, wrong } }) => ({
+        node,
+        present: present.length,
+        holes: hole.length,
+        behind: behind.length,
+        wrong: wrong.length,
+      }));
+      const total = { acknowledged: all.length, lost: lost.length };
+      const details = { ...total, replicas: counts };
+      const unknownReason = unfinished ?? (undecided > 0 ? whyUndecided : null);
+      const summary = [
+        plural(all.length, "acknowledged write"),
+        ...(lost.length > 0 ? [`${lost.length} lost`] : []),
+        ...counts.map((it) => `${it.present} on ${it.node}`),
+      ];
+      return {
+        ...withLostWrites(verdictOn(findings, unknownReason, { details }), total),
+        measurements: [{ name: "audit", text: summary.join(", ") }],
+        notTested: gapsOf(replicas, plan),
+      };
+    },
+  };
+}
+
+function replicasIn(history: History, all: readonly Write[]): readonly Replica[] {
+  const positions = new Map(all.map(({ acknowledged, at }) => [acknowledged, at]));
+  const writesIn = ({ first, last }: AuditRange) =>
+    all.slice(positions.get(first), (positions.get(last) ?? -1) + 1);
+  return notedLines(history).flatMap(({ note }) => {
+    if (note.note !== "audit") return [];
+    const { error, node, ranges } = note;
+    const of = (state: AuditRange["state"]) =>
+      ranges.filter((range) => range.state === state).flatMap(writesIn);
+    const missing = { hole: of("hole"), behind: of("behind"), elsewhere: of("elsewhere") };
+    const writes = { ...missing, present: of("present"), wrong: of("wrong") };
+    return { node, error, writes, found: ranges.find(({ found }) => found)?.found };
+  });
+}
+
+function whyUnfinished(replicas: readonly Replica[], history: History): string | null {
+  const failed = replicas.find(({ error }) => error !== undefined);
+  if (failed) return `The replica on ${failed.node} could not be audited: ${failed.error}.`;
+  if (notedLines(history).some(({ note }) => note.note === "audit-end")) return null;
+  return "The replicas were not all audited, because the run ended early or no write succeeded.";
+}
+
+/** The first and the last write of each unbroken sequence. */
+function consecutive(writes: readonly Write[]): readonly (readonly [Write, Write])[] {
+  const ranges: [Write, Write][] = [];
+  for (const write of writes) {
+    const previous = ranges.at(-1);
+    if (previous?.[1].at === write.at - 1) previous[1] = write;
+    else ranges.push([write, write]);
+  }
+  return ranges;
+}
+
+function rangesText(ranges: ReturnType<typeof consecutive>, { operation }: Audit): Text {
+  const nameOf = ({ key, value }: Write) =>
+    operation === "add" ? `element ${value} of set ${key}` : String(key);
+  const shown = ranges.slice(0, SHOWN_RANGES).map(([first, last]) => {
+    const names = [...new Set([first, last])].map(nameOf).join(" to ");
+    return text`${names} (${opRange(first.acknowledged, last.acknowledged)})`;
+  });
+  const more = ranges.length - shown.length;
+  return joinText(more > 0 ? [...shown, `and ${plural(more, "more range")}`] : shown, ", ");
+}
+
+function gapsOf(replicas: readonly Replica[], plan: Audit): readonly NotTested[] {
+  const kind = "audit";
+  const gaps: NotTested[] = [];
+  if (!plan.restarts)
+    gaps.push({
+      kind,
+      message: "The audit restarted no node: kills are unavailable or not tolerated.",
+    });
+  for (const { node, writes } of replicas) {
+    if (writes.behind.length > 0) {
+      const message = `Node ${node} was still ${plural(writes.behind.length, "write")} behind at the end of its audit.`;
+      gaps.push({ kind, message, hint: "Raise --audit-timeout." });
+    }
+    const damaged = writes.hole.length + writes.wrong.length;
+    if (plan.repairsOnRequest && damaged > 0)
+      gaps.push({
+        kind,
+        message: `Node ${node} lacks ${plural(damaged, "write")} until a repair is requested.`,
+      });
+  }
+  return gaps;
+}

@@ -1,0 +1,117 @@
+import { messageOf } from "../../core/errors.ts";
+import { type AuditedWrite, type AuditRange, auditedWrites } from "../../core/history/audit.ts";
+import { finalPhaseIndex } from "../../core/history/final-phase.ts";
+import { NEMESIS, type NodeId, NS_PER_MS } from "../../core/ids.ts";
+import type { Audit } from "../../core/plans/plan.ts";
+import { sleep } from "../../core/time/waiting.ts";
+import type { Json } from "../../core/values/json.ts";
+import type { Journal } from "./journal.ts";
+import { ClientMistake, type Copy, rangesOf, readCopies } from "./read-replica.ts";
+import type { RunOptions } from "./run-options.ts";
+
+const POLL_MS = 500;
+/** The time for ordinary reads of missing keys, between two reads of a replica. */
+const READ_REPAIR_MS = 2_000;
+/** Markers count down from here, below the values of all other writes. */
+const FIRST_MARKER = -1_000_000_000;
+
+type Options = RunOptions & { readonly audit: Audit };
+
+/**
+ * Restarts the nodes one at a time, lets each catch up, and notes which acknowledged writes its own copy has. Without
+ * the restart, a node could serve from memory what its disk lacks.
+ */
+export async function auditReplicas(options: Options, journal: Journal): Promise<void> {
+  const { audit, cluster, clientNodes = cluster.nodes, interrupt, log } = options;
+  const history = journal.history();
+  const writes = auditedWrites(history, audit.operation);
+  if (interrupt.aborted || writes.length === 0) return;
+  options.onPhase("final");
+  if (finalPhaseIndex(history) === Infinity) journal.note({ note: "final-phase" });
+  let nextMarker = FIRST_MARKER;
+  for (const node of clientNodes) {
+    // A node that detects corruption rightly refuses to start.
+    if (cluster.processes.isCorrupted(node)) continue;
+    log(`Auditing the replica on ${node}.`);
+    try {
+      if (audit.restarts) await restart(options, node);
+      const ranges = await awaitCatchUp(options, node, writes, () => nextMarker--);
+      journal.note({ note: "audit", node, ranges });
+    } catch (thrown) {
+      if (!interrupt.aborted)
+        journal.note({ note: "audit", node, ranges: [], error: messageOf(thrown) });
+      // With this node unavailable, another restart could cost the quorum.
+      return;
+    }
+  }
+  journal.note({ note: "audit-end" });
+}
+
+/** A graceful shutdown could save the node's memory, and so cover a hole in its log. */
+async function restart({ cluster: { processes } }: Options, node: NodeId): Promise<void> {
+  if (!(await processes.kill(node)).holds) throw new Error("the node could not be killed");
+  if (!(await processes.restart(node)).holds) throw new Error("the node did not start again");
+}
+
+/**
+ * Reads the replica until it is complete, or has gained nothing for the audit's timeout. A *marker* is a new write that
+ * shows when the node has caught up. Each set gets its own, because it may have its own log.
+ */
+async function awaitCatchUp(
+  options: Options,
+  node: NodeId,
+  writes: readonly AuditedWrite[],
+  nextMarker: () => number,
+): Promise<AuditRange[]> {
+  const { audit, clock, interrupt } = options;
+  const unmarked = new Set(audit.operation === "add" ? writes.map(({ key }) => key) : [null]);
+  const markers: AuditedWrite[] = [];
+  let fewestMissing = Infinity;
+  let progressNs = clock.now();
+  for (; ; await sleep(clock, POLL_MS, interrupt)) {
+    const isLastTry = clock.now() - progressNs >= audit.timeoutMs * NS_PER_MS;
+    for (const set of unmarked) {
+      const value = nextMarker();
+      const key = set ?? `marker${value}`;
+      if (!(await succeeds(options, node, { f: audit.operation, key, value }))) break;
+      markers.push({ key, value, invoked: Infinity, acknowledged: Infinity });
+      unmarked.delete(set);
+    }
+    const copies = await readCopies(options, node, [...writes, ...markers]).catch((thrown) => {
+      if (isLastTry || interrupt.aborted || thrown instanceof ClientMistake) throw thrown;
+      return null;
+    });
+    if (copies === null) continue;
+    const missing = copies.filter(({ state }) => state !== "present" && state !== "elsewhere");
+    const hasGained = missing.length < fewestMissing;
+    if (missing.length + unmarked.size === 0 || (isLastTry && !hasGained))
+      return rangesOf(copies.slice(0, writes.length));
+    if (hasGained) [fewestMissing, progressNs] = [missing.length, clock.now()];
+    await triggerReadRepair(options, node, missing);
+  }
+}
+
+/** Some systems repair a key when a client reads it. */
+async function triggerReadRepair(options: Options, node: NodeId, missing: readonly Copy[]) {
+  const endNs = options.clock.now() + READ_REPAIR_MS * NS_PER_MS;
+  const keys = missing.filter(({ state }) => state !== "behind").map(({ write }) => write.key);
+  for (const key of new Set(keys)) {
+    if (options.clock.now() >= endNs) return;
+    await succeeds(options, node, { f: "read", key, value: null });
+  }
+}
+
+/** Runs an operation outside the history, where it would upset the workload's checkers. */
+async function succeeds(
+  { interrupt, openClient }: Options,
+  node: NodeId,
+  op: { readonly f: string; readonly key: Json; readonly value: Json },
+): Promise<boolean> {
+  interrupt.throwIfAborted();
+  const client = await openClient(NEMESIS, node);
+  try {
+    return (await client.invoke({ ...op, process: NEMESIS })).type === "ok";
+  } finally {
+    client.close();
+  }
+}
