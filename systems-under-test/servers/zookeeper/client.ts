@@ -14,6 +14,7 @@ const NODE_EXISTS = -110;
 const ANY_VERSION = -1;
 /** Maximum number of attempts when concurrent writes conflict. */
 const MAX_TRIES = 5;
+const PIPELINED_READS = 100;
 /** An ACL that grants all permissions to every client. */
 const OPEN_TO_ALL = (to: JuteWriter) => to.int(1).int(31).text("world").text("anyone");
 
@@ -42,7 +43,11 @@ export class ZookeeperClient implements ServerClient {
   /** Every node serves reads from its own copy. */
   async readReplica(keys: readonly string[]): Promise<readonly Json[]> {
     const values: Json[] = [];
-    for (const key of keys) values.push(await this.read(key));
+    await this.#connected();
+    for (let from = 0; from < keys.length; from += PIPELINED_READS) {
+      const reads = keys.slice(from, from + PIPELINED_READS).map((key) => this.read(key));
+      values.push(...(await Promise.all(reads)));
+    }
     return values;
   }
 

@@ -102,7 +102,7 @@ export const zookeeper: DefinedSystem = defineSystem({
   ],
 });
 
-function configurationOf({ dataFolder, nodes, ports }: ServerNode): string {
+function configurationOf({ dataFolder, nodes, ports, settings }: ServerNode): string {
   const servers = nodes.map(
     ({ host, ports: { election, peer } }, at) => `server.${at + 1}=${host}:${peer}:${election}`,
   );
@@ -114,6 +114,7 @@ function configurationOf({ dataFolder, nodes, ports }: ServerNode): string {
     "preAllocSize=1024",
     "admin.enableServer=false",
     "4lw.commands.whitelist=srvr",
+    `commitLogCount=${SETTINGS.read(settings).commitLogCount}`,
     `dataDir=${dataFolder}`,
     `clientPort=${ports.client}`,
     ...servers,
