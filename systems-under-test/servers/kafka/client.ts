@@ -35,6 +35,16 @@ export class KafkaClient implements ServerClient {
     return [...new Set(await fetchAll(this.#brokers, key))];
   }
 
+  /** A follower serves consumers too, up to its own high watermark. */
+  async readReplica(keys: readonly string[]) {
+    const logs: Json[] = [];
+    for (const key of keys)
+      logs.push(
+        this.#brokers.isStoredAtHome(key) && (await fetchAll(this.#brokers, key, ["home"])),
+      );
+    return logs;
+  }
+
   enqueue(key: string, element: Json) {
     return this.#producer.append(key, element);
   }

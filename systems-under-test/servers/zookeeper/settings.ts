@@ -7,6 +7,10 @@ export const SETTINGS = defineServerSettings("zookeeper", {
     "local",
     "local: reads use the node's local state; synced: the node first catches up with the leader",
   ),
-  "commit-log-count": integer(500, "transactions that a follower can be behind and still catch up without a snapshot", { least: 500 }),
+  "commit-log-count": integer(
+    500,
+    "transactions that a follower can be behind and still catch up without a snapshot",
+    { least: 500 },
+  ),
   ...VERSION_SETTINGS,
 });
