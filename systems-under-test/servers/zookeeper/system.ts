@@ -122,10 +122,11 @@ function configurationOf({ dataFolder, nodes, ports, settings }: ServerNode): st
   return `${lines.join("\n")}\n`;
 }
 
-function claims(given: Settings): ClaimDefinition {
+function claims(given: Settings, workload?: string): ClaimDefinition {
   const isSynced = SETTINGS.read(given).reads === "synced";
   return {
-    models: ["sequential", "no-lost-writes"],
+    // Only a set shows every lost write. For registers, the model would stay undecided.
+    models: workload === "set" ? ["sequential", "no-lost-writes"] : ["sequential"],
     sources: [
       "https://zookeeper.apache.org/doc/r3.10.0/developer/programmers-guide/consistency-guarantees/",
     ],
