@@ -1,5 +1,5 @@
 import type { Capabilities } from "../../cluster/cluster.ts";
-import { INSTALLED } from "../../cluster/server/roles.ts";
+import { INSTALLED, rolesOf } from "../../cluster/server/roles.ts";
 import { UsageError } from "../../core/errors.ts";
 import { isClientFault } from "../../core/faults/fault-types.ts";
 import {
@@ -76,7 +76,7 @@ export function faultsOf(
     });
   return {
     faults,
-    ...((flags.ioSites ?? faults.includes("crash-point")) && { ioSites: true }),
+    ...((flags.ioSites ?? recordsIoSites(system, faults, aimedFaults)) && { ioSites: true }),
     ...(aimedFaults.length > 0 && { aimedFaults }),
     leftOutFaults: isByName ? skipped : skipped.filter(({ fault }) => couldApply(fault)),
     ...(isByName || faults.length === 0 ? {} : { optionalFaults: faults }),
@@ -198,4 +198,24 @@ function defaultFaults(
 /** Many servers document that power loss can lose acknowledged writes, so that fault is opt-in for servers. */
 function isForServers(fault: FaultName): boolean {
   return fault !== "power-loss";
+}
+
+/** Recording disables setuid programs. Nodes that may need one are recorded only if a crash point depends on it. */
+function recordsIoSites(
+  system: System,
+  faults: Plan["faults"],
+  aims: NonNullable<Plan["aimedFaults"]>,
+): boolean {
+  const { server } = traitsOf(system);
+  if (server === null || !faults.includes("crash-point")) return false;
+  const mayNeedSetuid =
+    !isBuiltIn(system) &&
+    rolesOf(server).some(
+      ({ image, packages }) => image !== undefined || packages?.includes("sudo"),
+    );
+  const isNeeded = aims.some(
+    ({ fault, options = {} }) =>
+      fault === "crash-point" && (options.file ?? options.stall ?? options.during),
+  );
+  return isNeeded || !mayNeedSetuid;
 }
