@@ -32,7 +32,7 @@ const JAR = "/usr/share/java/zookeeper.jar";
 const LOGGER = "/usr/share/java/slf4j-simple.jar";
 const MAIN_CLASS = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
 
-/** Excludes `kill`, under which a 3.8.0 node occasionally loses committed writes (see README.md). */
+/** Excludes `kill`, which can expose a hole in a 3.8 follower's log (see README.md). */
 const SAFE_FAULTS: readonly FaultName[] = ["partition", "pause"];
 
 /** Debian's version is the default. */
