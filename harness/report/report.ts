@@ -10,9 +10,15 @@ export { READ_BEFORE_SHARING, renderBugReport } from "./bug-report.ts";
 export { renderRunsPage } from "./runs/runs-page.tsx";
 export { renderTerminalSummary } from "./terminal/terminal-summary.ts";
 
-const RENDERERS = { html: renderHtmlReport, junit: renderJunit, markdown: renderGithubSummary };
+const RENDERERS = {
+  html: renderHtmlReport,
+  /** The page polls its server for newer versions. */
+  "live-html": (data: RunData) => renderHtmlReport(data, { isLive: true }),
+  junit: renderJunit,
+  markdown: renderGithubSummary,
+};
 
-/** A run as one self-contained document. */
+/** A run as one document. */
 export function renderRun(data: RunData, format: keyof typeof RENDERERS): string {
   return RENDERERS[format](data);
 }

@@ -57,7 +57,7 @@ function pageOf(folder: RunFolder, state: UncheckedState): string {
     verdict: { ...uncheckedVerdict(history, plan, reason), interrupted: false },
     runFolder: relative(process.cwd(), folder.path),
   };
-  return renderRun(data, "html");
+  return renderRun(data, state === "running" ? "live-html" : "html");
 }
 
 /** Infers from the history why the run stopped. */
