@@ -80,7 +80,7 @@ class ClientProxy implements ClientRoutes {
     return withRedirects(this.#redirects, work);
   }
 
-  /** Ends what a fault that is no longer in the state has begun. @returns how many requests it affected. */
+  /** Heals the connections to a node, after the fault was turned off. @returns how many requests the fault affected. */
   async heal(node: NodeId, kind: ClientFault["kind"]): Promise<number> {
     const own = [...this.#connections].filter(([, to]) => to === node);
     await Promise.all(own.map(([connection]) => connection.heal(kind)));
