@@ -1,5 +1,6 @@
 import type { Cluster } from "../cluster/cluster.ts";
 import { UsageError } from "../core/errors.ts";
+import type { Chain } from "../core/faults/chains.ts";
 import type { FaultAim, FaultName } from "../core/faults/faults.ts";
 import type { ScheduledFault } from "../core/faults/schedule.ts";
 import type { Generator } from "../generator/generator.ts";
@@ -13,6 +14,7 @@ import { NodeHolds } from "./node-holds.ts";
 import type { Nemesis, NemesisPackage } from "./package.ts";
 import { faultsNamed } from "./parse-faults.ts";
 import { aimed, atChosenIo } from "./policies/aimed.ts";
+import { inChains } from "./policies/chains.ts";
 import { adminOperations, flipFlop } from "./policies/random.ts";
 import { withRareLogs } from "./policies/rare-logs.ts";
 import { replay } from "./policies/replay.ts";
@@ -55,6 +57,8 @@ export interface NemesisOptions
   readonly defined?: readonly Fault<string>[];
   /** The entries of the user's fault list, for each fault that has an aimed entry. Default: none. */
   readonly aims?: readonly (FaultAim & { readonly fault: string })[];
+  /** Replaces all other policies. Its faults must be among `faults`. */
+  readonly chains?: readonly Chain[] | undefined;
   /** When the fault phase ends. Default: never. */
   readonly endNs?: ScenarioOptions["endNs"];
   /** The targets to choose from for each fault. Default: those listed in {@link FAULTS}. */
@@ -108,6 +112,11 @@ export function createNemeses(given: NemesisOptions): Nemeses {
     ? pickVictims(cluster.nodes, voters, victimStream(options.seed))
     : [];
   const context = { ...options, holds: new NodeHolds(), endangered };
+  if (options.chains)
+    return {
+      nemeses: faults.map((fault) => packageOf(fault, null, context)),
+      scheduler: faultScheduler(inChains(options.chains, options), options),
+    };
   // A package's own generator sees only its lane, so one that waits for operations joins the scheduler.
   const waiting = faults.filter(
     (it) => operationWaitMs > 0 && !it.isAdminOperation && !it.isCrash && !staged.includes(it),

@@ -156,6 +156,7 @@ export function triggersOf(
   if (testCase.plan.schedule !== null) return null;
   const wanted = [
     ...aimsOf(testCase).flatMap(({ after }) => after ?? []),
+    ...(testCase.plan.chains ?? []).flatMap(({ steps }) => steps.flatMap((it) => it.after ?? [])),
     ...(usesRareLogs(testCase, cluster) ? ["rare-log"] : []),
   ];
   return wanted.length === 0 ? null : new Triggers({ clock, cluster, logs, wanted });
@@ -191,6 +192,7 @@ function generated(
         faults,
         defined,
         aims,
+        chains: plan.chains,
         intervalMs,
         endNs: () => (faultsMs + (plan.longOutage?.durationMs ?? 0) + extensionMs()) * NS_PER_MS,
         targets,

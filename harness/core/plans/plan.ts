@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { chainSchema } from "../faults/chains.ts";
 import { FAULT_NAMES, faultAimSchema } from "../faults/faults.ts";
 import { scheduleSchema } from "../faults/schedule.ts";
 import { AUDITED_OPERATIONS } from "../history/audit.ts";
@@ -155,6 +156,8 @@ export const planSchema = z
     nemesisIntervalMs: z.number().int().positive(),
     /** A fixed schedule of operations and faults. Null: they are generated from the seed during the run. */
     schedule: scheduleSchema.nullable(),
+    /** The faults of each phase of a hunt on real nodes. A `schedule` replaces them. Default: `scenes` decides. */
+    chains: z.array(chainSchema).readonly().exactOptional(),
     /** Seeds the simulator's network, disk and timing randomness. Other drivers ignore it. */
     noiseSeed: z.number().int().nonnegative(),
     /**

@@ -55,7 +55,10 @@ export class LeaderTransferNemesis extends FaultNemesis<
     return { f: FORMAT.start, record };
   }
 
-  async #pickTransfer(start: number): Promise<Transfer | string> {
+  async #pickTransfer(
+    start: number,
+    preferred: readonly string[] = [],
+  ): Promise<Transfer | string> {
     const [ask] = await findLeaders(this.cluster);
     if (ask === undefined) return NO_LEADER;
     const view = await this.cluster.inspect(ask);
@@ -63,7 +66,8 @@ export class LeaderTransferNemesis extends FaultNemesis<
     const members = (view && this.#administered.administration.membersIn(view)) ?? nodes;
     const others = members.filter((node) => node !== ask && processes.state(node) === "running");
     if (others.length === 0) return `${ask} is the only running member`;
-    return { ask, to: random(this.seed, "hand-over", start).pick(others) };
+    const to = others.find((node) => preferred.includes(node));
+    return { ask, to: to ?? random(this.seed, "hand-over", start).pick(others) };
   }
 
   protected async start(
@@ -73,7 +77,9 @@ export class LeaderTransferNemesis extends FaultNemesis<
     const { target } = spec;
     const facts = { fault: "hand-over", phase: "start", target } as const;
     const handOver =
-      spec.kind === "explicit" ? spec.explicit.handOver : await this.#pickTransfer(start);
+      spec.kind === "explicit"
+        ? spec.explicit.handOver
+        : await this.#pickTransfer(start, spec.among);
     if (typeof handOver === "string") return this.skipped(target, handOver);
     const { ask, to } = handOver;
     const request = this.#administered.administration.transferRequest?.(to);
