@@ -1,4 +1,4 @@
-// The entry for rendering runs. A renderer turns a `RunData` into text, and writes no file.
+// The entry for rendering runs and hunts. A renderer turns a `RunData` into text, and writes no file.
 // Stories of failures are in stories.ts, and suite runs in suite-report.ts.
 
 import { renderGithubSummary } from "./github-summary.ts";
@@ -7,6 +7,7 @@ import { renderJunit } from "./junit.ts";
 import type { RunData } from "./run-data.ts";
 
 export { READ_BEFORE_SHARING, renderBugReport } from "./bug-report.ts";
+export { type HuntPage, renderHunt } from "./hunt/hunt-page.tsx";
 export { renderRunsPage } from "./runs/runs-page.tsx";
 export { renderTerminalSummary } from "./terminal/terminal-summary.ts";
 
