@@ -6,32 +6,23 @@ import { NS_PER_MS } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { asJson } from "../../core/text/as-json.ts";
 import { countOf } from "../../core/text/numbers.ts";
+import { faultsIn, withFaults } from "../../hunt/live/live-plans.ts";
 import {
-  faultsIn,
-  longestHealMs,
-  withFaults,
-  withLeaderTargets,
-} from "../../hunt/live/live-plans.ts";
-import { type LiveFailure, LiveRunner } from "../../hunt/live/live-runner.ts";
-import { type LiveShrunk, shrinkLive } from "../../hunt/live/shrink-live.ts";
-import { momentsOf } from "../../hunt/live/suspects.ts";
-import type { Candidate } from "../../hunt/live/trials.ts";
+  injectedIn,
+  rateText,
+  type ShrinkResult,
+  seconds,
+  shrinkRecording,
+  type Tried,
+} from "../../hunt/live/shrink-recording.ts";
 import type { Recording } from "../../hunt/replay/recording.ts";
 import type { Subject } from "../../hunt/subject.ts";
-import type { RunData } from "../../report/run-data.ts";
-import { storyLines, storyOf } from "../../report/stories.ts";
+import { serverStoryOf, storyDocument, storyLines } from "../../report/stories.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { listenForInterrupts } from "../interrupts.ts";
 import { print, printStatus } from "../output.ts";
 import { printProblems } from "../print-summary.ts";
 import { LIVE_SHRINK_SECONDS, type ReplayFlags } from "./replay-flags.ts";
-
-const STORY_ROWS = 10;
-
-type Tried = Candidate<LiveFailure>;
-
-/** Why the search ended. */
-type End = LiveShrunk<LiveFailure>["end"] | "interrupt";
 
 /** @throws UsageError unless the recording has a violation and the faults that led to it. */
 export function assertShrinkable({ found, history, plan, planFile }: Recording): void {
@@ -62,73 +53,31 @@ export async function shrinkOnNodes(
   // Invariants are checked only in the simulator, so real nodes show the same bug as another violation.
   const fingerprint =
     recording.plan.driver === "sim" ? null : (recording.found?.fingerprint ?? null);
-  const runner = new LiveRunner({ driver, subject, out, fingerprint });
   const interrupts = listenForInterrupts(
     printStatus,
     "Stopping, and keeping the smallest run so far.",
   );
-  const usesKeys = hasKeys(recording);
-  const { found, history } = recording;
-  const sizeOf = (it: Plan, injected?: number): string => sizeText(it, usesKeys, injected);
-  const from = sizeOf(plan, history ? faultWindows(history).length : undefined);
-  const unknowns: string[] = [];
-  const startMs = performance.now();
-  const elapsedMs = (): number => performance.now() - startMs;
   try {
-    printStatus(`Shrinking for up to ${seconds(budgetMs)}, from ${from}.`);
-    const shrunk = await shrinkLive({
-      originals: [withLeaderTargets(plan, recording), plan],
-      usesKeys,
-      momentsMs: history ? momentsOf(recording, found?.fingerprint ?? "", history) : [],
-      healMs: history ? longestHealMs(history) : 0,
-      async run(tried, stop) {
-        const { injected, outcome, text } = await runner.run(tried, stop);
-        if (stop.aborted) return outcome;
-        if (outcome === "unknown") unknowns.push(text);
-        printStatus(`${seconds(elapsedMs()).padStart(6)}  ${sizeOf(tried, injected)}: ${text}`);
-        return outcome;
-      },
-      stop: AbortSignal.any([interrupts.signal, AbortSignal.timeout(budgetMs)]),
-      leftMs: () => budgetMs - elapsedMs(),
-      maxRuns: shrinkRuns,
-      onSmallest: (it) =>
-        printStatus(`Smallest so far: ${sizeOf(it.plan, injectedIn(it).length)}; ${rateText(it)}.`),
-    });
-    const end = interrupts.signal.aborted ? "interrupt" : shrunk.end;
-    const failure = shrunk.smallest?.failure;
-    const kept = failure ? await runner.keep(failure) : null;
-    const result = { ...shrunk, end, kept, runner, unknowns, tookMs: elapsedMs() } as const;
-    print(json ? asJson(documentOf(recording, result)) : textOf(result, from, sizeOf));
+    const limits = { budgetMs, maxRuns: shrinkRuns, interrupt: interrupts.signal };
+    const request = { driver, subject, out, fingerprint, printStatus, ...limits };
+    const result = await shrinkRecording(recording, replayed, request);
+    const { end, kept } = result;
+    print(json ? asJson(documentOf(recording, result)) : textOf(result));
     if (kept) printProblems(kept.verdict);
     return kept ? 1 : end === "interrupt" ? 130 : 2;
   } finally {
     interrupts.stop();
-    runner.close();
   }
 }
 
-interface Result extends Omit<LiveShrunk<LiveFailure>, "end"> {
-  readonly end: End;
-  /** A failed run of the smallest plan. */
-  readonly kept: RunData | null;
-  readonly runner: Pick<LiveRunner, "fingerprint" | "others">;
-  /** Why each unknown run was unknown. */
-  readonly unknowns: readonly string[];
-  readonly tookMs: number;
-}
-
-const ENDS: Readonly<Record<End, string>> = {
+const ENDS: Readonly<Record<ShrinkResult["end"], string>> = {
   complete: "nothing more could be removed",
   budget: "the budget ran out, so a smaller run may exist (raise --shrink-time)",
   unknown: "some candidates were always UNKNOWN, so a smaller run may exist",
   interrupt: "interrupted, so a smaller run may exist",
 };
 
-function textOf(
-  result: Result,
-  from: string,
-  sizeOf: (plan: Plan, injected: number) => string,
-): string {
+function textOf(result: ShrinkResult): string {
   const { end, kept, original, runner, runs, smallest, tookMs, unknowns, withoutFaults } = result;
   const others = [
     ...(runner.others.size > 0 ? [`  others  ${[...runner.others].join(", ")}`] : []),
@@ -152,8 +101,8 @@ function textOf(
   const faults = injectedIn(smallest);
   return linesOf([
     `✗ ${runner.fingerprint}: ${countOf(faults.length, "fault")}, ${rateText(smallest)}`,
-    `  from    ${from}${original.runs > 0 ? `; ${rateText(original)}` : ""}`,
-    `  to      ${sizeOf(smallest.plan, faults.length)}`,
+    `  from    ${result.from}${original.runs > 0 ? `; ${rateText(original)}` : ""}`,
+    `  to      ${result.to}`,
     ...faults.map((fault) => `  fault   ${faultText(fault)}`),
     ...(withoutFaults
       ? [
@@ -163,13 +112,13 @@ function textOf(
     `  search  ${countOf(runs, "run")} in ${seconds(tookMs)}; ${ENDS[end]}`,
     ...others,
     `  reason  ${kept.verdict.reason}`,
-    ...storyLines(storyOf(kept, STORY_ROWS)),
+    ...storyLines(serverStoryOf(kept, runner.fingerprint ?? "")),
     `  report  ${kept.runFolder}/report.html`,
     `  replay  ${smallest.failure?.plan.reproduce}`,
   ]);
 }
 
-function documentOf({ found, history, planFile }: Recording, result: Result): object {
+function documentOf({ found, history, planFile }: Recording, result: ShrinkResult): object {
   const { end, kept, original, runner, runs, smallest } = result;
   return {
     schema: 1,
@@ -180,6 +129,7 @@ function documentOf({ found, history, planFile }: Recording, result: Result): ob
     recorded: found,
     otherFingerprints: [...runner.others],
     folder: kept?.runFolder ?? null,
+    story: storyDocument(kept && serverStoryOf(kept, runner.fingerprint ?? "")),
     withoutFaults: result.withoutFaults ? factsOf(result.withoutFaults, []) : null,
     unknownRuns: result.unknowns.length,
     original: factsOf(original, history ? faultWindows(history) : faultsIn(original.plan)),
@@ -199,41 +149,10 @@ function factsOf({ failures, plan, runs }: Tried, injected: readonly unknown[]):
   return { ...counts, keys, clients, nodes: nodes.length, timeLimitMs, replays: runs, failures };
 }
 
-/** The faults that took effect in the candidate's failed run. A planned fault can be skipped, or be overdue. */
-function injectedIn({ failure }: Tried): readonly FaultWindow[] {
-  return failure ? faultWindows(failure.execution.history) : [];
-}
-
-/** Transactions name their keys in the value. */
-function hasKeys({ history }: Recording): boolean {
-  return (
-    history?.operations.some(({ invoke }) => invoke.key !== undefined || invoke.f === "txn") ?? true
-  );
-}
-
-function sizeText(plan: Plan, usesKeys: boolean, injected?: number): string {
-  const planned = faultsIn(plan).length;
-  const isAsPlanned = injected === undefined || injected === planned;
-  return [
-    isAsPlanned ? countOf(planned, "fault") : `${countOf(injected, "fault")} (${planned} planned)`,
-    ...(usesKeys ? [countOf(plan.keyCount, "key")] : []),
-    countOf(plan.concurrency, "client"),
-    seconds(plan.timeLimitMs, 1),
-  ].join(", ");
-}
-
-function rateText({ failures, runs }: Tried): string {
-  return `fails in ${failures} of ${countOf(runs, "run")}`;
-}
-
 function faultText({ description, fault, fromNs, target, toNs }: FaultWindow): string {
   const to = toNs === null ? "the end" : seconds(toNs / NS_PER_MS, 1);
   const aim = target === "explicit" ? "" : ` (${target})`;
   return `${displayFaultName(fault)}${aim} from ${seconds(fromNs / NS_PER_MS, 1)} to ${to}: ${description}`;
-}
-
-function seconds(ms: number, digits = 0): string {
-  return `${Number((ms / 1_000).toFixed(digits))} s`;
 }
 
 function linesOf(lines: readonly string[]): string {

@@ -5,6 +5,7 @@ import { HarnessError, messageOf, UsageError } from "../../core/errors.ts";
 import { faultWindows } from "../../core/faults/faults.ts";
 import { makeFolder } from "../../core/files/files.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { resultsNamed } from "../../core/verdicts/named-failure.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import type { RunData } from "../../report/run-data.ts";
 import { analyze } from "../../run/analyze.ts";
@@ -37,7 +38,7 @@ export interface LiveRunnerOptions {
   readonly subject: Subject;
   /** The results folder. */
   readonly out: string;
-  /** The violation to look for. Null: the first one that a run shows. */
+  /** The fingerprint or group to look for. Null: the first one that a run shows. */
   readonly fingerprint: string | null;
 }
 
@@ -108,16 +109,16 @@ export class LiveRunner {
 
   #outcomeOf(verdict: VerdictDocument): { outcome: Outcome<never> | "failed"; text: string } {
     const seen = fingerprintOf(verdict);
+    this.fingerprint ??= seen;
+    const wanted = this.fingerprint ?? "";
+    // Which of several anomalies comes first varies from run to run.
+    if (Object.keys(resultsNamed(verdict.checkers, wanted)).length > 0)
+      return { outcome: "failed", text: seen === null ? "did not recover" : "INVALID" };
     if (seen === null)
       return verdict.valid === true
         ? { outcome: "passed", text: "VALID" }
         : { outcome: "unknown", text: `UNKNOWN: ${verdict.reason}` };
-    this.fingerprint ??= seen;
-    // Which of several anomalies comes first varies from run to run.
-    const [checker = "", anomaly] = this.fingerprint.split("/");
-    const { findings = [], valid } = verdict.checkers[checker] ?? {};
-    const isSame = seen === this.fingerprint || findings.some((it) => it.anomaly === anomaly);
-    if (valid === false && isSame) return { outcome: "failed", text: "INVALID" };
+    const { valid } = verdict.checkers[wanted.split("/")[0] ?? ""] ?? {};
     this.others.add(seen);
     const outcome = valid === "unknown" ? "unknown" : "passed";
     return { outcome, text: `INVALID, but with another violation: ${seen}` };

@@ -3,6 +3,7 @@ import type { ScheduledFault } from "../../core/faults/schedule.ts";
 import type { History } from "../../core/history/history.ts";
 import { notedLines } from "../../core/history/notes.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
+import { resultsNamed } from "../../core/verdicts/named-failure.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import { endMs } from "./live-plans.ts";
 
@@ -18,9 +19,8 @@ export function momentsOf(
   fingerprint: string,
   history: History,
 ): readonly number[] {
-  const [checker = "", anomaly] = fingerprint.split("/");
   const final = notedLines(history).find(({ note }) => note.note === "final-phase")?.op.index;
-  const findings = checkers[checker]?.findings?.filter((it) => it.anomaly === anomaly) ?? [];
+  const findings = Object.values(resultsNamed(checkers, fingerprint))[0]?.findings ?? [];
   const times = findings.flatMap(({ ops: lines }) => {
     const ops = lines
       .filter((line) => final === undefined || line < final)

@@ -67,7 +67,13 @@ export class Trials<F extends Failure> {
 
   /** Equal plans share their results. */
   of(plan: Plan): Candidate<F> {
-    const key = JSON.stringify([plan.schedule, plan.timeLimitMs, plan.concurrency, plan.keyCount]);
+    const key = JSON.stringify([
+      plan.schedule,
+      plan.timeLimitMs,
+      plan.concurrency,
+      plan.keyCount,
+      plan.chains,
+    ]);
     const known = this.#candidates.get(key);
     const candidate = known ?? {
       plan,

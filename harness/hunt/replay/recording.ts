@@ -55,6 +55,7 @@ function planFileOf(path: string): string {
 
 const findingSchema = z.object({
   anomaly: z.string(),
+  group: z.string().exactOptional(),
   message: z.string(),
   ops: z.array(z.number()),
 });

@@ -1,0 +1,52 @@
+import { readFileSync } from "node:fs";
+import { type DriverOptions, openDriver } from "../../drivers/drivers.ts";
+import { readHistoryFile } from "../../history/histories.ts";
+import { type Story, serverStoryOf } from "../../report/stories.ts";
+import { LOG_TAIL_BYTES } from "../../run/finish.ts";
+import { openRunFolder, readNodeLogTails, readPlan } from "../../run/folder/run-folder.ts";
+import { readTimedLines } from "../../run/logs/timed-lines.ts";
+import { readRecording } from "../replay/recording.ts";
+import { replayable } from "../replay/replayable.ts";
+import { type ShrinkRequest, type ShrinkResult, shrinkRecording } from "./shrink-recording.ts";
+
+/** The story of one failure of a checked run on real nodes. @param failure the name of its group. */
+export function storyIn(path: string, failure: string): Story | null {
+  const folder = openRunFolder(path);
+  const data = {
+    plan: readPlan(folder),
+    verdict: JSON.parse(readFileSync(folder.file("verdict.json"), "utf8")),
+    history: readHistoryFile(folder.file("history.jsonl")).history,
+    nodeLogs: readNodeLogTails(folder, LOG_TAIL_BYTES),
+    logLines: readTimedLines(folder),
+    trace: null,
+  };
+  return serverStoryOf(data, failure);
+}
+
+/** `failures` of the `runs` replays of the smallest plan failed. If `kept` is null, no replay of any plan did. */
+export interface ShrunkFinding extends Pick<ShrinkResult, "end" | "from" | "kept" | "to"> {
+  readonly failures: number;
+  readonly runs: number;
+}
+
+/** Shrinks one failure of a saved run on the run's own driver. @throws if the first replay cannot start. */
+export async function shrinkFinding(
+  folder: string,
+  failure: string,
+  request: Omit<ShrinkRequest, "driver" | "fingerprint"> &
+    Pick<DriverOptions, "context" | "registry">,
+): Promise<ShrunkFinding> {
+  const recording = readRecording(folder);
+  const { driver: on, nodes, settings } = recording.plan;
+  const options = { ...request, on, nodeCount: nodes.length, settings, printStatus() {} };
+  const driver = await openDriver(request.subject.system, options);
+  const { plan } = replayable(recording, on, driver.capabilities);
+  const result = await shrinkRecording(recording, plan, {
+    ...request,
+    driver,
+    fingerprint: failure,
+  });
+  const { end, from, kept, smallest, to, unknowns } = result;
+  const { failures, runs } = smallest ?? { failures: 0, runs: result.runs - unknowns.length };
+  return { end, from, kept, to, failures, runs };
+}

@@ -1,0 +1,84 @@
+import { groupBy } from "../../core/history/history.ts";
+import { templateOf } from "../../core/history/log-lines.ts";
+import type { TimedLogLine } from "../run-data.ts";
+import { NO_CODE, type Step } from "./step.ts";
+
+const NS_PER_US = 1_000;
+/** A line is not rare if the run has more lines with its template. */
+const MAX_REPEATS = 12;
+/** One event, such as a start, logs many rare lines. A story takes at most this many from one node within a second. */
+const MAX_PER_BURST = 2;
+const BURST_US = 1_000_000;
+export const STACK_FRAME = /^\s+(?:at |\.\.\. \d|\/)|^\s*$/;
+
+/** Points for what a line is about, in words that all servers share. */
+const TOPICS: readonly (readonly [points: number, words: RegExp])[] = [
+  [
+    3,
+    /\btrunc|\broll(?:ed|ing)? ?back|corrupt|mismatch|diverg|inconsisten|discard|\bgap\b|\btorn\b/i,
+  ],
+  [2, /\b(?:leader|leading|primary|elect|promot|epoch|snapshot|compact|recover|restor|abort)/i],
+  [1, /\b(?:warn(?:ing)?|error|fatal|panic)\b|^\S+ (?:\S+ )?[WEF] /i],
+  // A server lists its settings at each start, and every fault breaks connections.
+  [
+    -4,
+    /\bconfig|environment|\boptions?\b|\bset to\b|(?:en|dis)abled|deprecated|^[\w.:| -]+= ?\S*$/i,
+  ],
+  [-2, /connect|socket|channel/i],
+];
+
+const TIMESTAMP =
+  /^(?:\[\d+\] |\d+:\w |raft)?\[?(?:\d{4}[-/]\d\d[-/]\d\d|\d\d \w{3} \d{4})[T ]+[\d:.,+Z-]+(?: UTC)?\]?\s*/;
+/** The thread, the level and the logger. A level above INFO is kept. */
+const JAVA_PREFIX = /^(?:\[.*?\] )?(?:INFO|(WARN |ERROR )).*? - /;
+
+/** The `count` lines that say the most about a span of time, each with another template. */
+export function logSteps(
+  lines: readonly TimedLogLine[],
+  [fromUs, untilUs]: readonly [number, number],
+  count: number,
+): readonly Step[] {
+  const all = lines
+    .filter(({ text }) => !STACK_FRAME.test(text))
+    .map(({ node, text, time }) => ({
+      atUs: Math.round(time / NS_PER_US),
+      node,
+      text: messageIn(text),
+    }));
+  const steps = [...groupBy(all, ({ text }) => templateOf(text)).values()].flatMap(
+    (alike): Step[] => {
+      const inside = alike.filter(({ atUs }) => atUs >= fromUs && atUs <= untilUs);
+      const line = inside.at(-1);
+      if (line === undefined || alike.length > MAX_REPEATS) return [];
+      const points = TOPICS.reduce(
+        (sum, [add, words]) => sum + (words.test(line.text) ? add : 0),
+        0,
+      );
+      // A line that also appears at other times says less about this failure.
+      const weight = points + inside.length / alike.length - Math.log2(alike.length) / 2;
+      return [{ ...logStep(line.atUs, line.node, `log: ${line.text}`), weight }];
+    },
+  );
+  const chosen: Step[] = [];
+  for (const step of steps.sort((a, b) => b.weight - a.weight)) {
+    const burst = chosen.filter(
+      (it) => it.who === step.who && Math.abs(it.atUs - step.atUs) < BURST_US,
+    );
+    if (step.weight >= 1 && burst.length < MAX_PER_BURST && chosen.length < count)
+      chosen.push(step);
+  }
+  return chosen;
+}
+
+export function logStep(atUs: number, who: string, text: string): Step {
+  const rest = { event: null, operation: null, remarks: [], weight: 0, ...NO_CODE };
+  return { atUs, who, text, kind: "program", ...rest };
+}
+
+/** A log line from its message on. A JSON line is not parsed, because its end may be cut off. */
+export function messageIn(line: string): string {
+  const [, message, fields = ""] =
+    /^\{.*?"(?:msg|message)": ?"((?:\\.|[^"\\])*)",?(.*?)\}?$/.exec(line) ?? [];
+  if (message !== undefined) return `${message} ${fields.replaceAll('"', "")}`.trim();
+  return line.replace(TIMESTAMP, "").replace(JAVA_PREFIX, "$1").replaceAll(/\s+/g, " ").trim();
+}

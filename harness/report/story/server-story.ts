@@ -1,0 +1,98 @@
+import { faultBands } from "../../core/faults/fault-bands.ts";
+import { type FaultWindow, faultRecords } from "../../core/faults/faults.ts";
+import { finalPhaseIndex } from "../../core/history/final-phase.ts";
+import { harnessNotes } from "../../core/history/notes.ts";
+import { resultsNamed } from "../../core/verdicts/named-failure.ts";
+import { type ReportFinding, reportFindingsOf } from "../facts/report-findings.ts";
+import type { RunData } from "../run-data.ts";
+import { nodeOf } from "../text/operations.ts";
+import { endOf, historySteps } from "./history-steps.ts";
+import { logStep, logSteps, messageIn, STACK_FRAME } from "./log-steps.ts";
+import { NO_CODE, type Step } from "./step.ts";
+import type { Story } from "./story.ts";
+
+const NS_PER_US = 1_000;
+const MAX_ROWS = 20;
+const MAX_OPERATIONS = 8;
+const MAX_FAULTS = 4;
+const RECENT_NS = 5e9;
+const MAX_LOG_LINES = 8;
+/** The cause of a failure can come shortly before its first operation, and a server can log it shortly after the last. */
+const MARGIN_US = 2_000_000;
+
+/**
+ * Tells one failure of a run on real nodes: its operations, the faults, and the rare log lines between them. If the
+ * system did not recover, the story ends with the end of a node's log. Null if the run has no such failure.
+ * @param failure the name of its group.
+ */
+export function serverStoryOf(data: RunData, failure: string): Story | null {
+  const [[checker, result] = []] = Object.entries(resultsNamed(data.verdict.checkers, failure));
+  const first = result?.findings?.[0];
+  if (checker === undefined || first === undefined) return null;
+  const { anomaly, blame } = first;
+  // The first read that missed a write says more than the final read.
+  const ops =
+    blame && anomaly === "lost-write"
+      ? [blame.acknowledged, blame.lastSeen ?? [], blame.contradicted].flat()
+      : first.ops;
+  const checkers = { [checker]: { valid: false, findings: [{ ...first, ops }] } };
+  const [finding] = reportFindingsOf({ ...data, verdict: { ...data.verdict, checkers } });
+  if (finding === undefined) return null;
+  const faults = faultsBefore(finding, data);
+  const suspects = faults.map(({ fault, fromNs }) => ({ fault, atNs: fromNs }));
+  const all = historySteps(data, { ...finding, suspects }).toSorted(byTime);
+  const operations = all.filter(({ kind }) => kind === "operation");
+  const isUnrecovered = anomaly === "no-recovery";
+  // A long counterexample keeps its start and its end.
+  const omitted = isUnrecovered
+    ? operations
+    : operations.slice(MAX_OPERATIONS / 2, -MAX_OPERATIONS / 2);
+  const missed = ops === first.ops || blame?.isCounter ? null : operations.at(-1);
+  const known = all
+    .filter((it) => !omitted.includes(it) && (it.kind !== "fault" || faults.length > 0))
+    .map((it) => (it === missed ? { ...it, text: `misses the write: ${it.text}` } : it));
+  const room = Math.max(1, Math.min(MAX_LOG_LINES, MAX_ROWS - known.length));
+  // A node reports what it has lost when its fault is healed.
+  const untilUs = Math.max(endOf(finding), ...faults.map(({ toNs }) => (toNs ?? 0) / NS_PER_US));
+  const span = [(known[0]?.atUs ?? 0) - MARGIN_US, untilUs + MARGIN_US] as const;
+  const logs = isUnrecovered ? logEnd(data, room) : logSteps(data.logLines ?? [], span, room);
+  return { steps: [...known, ...logs].sort(byTime), race: null };
+}
+
+function byTime(a: Step, b: Step): number {
+  return a.atUs - b.atUs;
+}
+
+/** The faults that the finding blames, and then the latest ones during its operations or shortly before. */
+function faultsBefore(
+  finding: ReportFinding,
+  { history, verdict }: RunData,
+): readonly FaultWindow[] {
+  const { operations, suspects } = finding;
+  const sinceNs = (operations[0]?.invoke.time ?? 0) - RECENT_NS;
+  const earlier = faultBands(history, verdict.driver).filter(
+    ({ fromNs }) => fromNs / NS_PER_US <= endOf(finding),
+  );
+  const blamed = earlier.filter((it) => suspects.some(({ atNs }) => atNs === it.fromNs));
+  const isOnlyFinal = (operations[0]?.invoke.index ?? 0) > finalPhaseIndex(history);
+  const recent = earlier.filter(({ toNs }) => isOnlyFinal || (toNs ?? Infinity) >= sinceNs);
+  return [...new Set([...blamed, ...recent.reverse()])].slice(0, MAX_FAULTS);
+}
+
+/** The last lines of the node that exited, or else did not restart, or else failed the last request. */
+function logEnd({ history, nodeLogs }: RunData, count: number): readonly Step[] {
+  const failed = history.operations.findLast(({ completion }) => completion?.type !== "ok");
+  const unhealed = faultRecords(history).findLast(
+    ({ record }) => record.phase === "stop" && record.outcome === "failed",
+  );
+  const node =
+    harnessNotes(history).findLast((it) => it.note === "incident")?.node ??
+    unhealed?.record.nodes[0] ??
+    (failed && nodeOf(failed));
+  const log = nodeLogs.find((it) => it.node === node && it.tail.trim() !== "");
+  if (log === undefined) return [];
+  const lines = log.tail.split("\n").filter((line) => !STACK_FRAME.test(line));
+  const remarks = lines.slice(-count).map((line) => ({ text: messageIn(line), ...NO_CODE }));
+  const endUs = Math.round((history.nemesisOps.at(-1)?.time ?? 0) / NS_PER_US);
+  return [{ ...logStep(endUs, log.node, `nodes/${log.node}/${log.name} ends with:`), remarks }];
+}
