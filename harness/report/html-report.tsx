@@ -23,6 +23,7 @@ import { ReproduceSection } from "./html/reproduce-section.tsx";
 import { SystemSection } from "./html/system-section.tsx";
 import { pageBlocks } from "./page/page-blocks.ts";
 import type { RunData } from "./run-data.ts";
+import { serverStories } from "./story/server-story.ts";
 import { storyOf } from "./story/story.ts";
 import { STORY_ROWS, StorySection } from "./story/story-section.tsx";
 
@@ -61,9 +62,18 @@ function Report({ data, findings, windows }: ReportProps) {
   const exposures = faultExposures(data, faultWindows(data.history));
   const isInvalid = data.verdict.valid === false;
   const isCoverageLast = isInvalid || data.unchecked !== undefined;
-  const story = data.plan && storyOf(data, STORY_ROWS);
-  const storySection = story && <StorySection story={story} data={data} />;
-  const storyPlace = story && (isStoryFirst(data, findings[0]) ? "first" : "second");
+  const stories = storiesOf(data);
+  const storySection = stories.map(([failure, story], at) => (
+    <StorySection
+      key={failure}
+      id={`story${at || ""}`}
+      title={stories.length > 1 ? `Story of ${failure}` : "Story"}
+      story={story}
+      data={data}
+    />
+  ));
+  const storyPlace =
+    stories.length === 0 ? null : isStoryFirst(data, findings[0]) ? "first" : "second";
   const coverage = <CoverageSection data={data} exposures={exposures} />;
   return (
     <main>
@@ -88,6 +98,12 @@ function Report({ data, findings, windows }: ReportProps) {
       <Hatch />
     </main>
   );
+}
+
+function storiesOf(data: RunData): ReturnType<typeof serverStories> {
+  if (data.plan?.driver !== "sim" && data.logLines?.length) return serverStories(data);
+  const story = data.plan && storyOf(data, STORY_ROWS);
+  return story ? [["", story]] : [];
 }
 
 /** In a long run without lines of code, the counterexample says more, unless it lacks the operations and faults behind it. */

@@ -25,7 +25,7 @@ export function CoverageGrid({ faults, phases, workloads }: Coverage) {
       .filter((it) => (it.faults.length > 0 ? it.faults : [NO_FAULT]).includes(fault));
     return (
       <NumberCell key={fault} name={fault} isWarning={length === 0}>
-        {length === 0 ? "never" : countText(length)}
+        {countText(length)}
       </NumberCell>
     );
   };

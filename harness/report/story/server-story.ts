@@ -2,7 +2,8 @@ import { faultBands } from "../../core/faults/fault-bands.ts";
 import { type FaultWindow, faultRecords } from "../../core/faults/faults.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
 import { harnessNotes } from "../../core/history/notes.ts";
-import { resultsNamed } from "../../core/verdicts/named-failure.ts";
+import { groupName } from "../../core/verdicts/failure-groups.ts";
+import { failuresIn, resultsNamed } from "../../core/verdicts/named-failure.ts";
 import { type ReportFinding, reportFindingsOf } from "../facts/report-findings.ts";
 import type { RunData } from "../run-data.ts";
 import { nodeOf } from "../text/operations.ts";
@@ -14,6 +15,7 @@ import type { Story } from "./story.ts";
 const NS_PER_US = 1_000;
 const MAX_ROWS = 20;
 const MAX_OPERATIONS = 8;
+const MAX_PER_CHECKER = 3;
 const MAX_FAULTS = 4;
 const RECENT_NS = 5e9;
 const MAX_LOG_LINES = 8;
@@ -53,30 +55,48 @@ export function serverStoryOf(data: RunData, failure: string): Story | null {
     .map((it) => (it === missed ? { ...it, text: `misses the write: ${it.text}` } : it));
   const room = Math.max(1, Math.min(MAX_LOG_LINES, MAX_ROWS - known.length));
   // A node reports what it has lost when its fault is healed.
-  const untilUs = Math.max(endOf(finding), ...faults.map(({ toNs }) => (toNs ?? 0) / NS_PER_US));
+  const healedUs = Math.max(endOf(finding), ...faults.map(({ toNs }) => (toNs ?? 0) / NS_PER_US));
+  const untilUs = blame ? healedUs : endOf(finding);
   const span = [(known[0]?.atUs ?? 0) - MARGIN_US, untilUs + MARGIN_US] as const;
   const logs = isUnrecovered ? logEnd(data, room) : logSteps(data.logLines ?? [], span, room);
   return { steps: [...known, ...logs].sort(byTime), race: null };
+}
+
+/** The stories of the first failures of each checker, by the failure's name. */
+export function serverStories(data: RunData): readonly (readonly [string, Story])[] {
+  return Object.entries(data.verdict.checkers).flatMap(([checker, result]) => {
+    const names = new Set(failuresIn(result).map((it) => groupName(checker, it)));
+    return [...names].slice(0, MAX_PER_CHECKER).flatMap((name) => {
+      const story = serverStoryOf(data, name);
+      // A counterexample shows operations better.
+      return story?.steps.some(({ kind }) => kind !== "operation") ? [[name, story] as const] : [];
+    });
+  });
 }
 
 function byTime(a: Step, b: Step): number {
   return a.atUs - b.atUs;
 }
 
-/** The faults that the finding blames, and then the latest ones during its operations or shortly before. */
+/** The faults that the finding blames, and then those during its operations or shortly before. */
 function faultsBefore(
   finding: ReportFinding,
   { history, verdict }: RunData,
 ): readonly FaultWindow[] {
   const { operations, suspects } = finding;
-  const sinceNs = (operations[0]?.invoke.time ?? 0) - RECENT_NS;
   const earlier = faultBands(history, verdict.driver).filter(
     ({ fromNs }) => fromNs / NS_PER_US <= endOf(finding),
   );
   const blamed = earlier.filter((it) => suspects.some(({ atNs }) => atNs === it.fromNs));
-  const isOnlyFinal = (operations[0]?.invoke.index ?? 0) > finalPhaseIndex(history);
-  const recent = earlier.filter(({ toNs }) => isOnlyFinal || (toNs ?? Infinity) >= sinceNs);
-  return [...new Set([...blamed, ...recent.reverse()])].slice(0, MAX_FAULTS);
+  const ordinary = operations.filter(({ invoke }) => invoke.index < finalPhaseIndex(history));
+  const sinceNs = (ordinary[0]?.invoke.time ?? 0) - RECENT_NS;
+  const recent = earlier.filter(({ toNs }) => (toNs ?? Infinity) >= sinceNs);
+  // A final read only reveals a loss, which most likely happened soon after the write.
+  const isRevealed = ordinary.length > 0 && ordinary.length < operations.length;
+  return [...new Set([...blamed, ...(isRevealed ? recent : recent.reverse())])].slice(
+    0,
+    MAX_FAULTS,
+  );
 }
 
 /** The last lines of the node that exited, or else did not restart, or else failed the last request. */

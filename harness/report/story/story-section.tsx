@@ -9,8 +9,15 @@ import { secondsText } from "./story-lines.ts";
 export const STORY_ROWS = 20;
 const TEXT_CHARS = 300;
 
+interface StoryProps {
+  readonly id: string;
+  readonly title: string;
+  readonly data: RunData;
+  readonly story: Story;
+}
+
 /** The events that caused the violation. In a race, each of the two requests has a column. */
-export function StorySection({ data, story }: { readonly data: RunData; readonly story: Story }) {
+export function StorySection({ data, id, story, title }: StoryProps) {
   const { race, steps } = story;
   const sideOf = ({ operation }: Step): string =>
     race === null || operation === null ? "" : (["left", "right"][race.indexOf(operation)] ?? "");
@@ -23,7 +30,7 @@ export function StorySection({ data, story }: { readonly data: RunData; readonly
       : []),
   ];
   return (
-    <Section id="story" title="Story">
+    <Section id={id} title={title}>
       <ol class="story">
         {steps.map((step, at) => (
           <li key={at} class={`story-${step.kind}`}>
