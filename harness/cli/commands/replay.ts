@@ -9,7 +9,7 @@ import { createRealClock } from "../../core/time/real-clock.ts";
 import { openDriver } from "../../drivers/drivers.ts";
 import { assertStartable } from "../../drivers/planning.ts";
 import { commandToReplay } from "../../hunt/replay/command-to-replay.ts";
-import { type Recording, readRecording } from "../../hunt/replay/recording.ts";
+import { planFileOf, type Recording, readRecording } from "../../hunt/replay/recording.ts";
 import { replayable } from "../../hunt/replay/replayable.ts";
 import { type SavedRun, saveRun } from "../../hunt/save-run.ts";
 import { type ShrinkProgress, type Shrunk, shrink } from "../../hunt/shrink/shrink.ts";
@@ -19,6 +19,9 @@ import { caseFor, type Subject, subjectOf } from "../../hunt/subject.ts";
 import { withWorkers } from "../../hunt/worker-pool.ts";
 import { shellWord } from "../../options/command-line.ts";
 import { storyDocument, storyLines } from "../../report/stories.ts";
+import { recordedSystem } from "../../run/case.ts";
+import { readPlanFile } from "../../run/folder/plan-file.ts";
+import { SIMULATED_SERVERS } from "../../simulator/engines.ts";
 import { keepPatches, simCapabilities } from "../../simulator/simulator.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import type { Command } from "../command.ts";
@@ -36,9 +39,20 @@ import { printSkippedFaults, runOnce } from "../run-once.ts";
 export const replayCommand: Command = {
   builder: (yargs) => declareReplayFlags(yargs),
   handler: async (argv) => {
-    process.exitCode = await replay(parseReplayFlags(argv));
+    process.exitCode = await replay(parseReplayFlags(argv, defaultDriver));
   },
 };
+
+/** A user's own system runs on real nodes only with `--on`, because a real process can call real services. */
+function defaultDriver(run: string): Plan["driver"] {
+  const plan = readPlanFile(planFileOf(run));
+  const { binary, chains, driver, service, system } = plan;
+  if (binary !== null || service !== undefined || driver === "kubernetes") return "sim";
+  const { nodes } = recordedSystem(plan, SYSTEMS);
+  // Of the shipped systems, only the Node.js services have a folder.
+  const isServer = nodes.kind === "server" && nodes.folder === undefined;
+  return chains || (isServer && !SIMULATED_SERVERS.includes(system)) ? driver : "sim";
+}
 
 async function replay(flags: ReplayFlags): Promise<ExitCode> {
   const recording = readRecording(flags.run);

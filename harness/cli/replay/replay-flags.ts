@@ -1,9 +1,10 @@
 import type { Argv } from "yargs";
 import { UsageError } from "../../core/errors.ts";
 import { MOST } from "../../core/plans/limits.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { SERVICE_SHRINK_BUDGET, SHRINK_BUDGET } from "../../hunt/shrink/shrink-run.ts";
 import { SEARCH } from "../../options/hunt-options.ts";
-import { commaSeparated, integer, number, text } from "../../options/kinds.ts";
+import { commaSeparated, integer, number, oneOf, text } from "../../options/kinds.ts";
 import { inGroup, option, toggle, type ValuesOf } from "../../options/option.ts";
 import { flagsOf, type Given } from "../../options/parse-options.ts";
 import { DRIVER, JSON_FLAG, SUBJECT } from "../../options/run-options.ts";
@@ -17,11 +18,13 @@ const REPLAY_FLAGS = {
     isRequired: true,
   }),
   ...DRIVER,
-  on: {
-    ...DRIVER.on,
-    help: "driver: sim, or local, docker or kubernetes to repeat the operations and faults on real nodes",
-    default: "sim" as const,
-  },
+  ...inGroup("System", {
+    on: option(
+      oneOf(["local", "docker", "kubernetes", "sim"]),
+      "driver: sim, or local, docker or kubernetes to repeat the operations and faults on real nodes",
+      { defaultText: "sim; the recorded driver if a shipped system needs it" },
+    ),
+  }),
   ...inGroup("Shrinking", {
     shrink: toggle("reduce the run to the smallest run with the same violation"),
     shrinkEvents: option(
@@ -57,7 +60,7 @@ const REPLAY_FLAGS = {
   out: SUBJECT.out,
   ...JSON_FLAG,
 };
-export type ReplayFlags = ValuesOf<typeof REPLAY_FLAGS>;
+export type ReplayFlags = ValuesOf<typeof REPLAY_FLAGS> & { readonly on: Plan["driver"] };
 
 export function declareReplayFlags(yargs: Argv): Argv {
   return declareFlags(yargs, REPLAY_FLAGS)
@@ -76,9 +79,17 @@ function budget(limit: "events" | "runs"): { readonly defaultText: string } {
   };
 }
 
-/** @throws UsageError naming each bad flag, its value and what was expected. */
-export function parseReplayFlags(argv: Given): ReplayFlags {
-  const flags = flagsOf("replay")(REPLAY_FLAGS, argv);
+/**
+ * @param driverFor the default driver for the run at a path.
+ * @throws UsageError naming each bad flag, its value and what was expected.
+ */
+export function parseReplayFlags(
+  argv: Given,
+  driverFor: (run: string) => Plan["driver"],
+): ReplayFlags {
+  const given = flagsOf("replay")(REPLAY_FLAGS, argv);
+  const needsSimulator = given.trace || (given.breakAt ?? given.shrinkEvents) !== undefined;
+  const flags = { ...given, on: given.on ?? (needsSimulator ? "sim" : driverFor(given.run)) };
   const { on, shrink, shrinkEvents, shrinkTime } = flags;
   if (on !== "sim" && shrinkEvents !== undefined)
     throw new UsageError(`--shrink-events does not work with --on ${on}`, {

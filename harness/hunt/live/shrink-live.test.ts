@@ -164,7 +164,7 @@ test("findings point to the first fault that they name, or to their last operati
   );
   const findings = [[0, 1, 4, 6], [1, 6], [0, 6], [6]].map((ops) => ({ anomaly: "lost", ops }));
   const verdict = {
-    checkers: { set: { findings: [...findings, { anomaly: "other", ops: [4] }] } },
+    checkers: { set: { valid: false, findings: [...findings, { anomaly: "other", ops: [4] }] } },
   };
   const momentsMs = momentsOf(verdict, "set/lost", history);
   expect(momentsMs).toEqual([900, 5_100, 5_100]);

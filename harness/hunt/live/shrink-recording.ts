@@ -6,6 +6,7 @@ import type { Recording } from "../replay/recording.ts";
 import { faultsIn, longestHealMs, withFaults, withLeaderTargets } from "./live-plans.ts";
 import { type LiveFailure, LiveRunner, type LiveRunnerOptions } from "./live-runner.ts";
 import { type LiveShrinkOptions, type LiveShrunk, shrinkLive } from "./shrink-live.ts";
+import { shrinkPhases } from "./shrink-phases.ts";
 import { momentsOf } from "./suspects.ts";
 import type { Candidate } from "./trials.ts";
 
@@ -45,7 +46,7 @@ export async function shrinkRecording(
   const usesKeys = hasKeys(recording);
   const { found, history } = recording;
   const sizeOf = (it: Plan, injected?: number): string => sizeText(it, usesKeys, injected);
-  const from = sizeOf(plan, history ? faultWindows(history).length : undefined);
+  const from = sizeOf(replayed, history ? faultWindows(history).length : undefined);
   const unknowns: string[] = [];
   const startMs = performance.now();
   const elapsedMs = (): number => performance.now() - startMs;
@@ -71,7 +72,9 @@ export async function shrinkRecording(
       onSmallest: (it) =>
         printStatus(`Smallest so far: ${sizeOf(it.plan, injectedIn(it).length)}; ${rateText(it)}.`),
     };
-    const shrunk = await shrinkLive(options);
+    const shrunk = await (replayed.schedule === null
+      ? shrinkPhases(replayed, options)
+      : shrinkLive(options));
     const end = interrupt.aborted ? "interrupt" : shrunk.end;
     const failure = shrunk.smallest?.failure;
     const kept = failure ? await runner.keep(failure) : null;

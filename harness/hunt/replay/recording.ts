@@ -39,7 +39,8 @@ export function readRecording(path: string): Recording {
   };
 }
 
-function planFileOf(path: string): string {
+/** @throws UsageError if there is no plan at the path. */
+export function planFileOf(path: string): string {
   if (!existsSync(path)) {
     throw new UsageError(`There is no run at ${path}`, {
       hint: "Pass a run folder, such as results/latest, or a plan.json.",

@@ -37,6 +37,12 @@ export function replayable(
   // The faults that the recorded run skipped say nothing about its replay.
   if (isExact)
     return { plan: { ...plan, leftOutFaults: [] }, remarks: versionChanges(recorded, plan) };
+  // Chains aim at roles and follow the system's pace, so they repeat a failure more often than recorded nodes and times.
+  if (plan.chains && plan.schedule === null && driver === plan.driver) {
+    const remark =
+      "Repeating the hunt's workloads and chains of faults. The timing differs, so the verdict may differ too.";
+    return { plan: { ...plan, leftOutFaults: [] }, remarks: [remark] };
+  }
   const remarks: string[] = [];
   if (plan.schedule === null && history === null)
     remarks.push(
