@@ -36,6 +36,9 @@ class CallFailure extends Error {
 
 /** No reply arrived in time, so the request may or may not have been executed. */
 export class CallTimeout extends CallFailure {
+  /** Set this to receive the reply if it still arrives. */
+  onLateReply: ((reply: Body) => void) | null = null;
+
   constructor(node: NodeId, type: string, timeoutMs: number) {
     super(`${node} did not answer '${type}' within ${timeoutMs} ms`);
     this.name = "CallTimeout";

@@ -21,6 +21,7 @@ import type { Telemetry } from "../telemetry/telemetry.ts";
 import type { Case } from "./case.ts";
 import { ClientErrorWatch } from "./client-errors.ts";
 import type { RunFolder } from "./folder/run-folder.ts";
+import { LateResponses } from "./late-responses.ts";
 import { logsOf } from "./logs/file-feed.ts";
 import { LogWatch } from "./logs/log-watch.ts";
 import { matchingResponsesNeeded } from "./matching-responses.ts";
@@ -176,6 +177,7 @@ export function runOnCluster(
   };
   const logWatch = new LogWatch(logs, clock, testCase, folder);
   const writes = cluster.driver === "sim" ? null : new RecentWrites(clock);
+  const late = new LateResponses((note) => journal.note(note));
   const history = stage.play(() =>
     runPlan({
       clock,
@@ -189,7 +191,7 @@ export function runOnCluster(
       openClient: async (process, node) => {
         const opened = sessionFor(process, testCase, stage);
         const session = traits.isOpaque
-          ? withContext(opened, workload.name, () => traceparentOf?.(process))
+          ? withContext(late.watch(opened, process), workload.name, () => traceparentOf?.(process))
           : opened;
         if (process !== NEMESIS) onSession?.(process, session.id);
         return workload.openClient(session, node, workloadOptions);
@@ -218,6 +220,7 @@ export function runOnCluster(
       ...observers,
       sink(op) {
         writes?.onOp(op);
+        late.onOp(op);
         observers.sink(op);
       },
       logWatch,

@@ -1,6 +1,8 @@
 import { defineChecker, type Violation } from "../../harness/checkers/define-checker.ts";
 import { UsageError } from "../../harness/core/errors.ts";
 import { groupBy, type History, type Operation } from "../../harness/core/history/history.ts";
+import { notedLines } from "../../harness/core/history/notes.ts";
+import type { Process } from "../../harness/core/ids.ts";
 import { unknownName } from "../../harness/core/unknown-name.ts";
 import { membersOf } from "../../harness/core/values/json.ts";
 import { plural } from "../../harness/core/values/plural.ts";
@@ -62,11 +64,19 @@ function reservationsChecker(capacity: number): Checker {
     name: "reservations",
     anomalies: { oversold: "An item was granted more often than its capacity allows." },
     *violations(history): Iterable<Violation> {
+      const late = lateGrants(history);
+      const lateLineOf = ({ completion }: Operation) =>
+        completion?.type === "info" ? late.get(completion.process) : undefined;
       for (const requests of requestsByItem(history)) {
-        const grants = requests.filter(isGrant);
+        const grants = requests.filter((it) => isGrant(it) || lateLineOf(it) !== undefined);
         if (grants.length <= capacity) continue;
-        const lines = opRefs(grants.map(({ completion }) => completion?.index ?? 0));
-        const message = text`Item ${String(grants[0]?.invoke.key)} has a capacity of ${capacity}, but was granted ${grants.length} times, at ${lines}`;
+        const lines = opRefs(grants.map((it) => lateLineOf(it) ?? it.completion?.index ?? 0));
+        const lateCount = grants.filter((it) => !isGrant(it)).length;
+        const remark =
+          lateCount === 0
+            ? ""
+            : `. ${plural(lateCount, "grant")} arrived after the client's timeout`;
+        const message = text`Item ${String(grants[0]?.invoke.key)} has a capacity of ${capacity}, but was granted ${grants.length} times, at ${lines}${remark}`;
         yield { anomaly: "oversold", message, operations: grants };
       }
     },
@@ -96,4 +106,13 @@ function requestsByItem({ operations }: History): readonly (readonly Operation[]
 
 function isGrant({ completion }: Operation): boolean {
   return completion?.type === "ok" && membersOf(completion.value).granted === true;
+}
+
+/** The line of each grant that arrived after its timeout, by process. */
+function lateGrants(history: History): ReadonlyMap<Process, number> {
+  const lines = new Map<Process, number>();
+  for (const { note, op } of notedLines(history))
+    if (note.note === "late-response" && note.request === "reserve" && note.value === true)
+      lines.set(note.process, op.index);
+  return lines;
 }

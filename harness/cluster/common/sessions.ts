@@ -21,6 +21,9 @@ interface OpenCall {
   readonly reject: (failure: CallTimeout) => void;
 }
 
+/** How many calls are remembered after their timeout. */
+const MAX_TIMED_OUT = 1_000;
+
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
 export interface SessionsOptions {
@@ -34,6 +37,8 @@ export class Sessions {
   readonly #submit: Submit;
   readonly #onLate: (node: NodeId) => void;
   readonly #open = new Map<string, CallTable>();
+  /** By client and message id, oldest first. */
+  readonly #timedOut = new Map<string, CallTimeout>();
   /** A single timer for the deadlines of all calls. */
   readonly #alarm: Alarm;
   #nextClient = 0;
@@ -70,6 +75,9 @@ export class Sessions {
     if (!calls?.settle(message, line)) {
       if (!calls && !this.#wasOpen(message.dest)) return false;
       this.unmatchedCount++;
+      const key = `${message.dest} ${message.body.in_reply_to}`;
+      this.#timedOut.get(key)?.onLateReply?.(message.body);
+      this.#timedOut.delete(key);
     }
     return true;
   }
@@ -87,14 +95,22 @@ export class Sessions {
   closeAll(): void {
     for (const calls of this.#open.values()) calls.abandon(() => true);
     this.#open.clear();
+    this.#timedOut.clear();
     this.#alarm.clear();
   }
 
   /** Fails expired calls. Returns the next deadline, or null if no call is pending. */
   #endLate(now: TimeNs): TimeNs | null {
     let next = Number.POSITIVE_INFINITY;
-    for (const calls of this.#open.values())
-      next = Math.min(next, calls.endLate(now, this.#onLate));
+    for (const [client, calls] of this.#open) {
+      for (const { id, node, timeout } of calls.abandon(({ deadlineNs }) => deadlineNs <= now)) {
+        this.#onLate(node);
+        this.#timedOut.set(`${client} ${id}`, timeout);
+        const [oldest = ""] = this.#timedOut.keys();
+        if (this.#timedOut.size > MAX_TIMED_OUT) this.#timedOut.delete(oldest);
+      }
+      next = Math.min(next, calls.nextDeadlineNs());
+    }
     return next === Number.POSITIVE_INFINITY ? null : next;
   }
 
@@ -157,21 +173,23 @@ class CallTable {
     return this.#calls.filter((call) => call.node === node).map(({ type }) => type);
   }
 
-  abandon(which: (call: OpenCall) => boolean): readonly OpenCall[] {
+  abandon(
+    which: (call: OpenCall) => boolean,
+  ): readonly { id: number; node: NodeId; timeout: CallTimeout }[] {
     const ended = this.#calls.filter(which);
-    if (ended.length === 0) return ended;
+    if (ended.length === 0) return [];
     this.#calls = this.#calls.filter((call) => !ended.includes(call));
     const now = this.#clock.now();
-    for (const { node, type, startNs, deadlineNs, reject } of ended) {
+    return ended.map(({ id, node, type, startNs, deadlineNs, reject }) => {
       const waitedMs = Math.round((Math.min(now, deadlineNs) - startNs) / NS_PER_MS);
-      reject(new CallTimeout(node, type, waitedMs));
-    }
-    return ended;
+      const timeout = new CallTimeout(node, type, waitedMs);
+      reject(timeout);
+      return { id, node, timeout };
+    });
   }
 
-  /** Fails expired calls. Returns the next deadline, or infinity if there is none. */
-  endLate(now: TimeNs, onLate: (node: NodeId) => void): TimeNs {
-    for (const { node } of this.abandon(({ deadlineNs }) => deadlineNs <= now)) onLate(node);
+  /** Infinite if no call is pending. */
+  nextDeadlineNs(): TimeNs {
     return this.#calls.reduce(
       (next, { deadlineNs }) => Math.min(next, deadlineNs),
       Number.POSITIVE_INFINITY,

@@ -23,10 +23,11 @@ const incidentSchema = z.object({
   /**
    * `unheard`: the node responds, but no client can read its responses. `infrastructure`: the Docker daemon or the
    * network failed, through no fault of the node. `departure`: the simulator did something that the real system cannot do.
-   * `refusal`: the node used an API that the simulator cannot run, and caught the error.
+   * `refusal`: the node used an API that the simulator cannot run, and caught the error. `restarted`: see `supervised-exit`.
    */
   kind: z.enum([
     "exited",
+    "restarted",
     "bad-output",
     "unheard",
     "unknown-destination",
@@ -80,6 +81,15 @@ const noteSchema = z.discriminatedUnion("note", [
     status: z.number(),
     outcome: z.enum(["performed", "repeated", "refused"]),
     fault: z.enum(MOCK_FAULTS).exactOptional(),
+  }),
+  /** A simulated node crashed, and `restartOnExit` starts it again. */
+  incidentSchema.extend({ note: z.literal("supervised-exit") }),
+  /** A request of the last operation of `process` succeeded after its timeout. `value` is left out unless it is a scalar. */
+  z.object({
+    note: z.literal("late-response"),
+    process: z.number(),
+    request: z.string(),
+    value: z.union([z.boolean(), z.number(), z.string()]).exactOptional(),
   }),
   /** An error in the harness itself. */
   z.object({ note: z.literal("problem"), message: z.string() }),
