@@ -10,6 +10,7 @@ import type { CheckerResult, Validity } from "../core/verdicts/verdict.ts";
 import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 import { composeCheckers, overall } from "./compose.ts";
 import { withAgeOfLoss } from "./explain/age-of-loss.ts";
+import { withEarlierCrash } from "./explain/earlier-crash.ts";
 import { explainViolation } from "./explain/explain.ts";
 import { withServerDataLoss } from "./explain/server-data-loss.ts";
 import { hasLogResults, logs } from "./health/logs.ts";
@@ -45,7 +46,9 @@ export async function verdictOf(history: History, run: CheckedRun): Promise<Verd
   const inconclusive = departure && ({ valid: "unknown", reason: departure.message } as const);
   const explain = (name: string, result: CheckerResult): CheckerResult => {
     const blamed = explainViolation(name, result, history, plan.driver);
-    const grouped = traits.isOpaque ? withAgeOfLoss(blamed, history) : blamed;
+    const grouped = traits.isOpaque
+      ? withEarlierCrash(name, withAgeOfLoss(blamed, history), history)
+      : blamed;
     return withServerDataLoss(grouped, history);
   };
   // The simulator's departure from reality may have caused any violation.

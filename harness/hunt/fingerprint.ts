@@ -1,4 +1,4 @@
-import { groupName } from "../core/verdicts/failure-groups.ts";
+import { groupName, namePartsOf } from "../core/verdicts/failure-groups.ts";
 import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 
 /**
@@ -19,12 +19,14 @@ export function groupOf(verdict: Pick<VerdictDocument, "checkers">): string | nu
   return first && groupName(first.checker, first.finding);
 }
 
-/** Whether a run has this fingerprint or this group. */
+/** Whether a run has this fingerprint or this group. If it fails without the group's crash, that was not the cause. */
 export function shows(
   run: { readonly fingerprint: string | null; readonly group?: string | null | undefined },
   failure: string,
 ): boolean {
-  return run.group === failure || run.fingerprint === failure;
+  return (
+    run.group === failure || run.group === namePartsOf(failure)[0] || run.fingerprint === failure
+  );
 }
 
 function firstFailure(verdict: Pick<VerdictDocument, "checkers">) {

@@ -1,4 +1,9 @@
-import { groupName, isListedAs, stopsTheSystem } from "../../core/verdicts/failure-groups.ts";
+import {
+  groupName,
+  isListedAs,
+  namePartsOf,
+  stopsTheSystem,
+} from "../../core/verdicts/failure-groups.ts";
 import type { CheckerResult } from "../../core/verdicts/verdict.ts";
 import { namedReason } from "../findings.ts";
 
@@ -13,8 +18,11 @@ export function withoutKnownFailures(
   entries: readonly string[] = [],
 ): { readonly results: Results; readonly known: readonly string[] } {
   const known = new Set<string>();
+  // To accept the result of a crash is to accept the crash, but not its other results.
+  const crashes = entries.flatMap((entry) => namePartsOf(entry)[1] ?? []);
   const isNew = (name: string): boolean => {
     if (entries.some((entry) => isListedAs(entry, name))) known.add(name);
+    if (crashes.some((crash) => isListedAs(crash, namePartsOf(name)[0]))) known.add(name);
     return !known.has(name);
   };
   const results = { ...all };

@@ -106,6 +106,8 @@ export class Supervisor {
       else this.#crashedBy.delete(node);
       const { restartOnExit } = roleOf(server, node);
       if (cause || !restartOnExit) this.#report(incident);
+      else if (plan.driver === "sim")
+        for (const listener of this.#listeners) listener({ ...incident, kind: "restarted" });
       if (!restartOnExit || (cause && (isOldPlan || inner.isCorrupted(node)))) return;
       if (this.#countExit(incident) === 1)
         printStatus(`${node} exited. Restarting it (restartOnExit).`);

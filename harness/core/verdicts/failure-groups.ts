@@ -1,14 +1,28 @@
 import type { Finding } from "./verdict.ts";
 
+const AFTER = ", after ";
+const CRASH = "nodes/crash: ";
+
 /**
  * Names the failure that a finding shows, in the same way in every run: `checker/anomaly`, and then the finding's
  * `group` if it has one. An example is `nodes/crash: TypeError: x is not a function at api.mjs:14`.
+ * The name of a crash that came first follows: `tasks/lost-task, after nodes/crash: ...`.
  */
-export function groupName(checker: string, finding?: Pick<Finding, "anomaly" | "group">): string {
-  const { anomaly = "invalid", group } = finding ?? {};
+export function groupName(
+  checker: string,
+  finding?: Pick<Finding, "afterCrash" | "anomaly" | "group">,
+): string {
+  const { afterCrash, anomaly = "invalid", group } = finding ?? {};
   // The anomaly of a failed `always` is the user's message.
   const kind = `${checker}/${/\s/.test(anomaly) ? withoutValues(anomaly) : anomaly}`;
-  return group === undefined ? kind : `${kind}: ${group}`;
+  const name = group === undefined ? kind : `${kind}: ${group}`;
+  return afterCrash === undefined ? name : `${name}${AFTER}${CRASH}${afterCrash}`;
+}
+
+/** The two parts of a name that ends with a crash, or else only the name. */
+export function namePartsOf(name: string): readonly [failure: string, crash?: string] {
+  const at = name.indexOf(`${AFTER}${CRASH}`);
+  return at < 0 ? [name] : [name.slice(0, at), name.slice(at + AFTER.length)];
 }
 
 /** Whether an entry of `knownFailures` occurs in a group's name, as whole words. A `*` in the entry matches any text. */

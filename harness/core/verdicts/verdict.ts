@@ -24,6 +24,8 @@ export interface Finding {
   readonly called?: string;
   /** Tells different failures with this anomaly apart, such as the error and the line of a crash. The same in every run. */
   readonly group?: string;
+  /** The `group` of a crash that came first, and so may have caused this failure. */
+  readonly afterCrash?: string;
   /** A short definition of the anomaly. Absent for system-specific anomalies. */
   readonly meaning?: string;
   /** The explanation, one step per line. */

@@ -37,7 +37,8 @@ export async function runPlan(given: RunOptions): Promise<History> {
   const problem = (message: string): void => journal.note({ note: "problem", message });
   const { cluster, logWatch, watch } = options;
   cluster.onIncident((incident) => {
-    journal.note({ note: "incident", ...incident });
+    const note = incident.kind === "restarted" ? "supervised-exit" : "incident";
+    journal.note({ note, ...incident });
     if (incident.kind === "infrastructure") problem(incident.message);
   });
 
