@@ -75,11 +75,15 @@ export interface IoEvent {
   readonly name: string;
   /** The receiver of a socket write. Null for a file. */
   readonly peer: string | null;
+  /** Set for a server's write to a program. Such an event serves only for traps inside the message. */
+  readonly isFromServer?: true;
 }
 
 /** Stops at an I/O event. For a socket, `after` is when the peer has read the write. */
 export interface IoTrap {
   readonly when: "before" | "after";
+  /** With `after`: stop when the peer has read this part of the write. Default: all of it. */
+  readonly percent?: number | undefined;
   /** Ends the process on the spot, as this fault does. The fault must then be injected in `onReached`. */
   readonly halt: "kill" | "power-loss" | null;
   onReached(): void;

@@ -1,7 +1,7 @@
 import { UsageError } from "../core/errors.ts";
 import { MOST } from "../core/plans/limits.ts";
 import type { Plan } from "../core/plans/plan.ts";
-import { random, type Seed } from "../core/random.ts";
+import type { Seed } from "../core/random.ts";
 import { assertStartable } from "../drivers/planning.ts";
 import { argumentsOf, faultlineCommand } from "../options/command-line.ts";
 import { HUNT_FLAGS } from "../options/hunt-options.ts";
@@ -14,6 +14,7 @@ import { traitsOf } from "../system/node-traits.ts";
 import type { PlantedBug, System } from "../system/system.ts";
 import { withFixedOptions } from "./fixed-options.ts";
 import { DEFAULT_RUN_TIME_MS, type HuntFlags } from "./hunt-request.ts";
+import { withFocus } from "./service-focus.ts";
 import { SERVICE_RUN_TIME_MS, servicePlan } from "./service-plan.ts";
 import { type DrawSettings, swarmPlan } from "./swarm.ts";
 
@@ -28,16 +29,7 @@ export function huntPlans(flags: HuntFlags, startedAt: Date): (seed: Seed) => Pl
   const system = huntedSystem(flags);
   const planted = system.bugs.filter(({ name }) => flags.run.bugs.includes(name));
   const run = withBugDefaults(flags.run, planted);
-  // A hunt has its own run time, so no duration of a fault is too long for this plan.
-  const unlimited = { ...run, timeLimit: MOST.timeLimitS };
-  const usual = planOf(
-    unlimited,
-    0,
-    startedAt,
-    simCapabilities(system),
-    system,
-    flags.subject.workload,
-  );
+  const usual = usualPlan({ ...flags, run }, startedAt);
   const isService = traitsOf(system).isOpaque;
   const defaultMs = isService ? SERVICE_RUN_TIME_MS : DEFAULT_RUN_TIME_MS;
   // Even the shortest run fits the durations of aimed faults.
@@ -55,6 +47,7 @@ export function huntPlans(flags: HuntFlags, startedAt: Date): (seed: Seed) => Pl
   const ending =
     usual.audit || planted.some((bug) => bug.showsInTheEnd) ? HEALED : endingOf(system);
   const fixedNodes = run.nodeCount === undefined ? null : base.nodes;
+  const isTimed = runTimeMs !== defaultMs || flags.fixed.rate !== undefined;
   const drawn = (seed: Seed): Plan =>
     isService
       ? servicePlan(base, seed, drawSettings, system, fixedNodes)
@@ -62,10 +55,28 @@ export function huntPlans(flags: HuntFlags, startedAt: Date): (seed: Seed) => Pl
   return (seed) => {
     const plan = { ...withinClaim(drawn(seed), system), ...(latency && { latency }), ...ending };
     const reproduce = reproduceCommand({ ...flags, run, runTimeMs }, seed, defaultMs);
-    const mayWait = isService && flags.ioFaults && !plan.longOutage && !plan.scenes;
-    const ioFaults = mayWait && random(seed, "io-faults").chance(1, 2);
-    return { ...withFixedOptions(plan, usual, flags), ...(ioFaults && { ioFaults }), reproduce };
+    const focused = isService
+      ? withFocus(plan, { base, system, ioFaults: flags.ioFaults, isTimed })
+      : plan;
+    return { ...withFixedOptions(focused, usual, flags), reproduce };
   };
+}
+
+/** The nodes that some seed of the hunt may kill. */
+export function killableNodes(flags: HuntFlags): Plan["nodes"] {
+  const { aimedFaults = [], faults, nodes, roles = {} } = usualPlan(flags, new Date());
+  const aims = aimedFaults.filter(({ fault }) => fault === "kill");
+  if (aims.length === 0) return faults.includes("kill") ? nodes : [];
+  const named = aims.flatMap(({ target }) =>
+    target ? (roles[target.replace(/\.one$/, "")] ?? target) : nodes,
+  );
+  return nodes.filter((node) => named.includes(node));
+}
+
+/** The plan that `run` makes of the flags. A hunt has its own run time, so no duration of a fault is too long for it. */
+function usualPlan({ run, subject: { system, workload } }: HuntFlags, startedAt: Date): Plan {
+  const unlimited = { ...run, timeLimit: MOST.timeLimitS };
+  return planOf(unlimited, 0, startedAt, simCapabilities(system), system, workload);
 }
 
 /** The system of a hunt. @throws UsageError if the simulator cannot run it. */

@@ -11,9 +11,9 @@ import { isBuiltIn } from "../system/registry.ts";
 import type { Find, HuntResult } from "./hunt.ts";
 import type { HuntFlags } from "./hunt-request.ts";
 import { lengthOf, outageOf } from "./outages.ts";
-import type { SavedRun } from "./save-run.ts";
+import type { SavedError, SavedRun } from "./save-run.ts";
 import type { ShrunkRun } from "./shrink/shrink-run.ts";
-import type { Occurrences } from "./tally.ts";
+import { commonestFirst, type Occurrences } from "./tally.ts";
 
 /** A violation that has been saved in run folders. */
 export interface SavedViolation {
@@ -28,6 +28,8 @@ export interface HuntFindings {
   readonly catches: readonly SavedViolation[];
   /** The folders of the UNKNOWN runs that were saved, by seed. */
   readonly examples: ReadonlyMap<Seed, string>;
+  /** The saved runs of operations that failed while no fault was active, by their error. Default: none. */
+  readonly errors?: ReadonlyMap<string, SavedError>;
   readonly planOf: (seed: Seed) => Plan;
 }
 
@@ -73,16 +75,18 @@ export function neverOccurred({ planOf, result }: HuntFindings, flags: HuntFlags
 }
 
 function remarks(findings: HuntFindings, flags: HuntFlags): readonly string[] {
-  const { examples, planOf, result } = findings;
+  const { errors, examples, planOf, result } = findings;
   const { limits, tally } = result;
   const all = countOf(tally.seeds, "seed");
   const listed = (heading: string, kinds: Kinds, textOf: Describe): readonly string[] => {
-    const entries = [...kinds].sort(([, a], [, b]) => b.seeds - a.seeds || a.seed - b.seed);
+    const entries = commonestFirst(kinds);
     const shown = entries.slice(0, MAX_LISTED).flatMap(([name, it]) => {
-      const folder = examples.get(it.seed);
+      const { folder = examples.get(it.seed), story = null } = errors?.get(name) ?? {};
       return [
         `  ${countOf(it.seeds, "seed")}: ${textOf(name, it)}`,
-        `    ${folder ? `report  ${folder}/report.html` : planOf(it.seed).reproduce}`,
+        ...storyLines(story),
+        ...(folder ? [`    report  ${folder}/report.html`] : []),
+        ...(folder && !errors?.has(name) ? [] : [`    ${planOf(it.seed).reproduce}`]),
       ];
     });
     const more = entries.length > MAX_LISTED ? [`  and ${entries.length - MAX_LISTED} more`] : [];
@@ -122,11 +126,13 @@ type Describe = (name: string, occurrences: Occurrences) => string;
 
 /** Formats a hunt's result as JSON. */
 export function huntDocument(findings: HuntFindings, flags: HuntFlags): string {
-  const { catches, examples, planOf, result } = findings;
+  const { catches, errors, examples, planOf, result } = findings;
   const { tally, elapsedMs, limits } = result;
   const listed = (kinds: Kinds) =>
     [...kinds].map(([name, { seed, seeds }]) => {
-      return { name, seeds, seed, reproduce: planOf(seed).reproduce, folder: examples.get(seed) };
+      const { folder = examples.get(seed), story } = errors?.get(name) ?? {};
+      const { reproduce } = planOf(seed);
+      return { name, seeds, seed, reproduce, folder, story: story && storyDocument(story) };
     });
   const { seeds, events, operations, violations, unknown, unknownRuns, virtualMs } = tally;
   return asJson({

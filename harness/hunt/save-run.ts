@@ -12,6 +12,7 @@ import { plantedBugDetection } from "./detection/planted-bugs.ts";
 import { groupOf } from "./fingerprint.ts";
 import { simulate, traceWithSources } from "./simulate.ts";
 import { caseFor, type Subject } from "./subject.ts";
+import { unprovokedErrors } from "./unprovoked-errors.ts";
 
 export interface SavedRun {
   readonly plan: Plan;
@@ -65,6 +66,34 @@ export async function saveRun(
     folder: path,
     report,
   };
+}
+
+/** A saved run without a violation, and the story of an operation that failed in it. */
+export type SavedError = Pick<SavedRun, "folder" | "story">;
+
+/** Saves a run in which an operation failed with this error while no fault was active. */
+export async function saveError(
+  error: string,
+  plan: Plan,
+  out: string,
+  subject: Subject,
+): Promise<SavedError> {
+  const saved = await simulateAndSave(plan, out, subject);
+  const { history, verdict } = saved.data;
+  const folder = relative(process.cwd(), saved.folder.path);
+  const row = unprovokedErrors(history, plan, subject.system).get(error);
+  if (row === undefined) return { folder, story: null };
+  const { completion, invoke } = history.operationAt(row);
+  const ops = [invoke.index, (completion ?? invoke).index];
+  // A story tells a finding, so the error poses as one. The stored verdict stays as it is.
+  const errors = { valid: false, findings: [{ anomaly: "error", message: error, ops }] };
+  const messages = await traceWithSources(plan, { subject }, saved.hash);
+  const data = {
+    ...saved.data,
+    messages,
+    verdict: { ...verdict, valid: false, checkers: { errors } },
+  };
+  return { folder, story: storyOf(data, TERMINAL_STORY_ROWS) };
 }
 
 /** Like `saveRun`, but returns all the data behind the report. */

@@ -5,7 +5,7 @@ import { keepPatches } from "../simulator/simulator.ts";
 import { traitsOf } from "../system/node-traits.ts";
 import { nondeterminismHint } from "./determinism.ts";
 import { type Find, type HuntResult, hunt } from "./hunt.ts";
-import { huntPlans } from "./hunt-plan.ts";
+import { huntPlans, killableNodes } from "./hunt-plan.ts";
 import {
   foundText,
   type HuntFindings,
@@ -13,15 +13,17 @@ import {
   type SavedViolation,
 } from "./hunt-report.ts";
 import type { HuntFlags } from "./hunt-request.ts";
-import { saveRun } from "./save-run.ts";
+import { type SavedError, saveError, saveRun } from "./save-run.ts";
 import type { ShrinkProgress } from "./shrink/shrink.ts";
 import { shrinkRun } from "./shrink/shrink-run.ts";
 import { isInThisProcess } from "./subject.ts";
-import type { Tally } from "./tally.ts";
+import { commonestFirst, type Tally } from "./tally.ts";
 import type { WorkerPool } from "./worker-pool.ts";
 
 /** The most kinds of UNKNOWN that are saved. */
 const MAX_EXAMPLES = 10;
+/** The most kinds of errors without a fault that get a story, which costs two more runs. */
+const MAX_ERROR_STORIES = 3;
 const STACK_OVERFLOW = "Maximum call stack size exceeded";
 
 export interface HuntOutcome extends HuntFindings {
@@ -79,11 +81,19 @@ export async function searchSeeds(
   }).finally(removePatches);
   onEnd?.(result);
   const examples = new Map<number, string>();
-  if (bring && !flags.isFollowUp && (flags.keepGoing || result.finds.length === 0))
+  const errors = new Map<string, SavedError>();
+  if (bring && !flags.isFollowUp && (flags.keepGoing || result.finds.length === 0)) {
     // A run without a hash crashed its simulator process, and would crash this one too.
     for (const { run, seed } of [...result.tally.unknownKinds.values()].slice(0, MAX_EXAMPLES))
       if (run.hash !== null && !interrupt.aborted)
         examples.set(seed, (await saveRun(planOf(seed), flags.run.out, subject)).folder);
+    for (const [error, { seed }] of commonestFirst(result.tally.unprovoked).slice(
+      0,
+      MAX_ERROR_STORIES,
+    ))
+      if (!interrupt.aborted)
+        errors.set(error, await saveError(error, planOf(seed), flags.run.out, subject));
+  }
   const catches: SavedViolation[] = [];
   for (const find of bring === undefined ? [] : result.finds) {
     const shrink = flags.shrink && !interrupt.aborted;
@@ -97,16 +107,18 @@ export async function searchSeeds(
       throw thrown;
     }
   }
-  return { result, catches, examples, planOf, isInterrupted: interrupt.aborted };
+  return { result, catches, errors, examples, planOf, isInterrupted: interrupt.aborted };
 }
 
 /** Reruns a violation in this process with full tracing, saves it, and shrinks it. */
 export const saveAndShrink: SaveViolation = async (
   { group, plan, run: { hash } },
-  { isFollowUp, run: { out }, shrink, subject },
+  flags,
   workers,
   { interrupt, onShrinking: onProgress, printStatus },
 ) => {
+  const { isFollowUp, shrink, subject } = flags;
+  const { out } = flags.run;
   const run = await saveRun(plan, out, subject, !shrink);
   for (const problem of run.problems.slice(0, 1))
     printStatus(`Could not save the whole run: ${problem}`);
@@ -130,6 +142,7 @@ export const saveAndShrink: SaveViolation = async (
     );
   if (!shrink) return { run, shrunk: null };
   if (!isFollowUp) printStatus(`Shrinking seed ${plan.seed}, which is saved in ${run.folder} ...`);
-  const options = { out, subject, interrupt, onProgress, candidates: workers };
+  const killable = traitsOf(subject.system).isOpaque ? killableNodes(flags) : [];
+  const options = { out, subject, killable, interrupt, onProgress, candidates: workers };
   return { run, shrunk: await shrinkRun(run, { ...options, clock: createRealClock() }) };
 };

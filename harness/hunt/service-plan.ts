@@ -6,6 +6,7 @@ import { replicasOf } from "../run/scenario-shape.ts";
 import { traitsOf } from "../system/node-traits.ts";
 import type { System } from "../system/system.ts";
 import { LONG_OUTAGE_MS } from "./outages.ts";
+import { dependenciesIn } from "./service-focus.ts";
 import { type DrawSettings, swarmPlan } from "./swarm.ts";
 
 /** The default maximum time of a run's faults, in virtual time. */
@@ -79,6 +80,7 @@ export function servicePlan(
     timeLimitMs,
     recoveryMs,
     livenessMs: 0,
+    exactSchedule: true,
     // TCP hides both.
     duplicatePpm: 0,
     reorderPpm: 0,
@@ -114,10 +116,7 @@ function withLongOutage(plan: Plan, base: Plan, system: System): Plan | null {
   const longestMs = stream.pick(OUTAGES_MS);
   const durationMs = Math.min(stream.between(longestMs / 2, longestMs), toleratedOutageMs);
   // Timeouts and retries run out in the nodes that wait for the faulty one.
-  const roles = Object.values(traitsOf(system).server?.roles ?? {});
-  const dependencies = Object.keys(plan.roles ?? {}).filter((name) =>
-    roles.some(({ dependsOn }) => dependsOn?.includes(name)),
-  );
+  const dependencies = dependenciesIn(plan, system);
   const isAtDependency = dependencies.length > 0 && fault !== "disk-full" && stream.chance(1, 2);
   return {
     ...plan,

@@ -20,7 +20,10 @@ export async function simulateAndSummarize(plan: Plan, subject: Subject): Promis
     // A failure explains any errors that follow it, and built-in systems refuse requests until they have a leader.
     if (summary.valid === false || summary.known || !traitsOf(subject.system).isOpaque)
       return summary;
-    return { ...summary, unprovoked: unprovokedErrors(run.history, plan, subject.system) };
+    return {
+      ...summary,
+      unprovoked: [...unprovokedErrors(run.history, plan, subject.system).keys()],
+    };
   } catch (thrown) {
     if (thrown instanceof FaultlineError && traitsOf(subject.system).isOpaque) throw thrown;
     return lostRun(`the simulation failed: ${messageOf(thrown)}`);

@@ -85,7 +85,7 @@ export async function simulate(plan: Plan, options: SimulateOptions): Promise<Si
   const seen: (readonly [IoEvent, number])[] = [];
   if (options.ioEvents)
     stage.cluster.watchIo?.((event) => {
-      seen.push([event, stage.world.nowUs]);
+      if (!event.isFromServer) seen.push([event, stage.world.nowUs]);
       return null;
     });
   const history = await runOnCluster(testCase, stage, {

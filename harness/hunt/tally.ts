@@ -145,6 +145,10 @@ export class Tally {
   }
 }
 
+export function commonestFirst(kinds: ReadonlyMap<string, Occurrences>): [string, Occurrences][] {
+  return [...kinds].sort(([, a], [, b]) => b.seeds - a.seeds || a.seed - b.seed);
+}
+
 function count(kinds: Map<string, Occurrences>, kind: string, seed: Seed, run: RunSummary): void {
   const before = kinds.get(kind);
   if (before === undefined && kinds.size >= MAX_KINDS) return;

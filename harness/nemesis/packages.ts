@@ -27,6 +27,7 @@ import type { Policy } from "./scheduler/policy.ts";
 import type { RejoinGate } from "./scheduler/rejoin.ts";
 import { faultScheduler, finalHeal, type Waits } from "./scheduler/scheduler.ts";
 import { needsLeader } from "./targets.ts";
+import type { IoSearch } from "./triggers/io-sampler.ts";
 import { atIoEvents, IO_FAULTS } from "./triggers/io-triggers.ts";
 import type { Triggers } from "./triggers/triggers.ts";
 
@@ -46,6 +47,7 @@ export interface FaultSetting extends Omit<NemesisContext, "endangered" | "holds
   readonly triggers?: Triggers | null;
   /** Whether faults wait for I/O events. Naming the events takes time. Default: false. */
   readonly ioFaults?: boolean;
+  readonly ioSearch?: IoSearch | undefined;
 }
 
 export interface NemesisOptions
@@ -160,7 +162,7 @@ export function createScheduledPackages(
 /** Creates the fault's nemesis, which also accepts roles and nodes as targets, and records failovers. */
 export function nemesisOf(fault: Fault<string>, context: NemesisContext & FaultSetting): Nemesis {
   const own = fault.create(context);
-  const waiting = context.ioFaults ? atIoEvents(fault, own, context) : own;
+  const waiting = context.ioFaults ? atIoEvents(fault, own, context, context.ioSearch) : own;
   const nemesis = aiming(fault, waiting, layoutOf(context));
   const watched = context.failovers?.watch(fault, nemesis) ?? nemesis;
   const guarded = context.rejoin?.guard(fault, watched) ?? watched;
@@ -193,8 +195,9 @@ function policyOf(
   const { triggers } = options;
   if (triggers && aims.some(({ after }) => after !== undefined))
     return triggered(fault, aims, { ...options, triggers });
+  const ioTargets = ioTargetsOf(fault, options);
+  if (ioTargets) return atChosenIo(fault, ioTargets, options);
   if (aims.some(isAimed)) return aimed(fault, aims, options);
-  if (options.ioFaults && IO_FAULTS.includes(lane)) return atChosenIo(fault, options);
   if (options.flipFlops) return inRounds(fault, options, (n) => flipFlop(lane, options, n));
   const isBrief = isCrash && options.quickRestarts === true;
   const plan = {
@@ -206,6 +209,18 @@ function policyOf(
     turnCount: turns.length,
   };
   return inRounds(fault, options, (n) => roundOf(plan, n));
+}
+
+/** The targets of a fault that waits for I/O events: the user's, or the roles that the plan names. Null if it does not wait. */
+function ioTargetsOf(
+  { aims = [], name, targets }: Fault<string>,
+  { ioFaults, ioSearch, roles = {} }: NemesisOptions,
+): readonly string[] | null {
+  if (!ioFaults || !IO_FAULTS[ioSearch ?? "writes"].some((it) => it === name)) return null;
+  if (ioSearch === undefined) return aims.some(isAimed) ? null : [];
+  if (aims.some(({ target: _, ...rest }) => isAimed(rest))) return null;
+  if (aims.some(isAimed)) return aims.map(({ target = "one" }) => target);
+  return targets.length === 1 ? targets.filter((it) => Object.hasOwn(roles, it)) : [];
 }
 
 /** Selects the fault's unbounded variant if the options request it and the fault has one. */

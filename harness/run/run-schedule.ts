@@ -199,6 +199,7 @@ function generated(
         quickRestarts,
         injectsOnce: plan.longOutage !== undefined,
         ioFaults: plan.ioFaults === true,
+        ioSearch: plan.ioSearch,
         usesScenarios,
         usesRareLogs: usesRareLogs(testCase, setting.cluster),
         flipFlops,
@@ -250,6 +251,9 @@ function startingAt(
   };
 }
 
+/** How far clients may fall behind a schedule before their remaining operations are dropped. */
+const CATCH_UP_MS = 60_000;
+
 /**
  * A fixed schedule ends by itself, so the time limit is never reached: it includes the final operations, and each lane
  * heals after its last fault. With a liveness check, faults that outlast the plan's time stay active.
@@ -269,10 +273,12 @@ function scheduled(
     ...(generatesEnd ? finalOperations(testCase, options) : { finalGenerator: null }),
     nemeses: createScheduledPackages(
       faults,
-      setting,
+      plan.exactSchedule && setting.cluster.driver === "sim"
+        ? { ...setting, failovers: null }
+        : setting,
       plan.livenessMs > 0 ? plan.timeLimitMs : undefined,
     ),
-    timeLimitMs: Math.ceil(lastMs) + 1 + recoveryMs,
+    timeLimitMs: Math.ceil(lastMs) + (plan.exactSchedule ? CATCH_UP_MS : 1) + recoveryMs,
     recoveryMs,
   };
 }

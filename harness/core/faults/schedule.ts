@@ -25,6 +25,8 @@ export const ioMomentSchema = z
     when: z.enum(["before", "after"]),
     /** The peer and the content without its values: `db: DELETE FROM outbox WHERE id = *`, `disk: rename data.json`. */
     event: z.string(),
+    /** With `after`: the peer has read only this part of the message. The sender can then be a server. Default: all. */
+    percent: z.number().min(0).max(100).exactOptional(),
   })
   .readonly();
 
@@ -59,3 +61,8 @@ export type Schedule = z.infer<typeof scheduleSchema>;
 export type ScheduledOperation = z.infer<typeof operationSchema>;
 export type ScheduledFault = z.infer<typeof faultSchema>;
 export type IoMoment = z.infer<typeof ioMomentSchema>;
+
+/** For example: `just before worker1 -> db: DELETE FROM outbox WHERE id = *`. */
+export function momentText({ event, node, percent, when }: IoMoment): string {
+  return `just ${when} ${percent === undefined ? "" : `${percent}% of `}${node} -> ${event}`;
+}

@@ -202,6 +202,16 @@ export const planSchema = z
     flipFlops: z.boolean().exactOptional(),
     /** Whether kills, power losses and resets wait for I/O events of simulated Node.js programs. Default: false. */
     ioFaults: z.boolean().exactOptional(),
+    /**
+     * Where those faults fall: around any write, inside a message between nodes, or around the rare writes of a long
+     * run. `leases` pauses a program instead. Default: around any write, but not if the fault has a target.
+     */
+    ioSearch: z.enum(["writes", "messages", "timers", "leases"]).exactOptional(),
+    /**
+     * Whether a schedule's faults start without first asking the nodes who leads, which takes time, and whether its
+     * last operations run even if the clients are behind. Default: false.
+     */
+    exactSchedule: z.boolean().exactOptional(),
     /** Whether every second crashed node restarts within milliseconds. Default: false. */
     quickRestarts: z.boolean().exactOptional(),
     /**

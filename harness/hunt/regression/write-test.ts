@@ -95,7 +95,7 @@ export async function regressionTest(
 }
 
 /** The operations, except for those at the end that the workload's final phase makes anyway. */
-async function withoutFinalOperations(
+export async function withoutFinalOperations(
   plan: ScheduledPlan,
   subject: Subject,
 ): Promise<readonly ScheduledOperation[]> {

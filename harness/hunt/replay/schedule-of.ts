@@ -20,7 +20,12 @@ export function scheduleOf(history: History, plan: Plan): Schedule {
   const liveness = history.nemesisOps.find((op) => harnessNote(op)?.note === "liveness");
   const end = generatedEndOf(history);
   const operations = operationsOf(history, plan.concurrency, liveness?.index ?? end);
-  const faults = faultsOf(history, plan.driver);
+  // A fault can be healed in the instant of its injection, but a schedule ignores faults without a duration.
+  const shortestMs = plan.exactSchedule ? TICK_NS / NS_PER_MS : 0;
+  const faults = faultsOf(history, plan.driver).map((it) => ({
+    ...it,
+    stopAtMs: Math.max(it.stopAtMs, it.startAtMs + shortestMs),
+  }));
   return { operations, faults, ...(end !== undefined && { generatesEnd: true }) };
 }
 

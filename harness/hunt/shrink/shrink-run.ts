@@ -8,6 +8,7 @@ import { commandToReplay } from "../replay/command-to-replay.ts";
 import { type SavedRun, saveRun } from "../save-run.ts";
 import { simulate } from "../simulate.ts";
 import { isInThisProcess, type Subject } from "../subject.ts";
+import { withEverydayFault } from "./everyday-fault.ts";
 import { type ShrinkBudget, type ShrinkOptions, type Shrunk, shrink } from "./shrink.ts";
 
 /** The smallest run with the same violation, or the reason why shrinking failed. */
@@ -25,6 +26,8 @@ export interface ShrinkRunOptions extends ShrinkOptions {
   readonly out: string;
   readonly clock: Clock;
   readonly subject: Subject;
+  /** The nodes whose crash may replace a less common fault. Default: none. */
+  readonly killable?: Plan["nodes"];
 }
 
 /** About 30 seconds on one core. */
@@ -48,7 +51,7 @@ export function shrinkBudget({ system }: Subject): ShrinkBudget {
 /** Shrinks a failing run and saves the result. Failure is returned, not thrown: the original is still useful. */
 export async function shrinkRun(
   { plan, group, history }: SavedRun,
-  { out, clock, subject, ...options }: ShrinkRunOptions,
+  { out, clock, subject, killable = [], ...options }: ShrinkRunOptions,
 ): Promise<ShrunkRun> {
   if (group === null) return { kind: "failed", why: "the run has no violation" };
   const startedNs = clock.now();
@@ -58,11 +61,15 @@ export async function shrinkRun(
     const isService = traitsOf(subject.system).isOpaque;
     const limits = isService ? SERVICE_HUNT : { patience: HUNT_PATIENCE };
     const budget = { ...shrinkBudget(subject), ...limits };
-    const shrunk = await shrink(plan, group, simulateOne, budget, {
-      ...options,
-      history,
-      keepsEnd: isService,
-    });
+    const given = { ...options, keepsEnd: isService };
+    let shrunk = await shrink(plan, group, simulateOne, budget, { ...given, history });
+    const search = { ...options, subject, killable };
+    const everyday =
+      isService && !shrunk.isInterrupted && (await withEverydayFault(shrunk.plan, group, search));
+    if (everyday) {
+      const again = await shrink(everyday, group, simulateOne, budget, given);
+      shrunk = { ...again, runs: shrunk.runs + again.runs };
+    }
     const elapsedMs = (clock.now() - startedNs) / NS_PER_MS;
     // A new start time gives the shrunk run its own folder, next to the original.
     const smaller = { ...shrunk.plan, startedAt: new Date().toISOString() };

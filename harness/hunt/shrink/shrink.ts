@@ -148,10 +148,11 @@ async function begin(plan: Plan, options: SearchOptions, history?: History): Pro
   };
   if (plan.schedule !== null && !plan.schedule.generatesOperations)
     return new Search(options, normalizePlan(plan), resultOf(await original()), 1);
-  const schedule = scheduleOf(history ?? (await original()).history, plan);
+  const exact = plan.service === undefined ? plan : { ...plan, exactSchedule: true };
+  const schedule = scheduleOf(history ?? (await original()).history, exact);
   for (let attempt = 0; attempt <= MAX_RETRIES; attempt++) {
     const noiseSeed = attempt === 0 ? plan.noiseSeed : otherNoise(plan.noiseSeed, attempt);
-    const explicit = normalizePlan({ ...plan, schedule, noiseSeed });
+    const explicit = normalizePlan({ ...exact, schedule, noiseSeed });
     const result = await candidates.run(explicit, fingerprint, new AbortController().signal);
     if (shows(result, fingerprint)) return new Search(options, explicit, result, attempt + 2);
   }

@@ -23,7 +23,11 @@ interface Selection {
 }
 
 const aimSchema = z.union([
-  z.object({ target: z.string(), options: faultOptionsSchema.exactOptional() }),
+  z.object({
+    target: z.string(),
+    options: faultOptionsSchema.exactOptional(),
+    withinMs: z.number().exactOptional(),
+  }),
   z.object({ between: z.array(z.string()) }),
 ]);
 
@@ -50,7 +54,7 @@ function startValueOf(fault: Fault<string>, aim: z.infer<typeof aimSchema>, layo
   if ("between" in aim)
     return fault.between?.(aim.between.map((side) => nodesNamed(side, layout) ?? [])) ?? null;
   const selection = selectionOf(fault, aim.target, layout);
-  return selection && { ...selection, ...(aim.options && { options: aim.options }) };
+  return selection && { ...aim, ...selection };
 }
 
 function selectionOf(fault: Fault<string>, target: string, layout: Layout): Selection | null {

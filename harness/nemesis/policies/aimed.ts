@@ -52,8 +52,12 @@ export function aimed(
   return from(0);
 }
 
-/** Repeats a brief fault, each time at an I/O event that its trigger chooses. */
-export function atChosenIo(fault: Fault<string>, options: PolicyOptions): Policy {
+/** Repeats a brief fault, each time at an I/O event that its trigger chooses. Without `targets`, it can hit any node. */
+export function atChosenIo(
+  fault: Fault<string>,
+  targets: readonly string[],
+  options: PolicyOptions,
+): Policy {
   const from = (n: number): Policy => ({
     next(nowNs) {
       const stream = random(options.seed, fault.name, "io", n);
@@ -65,7 +69,11 @@ export function atChosenIo(fault: Fault<string>, options: PolicyOptions): Policy
       // A reset also refuses new connections, and a client that retries at once should often get through.
       const briefNs = !fault.isCrash && stream.chance(1, 2) ? DROP_NS : lastsNs;
       const healAt = (_: TimeNs, completedNs: TimeNs): TimeNs => completedNs + briefNs;
-      return inject({ fault, value: { withinMs }, atNs, healAt }, from(n + 1));
+      const target = targets[n % targets.length];
+      return inject(
+        { fault, value: { withinMs, ...(target && { target }) }, atNs, healAt },
+        from(n + 1),
+      );
     },
   });
   return from(0);

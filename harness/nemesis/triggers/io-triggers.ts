@@ -2,24 +2,34 @@ import { z } from "zod";
 import type { IoEvent, IoTrap } from "../../cluster/cluster.ts";
 import { explicitNodesSchema } from "../../core/faults/explicit-values.ts";
 import type { FaultName, FaultRecord } from "../../core/faults/faults.ts";
-import { type IoMoment, ioMomentSchema } from "../../core/faults/schedule.ts";
+import { type IoMoment, ioMomentSchema, momentText } from "../../core/faults/schedule.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
-import { random } from "../../core/random.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
 import type { Json } from "../../core/values/json.ts";
 import type { Fault, NemesisContext } from "../fault.ts";
 import type { Nemesis } from "../package.ts";
+import { NODE_TARGETS } from "../targets.ts";
+import { IoSampler, type IoSearch, type Victims } from "./io-sampler.ts";
 
-/** The faults that hunts inject at I/O events. A schedule can tie any fault to one. */
-export const IO_FAULTS: readonly string[] = ["kill", "power-loss", "reset"];
+/** The faults that each search injects at I/O events. A schedule can tie any fault to one. */
+export const IO_FAULTS: Readonly<Record<IoSearch, readonly FaultName[]>> = {
+  writes: ["kill", "power-loss", "reset"],
+  // After a kill, the kernel still sends the rest of a message.
+  messages: ["reset", "power-loss"],
+  timers: ["kill", "power-loss"],
+  leases: ["pause"],
+};
 
 /** Less than the timeout of a nemesis operation. */
 const MAX_WAIT_MS = 25_000;
-/** The average wait for a site, if all sites are common. */
-const MEAN_WAIT_MS = 200;
 
-/** Without `at`, the trigger chooses both the event and the node. */
-const startSchema = z.object({ withinMs: z.number(), at: ioMomentSchema.optional() });
+/** Without `at`, the trigger chooses the event, and without `target` also the node. */
+const startSchema = z.object({
+  withinMs: z.number(),
+  at: ioMomentSchema.optional(),
+  target: z.enum([...NODE_TARGETS, "leaders"]).default("one"),
+  among: z.array(z.string()).optional(),
+});
 
 /** An event at which the fault is due. */
 interface Hit {
@@ -37,36 +47,21 @@ export function atIoEvents(
   fault: Fault<string>,
   nemesis: Nemesis,
   { clock, cluster, holds, seed }: NemesisContext,
+  search: IoSearch = "writes",
 ): Nemesis {
   if (cluster.watchIo === undefined || clock === undefined) return nemesis;
   const name = fault.name as FaultName;
   const halt = name === "kill" || name === "power-loss" ? name : null;
-  const stream = random(seed, name, "io-events");
+  const sampler = new IoSampler(name, search, { cluster, holds, seed });
   const lastSeenNs = new Map<string, TimeNs>();
   let onEvent: ((event: IoEvent, previousNs: TimeNs | undefined) => IoTrap | null) | null = null;
   let hasHalted = false;
   cluster.watchIo((event) => {
     const site = `${event.node} ${event.name}`;
     const previousNs = lastSeenNs.get(site);
-    lastSeenNs.set(site, clock.now());
+    if (search === "messages" || !event.isFromServer) lastSeenNs.set(site, clock.now());
     return onEvent?.(event, previousNs) ?? null;
   });
-
-  /**
-   * An event's chance grows with the time since its site's previous event. All common sites are therefore hit equally
-   * often, however many events they have, and a rare site is usually hit at one of its first events.
-   */
-  const sample = ({ name: event, node, peer }: IoEvent, previousNs?: TimeNs) => {
-    const isPeerNode = peer !== null && peer !== node && cluster.nodes.includes(peer);
-    if (halt === null && !isPeerNode) return null;
-    const evenMs = lastSeenNs.size * MEAN_WAIT_MS;
-    const unseenMs = previousNs === undefined ? evenMs : (clock.now() - previousNs) / NS_PER_MS;
-    if (!stream.chance(Math.ceil(Math.min(unseenMs, evenMs / 3)), evenMs)) return null;
-    const victim = isPeerNode && stream.chance(1, 3) ? peer : node;
-    if (!holds.mayTake(victim, name, [])) return null;
-    const value = halt ? { nodes: [victim] } : { disturbances: { [victim]: { kind: name } } };
-    return { at: { node, when: stream.pick(["before", "after"] as const), event }, value };
-  };
 
   /** The process must not run on for even one statement, so the simulator ends it, and the fault completes the job. */
   const takesOver = ({ at, value }: Hit, { peer }: IoEvent): boolean => {
@@ -78,18 +73,21 @@ export function atIoEvents(
     return true;
   };
 
-  const awaitEvent = (at: IoMoment | undefined, value: Json): Promise<Hit> =>
+  const awaitEvent = (at: IoMoment | undefined, value: Json, victims: Victims): Promise<Hit> =>
     new Promise((resolve) => {
       const startNs = clock.now();
       hasHalted = false;
       onEvent = (event, previousNs) => {
         const isNamed = at?.node === event.node && at.event === event.name;
-        const chosen = at ? isNamed && { at, value } : sample(event, previousNs);
+        const unseenMs = (clock.now() - (previousNs ?? -Infinity)) / NS_PER_MS;
+        const chosen = at
+          ? isNamed && { at, value }
+          : sampler.sample(event, victims, unseenMs, lastSeenNs.size);
         if (!chosen) return null;
         onEvent = null;
         const hit = { ...chosen, fromNs: (Math.max(startNs, previousNs ?? 0) + clock.now()) / 2 };
         hasHalted = takesOver(hit, event);
-        return { when: hit.at.when, halt: hasHalted ? halt : null, onReached: () => resolve(hit) };
+        return { ...hit.at, halt: hasHalted ? halt : null, onReached: () => resolve(hit) };
       };
     });
 
@@ -99,7 +97,12 @@ export function atIoEvents(
       const start = f === fault.start ? startSchema.safeParse(value).data : undefined;
       if (start === undefined) return nemesis.invoke(f, value);
       const withinMs = Math.min(start.withinMs, MAX_WAIT_MS);
-      const reached = awaitEvent(start.at, value);
+      const anyOne = { nodes: start.among ?? cluster.nodes, together: false };
+      const victims =
+        start.at || start.target === "one"
+          ? anyOne
+          : await sampler.groupOf(start.target, anyOne.nodes);
+      const reached = awaitEvent(start.at, value, victims);
       // A node that was halted at the very deadline must still be restarted.
       const late = () => (hasHalted ? reached : null);
       const hit = await withDeadline(clock, withinMs, reached, late);
@@ -115,9 +118,4 @@ export function atIoEvents(
       return { ...record, description, at: hit.at, waitedUs };
     },
   };
-}
-
-/** For example: `just before worker1 -> db: DELETE FROM outbox WHERE id = *`. */
-function momentText({ event, node, when }: IoMoment): string {
-  return `just ${when} ${node} -> ${event}`;
 }

@@ -24,7 +24,8 @@ export interface Machine {
 export interface IoHooks {
   readonly isActive: boolean;
   onWrite(segment: Segment, isFirst: boolean): void;
-  onSent(segment: Segment): void;
+  /** Returns null unless a fault waits for the peer to read only the first `bytes`. */
+  onSent(segment: Segment): { readonly bytes: number; onRead(): void } | null;
   onReceived(segment: Segment): void;
   onFile<T>(node: NodeId, call: string, path: string, change: () => T): T;
 }

@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import type { IoListener, IoTrap } from "../../cluster/cluster.ts";
+import type { IoEvent, IoListener, IoTrap } from "../../cluster/cluster.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Traffic } from "../traffic/text.ts";
 import { TrafficReader } from "../traffic/traffic.ts";
@@ -14,7 +14,7 @@ const FIRST_WORD = /\b(?!id\b)[a-z][\w:.-]*/i;
 const HTTP = /^\d{3}$| \//;
 
 export interface IoHost {
-  /** Whether the node runs a Node.js program that is ready. The I/O of other nodes is not reported. */
+  /** Whether the node runs a Node.js program that is ready. Other nodes are seen only when they write to one. */
   isWatched(node: NodeId): boolean;
   /** Ends the node's process in the middle of its event. */
   halt(node: NodeId, how: NonNullable<IoTrap["halt"]>): void;
@@ -29,6 +29,8 @@ export class IoEvents implements IoHooks {
   readonly #reader = new TrafficReader();
   /** The traps whose write has not been sent yet, by connection and sender. */
   readonly #unsent = new Map<string, IoTrap>();
+  /** The site of a program's latest write to each connection. */
+  readonly #requests = new Map<number, string>();
   readonly #inFlight = new WeakMap<Segment, IoTrap>();
 
   constructor(host: IoHost) {
@@ -42,19 +44,25 @@ export class IoEvents implements IoHooks {
   /** @param isFirst whether this is the event's first write to the connection. Later ones travel with it. */
   onWrite(segment: Segment, isFirst: boolean): void {
     const traffic = this.#reader.read(segment);
-    const { connection, from, to } = segment;
-    if (!isFirst || traffic.type === null || !this.#host.isWatched(from)) return;
-    const trap = this.#trapAt(from, `${roleOf(to)}: ${siteOf(traffic)}`, to);
+    const { connection, from } = segment;
+    if (!isFirst) return;
+    const event = this.#eventOf(segment, traffic);
+    const trap = event && this.#trapAt(event);
     if (trap?.when === "before") this.#spring(from, trap);
     else if (trap) this.#unsent.set(`${connection} ${from}`, trap);
   }
 
   /** A fault after a write waits until the peer has read it. Otherwise the fault could discard the write. */
-  onSent(segment: Segment): void {
-    if (this.#unsent.size === 0) return;
+  onSent(segment: Segment): ReturnType<IoHooks["onSent"]> {
+    if (this.#unsent.size === 0) return null;
     const key = `${segment.connection} ${segment.from}`;
     const trap = this.#unsent.get(key);
-    if (this.#unsent.delete(key) && trap) this.#inFlight.set(segment, trap);
+    if (!this.#unsent.delete(key) || !trap) return null;
+    const { length } = segment.data;
+    const bytes = Math.max(1, Math.floor((length * (trap.percent ?? 100)) / 100));
+    if (bytes < length) return { bytes, onRead: () => this.#host.notify(trap.onReached) };
+    this.#inFlight.set(segment, trap);
+    return null;
   }
 
   onReceived(segment: Segment): void {
@@ -65,7 +73,8 @@ export class IoEvents implements IoHooks {
   /** Runs a system call that changes a file. @throws Error, without the change, if a trap halts the node before it. */
   onFile<T>(node: NodeId, call: string, path: string, change: () => T): T {
     if (!this.isActive || !this.#host.isWatched(node)) return change();
-    const trap = this.#trapAt(node, `disk: ${call} ${withoutValues(basename(path))}`, null);
+    const name = `disk: ${call} ${withoutValues(basename(path))}`;
+    const trap = this.#trapAt({ node, name, peer: null });
     if (trap?.when === "before") {
       this.#spring(node, trap);
       if (trap.halt) throw new Error("the process has exited");
@@ -77,10 +86,23 @@ export class IoEvents implements IoHooks {
     }
   }
 
+  #eventOf({ connection, from: node, to: peer }: Segment, traffic: Traffic): IoEvent | null {
+    if (this.#host.isWatched(node)) {
+      if (traffic.type === null) return null;
+      const site = siteOf(traffic);
+      this.#requests.set(connection, site);
+      return { node, peer, name: `${roleOf(peer)}: ${site}` };
+    }
+    if (!this.#host.isWatched(peer)) return null;
+    const request = this.#requests.get(connection);
+    const name = `${roleOf(peer)}: ${request ? `response to ${request}` : "message"}`;
+    return { node, peer, name, isFromServer: true };
+  }
+
   /** The first trap wins, so that two faults never claim one event. */
-  #trapAt(node: NodeId, name: string, peer: string | null): IoTrap | null {
+  #trapAt(event: IoEvent): IoTrap | null {
     for (const listener of this.listeners) {
-      const trap = listener({ node, name, peer });
+      const trap = listener(event);
       if (trap) return trap;
     }
     return null;

@@ -2,7 +2,7 @@ import type { Segment, SocketCall } from "../incarnation.ts";
 import type { SimProcess } from "../sim-process.ts";
 import { chunksOf } from "./chunks.ts";
 import { KeepAlive } from "./keep-alive.ts";
-import type { Link } from "./links.ts";
+import { type Link, RETRANSMIT_US } from "./links.ts";
 import { type Chunk, type Control, type Packet, SendQueue } from "./send-queue.ts";
 import type { Address, Tcp } from "./tcp.ts";
 
@@ -130,8 +130,9 @@ export class End {
       const { data, segment } = chunk;
       const copied = data.copy(target, length);
       length += copied;
-      if (copied < data.length) this.#received[0] = { data: data.subarray(copied), segment };
+      if (copied < data.length) this.#received[0] = { ...chunk, data: data.subarray(copied) };
       else this.#received.shift();
+      if (copied === data.length) chunk.onRead?.();
       if (copied < data.length || segment === null) continue;
       this.#tcp.counts.delivered++;
       this.#tcp.options.observer.onReceived?.(segment);
@@ -184,11 +185,17 @@ export class End {
     counts.sent++;
     if (link.isBetweenNodes) counts.betweenServers++;
     options.observer.onSent?.(segment);
-    options.io?.onSent(segment);
+    const head = options.io?.onSent(segment);
     this.#process?.machine.contentHash?.addSent(segment);
     const { eventCount: sentIn, nowUs } = options.world;
     let dueUs = nowUs + links.delayUs(link);
-    const chunks = chunksOf(data, link, chunking);
+    if (head) {
+      const first = { data: data.subarray(0, head.bytes), segment: null, onRead: head.onRead };
+      this.#queue.push({ kind: "data", ...first, dueUs, sentIn });
+      // The rest is as late as a lost packet, so the fault comes first.
+      dueUs += RETRANSMIT_US;
+    }
+    const chunks = chunksOf(head ? data.subarray(head.bytes) : data, link, chunking);
     for (const chunk of chunks) {
       const last = chunk === chunks.at(-1) ? segment : null;
       this.#queue.push({ kind: "data", data: chunk, segment: last, dueUs, sentIn });

@@ -17,7 +17,7 @@ const TAILS = [
   { tailPpm: 300_000, tailUs: 20_000 },
 ] as const;
 /** Linux's minimum retransmission timeout. It doubles with each further loss. */
-const RETRANSMIT_US = 200_000;
+export const RETRANSMIT_US = 200_000;
 const MAX_RETRANSMISSIONS = 6;
 
 /** One direction between two hosts, which all their connections share. */

@@ -25,6 +25,7 @@ export interface Chunk {
   readonly data: Buffer;
   /** Set on the last chunk of a segment. */
   readonly segment: Segment | null;
+  readonly onRead?: () => void;
 }
 
 export type Packet = {
