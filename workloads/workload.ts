@@ -99,6 +99,12 @@ export interface Workload extends OldWorkloadMembers<RequiredOperations> {
   };
   /** The default rate of a system whose first workload this is, in requests per second. Default: that of all runs. */
   readonly rate?: number;
+  /** Set by `testTemplate`: programs run in place of clients. Such a workload cannot be combined with another. */
+  readonly template?: {
+    readonly folder: string;
+    readonly timeoutMs: number | undefined;
+    env(endpoints: object): Readonly<Record<string, string>>;
+  };
   /** Opens a client whose home node is `node`. */
   openClient(session: Session, node: NodeId, options: WorkloadOptions): Client;
   /**

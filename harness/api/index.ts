@@ -6,6 +6,7 @@ export type { CheckerOptions } from "../checkers/catalog.ts";
 export type { CustomModel, RecordedInput } from "../checkers/linearizability/custom-model.ts";
 export { traceparent } from "../client/correlation.ts";
 export type { AimedFault } from "../nemesis/aim/fault-list.ts";
+export { type TestTemplateOptions, testTemplate } from "../run/template/test-template.ts";
 export { type CheckOptions, type CheckResult, check } from "./check.ts";
 export { defineFault } from "./define-fault.ts";
 export type {

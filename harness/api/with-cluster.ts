@@ -68,7 +68,13 @@ export async function withCluster(
   const journal = new Journal(clock, (op) => writer.append(op));
   const { cluster } = stage;
   cluster.onIncident((incident) => journal.note({ note: "incident", ...incident }));
-  const logWatch = new LogWatch(logsOf(testCase, stage, folder), stage.clock, testCase, folder);
+  const logWatch = new LogWatch(
+    logsOf(testCase, stage, folder),
+    stage.clock,
+    testCase,
+    folder,
+    stage.onSdkOutput,
+  );
   await stage.play(async () => {
     try {
       await cluster.start();

@@ -21,17 +21,19 @@ import { notTestedIn } from "./run/not-tested.ts";
 import { type CheckedRun, checkersOf } from "./run/run-checkers.ts";
 
 export type { Leadership } from "./health/missing-failover.ts";
+export { programs, programsCompleted } from "./programs.ts";
 export { modelOutcomesOf } from "./run/model-outcomes.ts";
 export type { CheckedRun };
 
 /** Runs all checkers of a run on its history. The verdict depends only on these two arguments. */
 export async function verdictOf(history: History, run: CheckedRun): Promise<VerdictDocument> {
   const { plan, traits } = run;
-  // Only a failed `always` shows that a Node.js program has invariants.
-  const hasFailedAssertion =
-    traits.isOpaque && notesOf(harnessNotes(history), "invariant").length > 0;
+  // Only the history shows that a user's program has assertions.
+  const hasAssertions =
+    !traits.asserts &&
+    harnessNotes(history).some(({ note }) => note === "invariant" || note === "assertions");
   const checkers = [
-    ...checkersOf(run, hasFailedAssertion),
+    ...checkersOf(run, hasAssertions),
     ...(hasLogResults(history) ? [logs({ beyondClaim: plan.faultsBeyondClaim })] : []),
   ];
   const checked = await composeCheckers(checkers, history, {
@@ -94,6 +96,7 @@ function documentOf(
   const notes = harnessNotes(history);
   const { seed, system, workload, driver, bugs, startedAt, reproduce } = plan;
   const finished = notesOf(notes, "finished").at(-1);
+  const [seen] = notesOf(notes, "assertions");
   return {
     schema: 1,
     valid,
@@ -118,6 +121,7 @@ function documentOf(
     problems: notesOf(notes, "problem").map(({ message }) => message),
     interrupted: notesOf(notes, "interrupted").length > 0 || finished === undefined,
     ...(finished?.ioSites && { ioSites: finished.ioSites }),
+    ...(seen && { assertions: { held: seen.held, neverHeld: seen.neverHeld } }),
     hash: finished?.hash ?? null,
     reproduce,
   };
@@ -135,6 +139,7 @@ function durationMs(history: History): number {
 /** These check the run itself or only take measurements, so a valid verdict's reason does not name them. */
 const ROUTINE_CHECKERS: readonly string[] = [
   "stats",
+  "completion",
   "exceptions",
   "availability",
   "nemesis",

@@ -8,7 +8,9 @@ import type { Clock } from "../core/time/clock.ts";
 import type { Body } from "../node/message.ts";
 import type { Capabilities, Cluster } from "./cluster.ts";
 import type { MessageObserver } from "./message-observer.ts";
+import type { ProgramHost } from "./program-host.ts";
 import type { Mocks } from "./server/mocks.ts";
+import type { ServerCluster } from "./server/server.ts";
 
 /** A driver that is ready to create clusters on this machine. */
 export interface Driver {
@@ -54,10 +56,16 @@ export interface ClusterSetup {
   readonly cluster: Cluster;
   /** Undefined if the nodes write their logs to the run folder. */
   readonly logs?: LogFeed;
+  /** Reports the assertion lines of simulated nodes. Real nodes write theirs to the run folder. */
+  readonly onSdkOutput?: (listener: (node: string, text: string) => void) => void;
   /** Undefined if the driver cannot inspect the nodes' internal state. */
   readonly watch?: Watch;
   /** Calls the system's `recover` hooks if it needs them. @returns why it did, or null. */
   readonly recover?: (hasServed: boolean) => Promise<string | null>;
+  /** Runs the test template in this folder. Undefined unless the nodes are servers. */
+  readonly programsIn?: (folder: string) => ProgramHost | undefined;
+  /** The nodes' current addresses, if the system has a hook or a test template. */
+  readonly endpoints?: () => Promise<Pick<ServerCluster, "nodes" | "roles" | "settings">>;
   /** Runs a role that runs once. Default: its command runs on this machine. */
   readonly runOnce?: (role: string) => Promise<void>;
   /** Whether a role starts from data on which its `setup` hook has already run. */

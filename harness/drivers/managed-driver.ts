@@ -3,7 +3,7 @@ import type { ClusterSetup, Driver, RoleVersions } from "../cluster/driver.ts";
 import { Hooks, hasHooks } from "../cluster/server/hooks.ts";
 import { Mocks } from "../cluster/server/mocks.ts";
 import { runOnceHere } from "../cluster/server/once-roles.ts";
-import { dependenciesOf, portsOf } from "../cluster/server/roles.ts";
+import { dependenciesOf, endpointIn, groupByRole, portsOf } from "../cluster/server/roles.ts";
 import {
   addressOf,
   type Server,
@@ -17,6 +17,7 @@ import { faultableNodes } from "../core/plans/plan.ts";
 import { sleep } from "../core/time/waiting.ts";
 import { overridden } from "../core/values/overridden.ts";
 import type { System } from "../system/system.ts";
+import { localPrograms } from "./local/local-programs.ts";
 import { expectedVersions, runningVersions } from "./server-version.ts";
 
 const PROGRESS_EVERY_MS = 3_000;
@@ -34,7 +35,8 @@ export async function managedDriver(
 ): Promise<Driver> {
   const endpoints = new Map<NodeId, ServerEndpoint>();
   let current: Hooks | null = null;
-  const nodes = hasHooks(server)
+  const isTracked = hasHooks(server) || system.ownWorkloads?.some(({ template }) => template);
+  const nodes = isTracked
     ? mapRoles(trackingEndpoints(server, endpoints), (role, name) => ({
         ...role,
         env: (node) => ({ ...role.env?.(node), ...current?.extraEnvOf(node.name) }),
@@ -108,7 +110,29 @@ export async function managedDriver(
       const restart = recoveringRestart(supervisor, hooks);
       current = hooks;
       const recover = (hasServed: boolean) => hooks.recover(hasServed);
-      return { ...stage, cluster, mocks, ...(hasHooks(server) && { recover }) };
+      const programs = programSupport(stage, server, endpoints, settings);
+      return { ...stage, ...programs, cluster, mocks, ...(hasHooks(server) && { recover }) };
+    },
+  };
+}
+
+/** What a test template needs. Its programs connect through the clients' proxy, if the run has one. */
+function programSupport(
+  { cluster, programsIn }: ClusterSetup,
+  server: Server,
+  tracked: ReadonlyMap<NodeId, ServerEndpoint>,
+  given: ServerEndpoint["settings"],
+): Pick<ClusterSetup, "endpoints" | "programsIn"> {
+  const settings = { ...server.defaultSettings, ...given };
+  return {
+    programsIn: (folder) => programsIn?.(folder) ?? localPrograms(folder, server.folder),
+    async endpoints() {
+      const direct = cluster.nodes.flatMap((node) => tracked.get(node) ?? []);
+      const proxy = await cluster.clientProxy?.(direct);
+      const nodes = direct.map((it) =>
+        proxy ? endpointIn(server, proxy.endpointOf({ ...it, nodes: direct })) : it,
+      );
+      return { nodes, roles: groupByRole(server, nodes), settings };
     },
   };
 }

@@ -2,6 +2,7 @@ import type { IoEvent } from "../cluster/cluster.ts";
 import type { Breach } from "../cluster/driver.ts";
 import type { History } from "../core/history/history.ts";
 import { harnessNotes } from "../core/history/notes.ts";
+import { assertionMarks } from "../core/history/sometimes.ts";
 import type { Inspection, Trace } from "../core/history/trace.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
@@ -111,7 +112,7 @@ export async function simulate(plan: Plan, options: SimulateOptions): Promise<Si
     history,
     verdict,
     eventCount,
-    marks,
+    marks: verdict.assertions ? new Map([...assertionMarks(verdict), ...marks]) : marks,
     fingerprint: fingerprintOf(verdict),
     group: groupOf(verdict),
     hash: watch.hash(),

@@ -232,7 +232,7 @@ export const COMMON = {
       { flag: "known-failure", default: [] },
     ),
     invariants: toggle(
-      "in the simulator: check the nodes' internal state after every event; --no-invariants checks only the client history",
+      "check assertions and, in the simulator, the nodes' internal state; --no-invariants checks only the client history",
       { default: true },
     ),
     audit: toggle(

@@ -29,6 +29,7 @@ export function checkedRunOf(testCase: Case): CheckedRun {
     remarks: plan.isOneOfMany ? [] : (workload.remarks?.(claimed) ?? []),
     traits: traitsOf(system),
     clientsAskAllNodes: matchingResponsesNeeded(testCase) !== null,
+    runsPrograms: workload.template !== undefined,
     failsWithoutFaults,
     coverage: coverageOf(testCase),
     limits: engineLimits(plan),

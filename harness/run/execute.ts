@@ -32,6 +32,7 @@ import type { Journal } from "./runner/journal.ts";
 import type { LivenessOptions } from "./runner/liveness.ts";
 import { runPlan } from "./runner/run.ts";
 import type { RunOptions } from "./runner/run-options.ts";
+import { templateRunOf } from "./template/template-run.ts";
 import { votersOf } from "./voters.ts";
 
 /** A client that follows redirects makes several calls for one operation. */
@@ -175,7 +176,7 @@ export function runOnCluster(
       effectsAt: (role) => stage.mocks?.effectsAt(role),
     },
   };
-  const logWatch = new LogWatch(logs, clock, testCase, folder);
+  const logWatch = new LogWatch(logs, clock, testCase, folder, stage.onSdkOutput);
   const writes = cluster.driver === "sim" ? null : new RecentWrites(clock);
   const late = new LateResponses((note) => journal.note(note));
   const history = stage.play(() =>
@@ -224,6 +225,7 @@ export function runOnCluster(
         observers.sink(op);
       },
       logWatch,
+      programs: templateRunOf(testCase, stage, observers, logWatch, () => journal, folder),
       onPhase(phase) {
         if (phase === "faults") triggers?.begin();
         else if (phase !== "starting") triggers?.stop();

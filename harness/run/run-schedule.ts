@@ -74,6 +74,13 @@ export function activityOf(
   { triggers, writes }: { triggers: Triggers | null; writes: RecentWrites | null },
 ): RunActivity {
   const { plan, system } = testCase;
+  const { template, ...workload } = testCase.workload;
+  if (template) {
+    // Programs run in place of clients, so only the faults are scheduled here.
+    const idle = { ...testCase, workload, plan: { ...plan, rate: 0 } };
+    const faults = activityOf(idle, { clock, cluster }, options, log, { triggers, writes });
+    return { ...faults, generator: scheduledOperations([], plan.timeLimitMs) };
+  }
   const { extendsForFailover: extendsRun = false, roles, unboundedDamage = false } = plan;
   const timeoutMs = plan.failoverTimeoutMs ?? 0;
   const setting = {

@@ -97,6 +97,10 @@ export const TEST_KINDS: Readonly<Record<string, TestKind>> = {
     needs: "Java, and Maven to download a server",
     programs: { java: "default-jre-headless", mvn: "maven" },
   },
+  sdks: {
+    needs: "Go and pip, to download the Antithesis SDKs",
+    programs: { go: "golang-go", pip3: "python3-pip", gcc: "gcc libc6-dev", curl: "curl" },
+  },
   browser: {
     needs: "Chromium",
     programs: { "chromium-headless-shell|chromium": "chromium-headless-shell" },

@@ -1,24 +1,98 @@
-import { notedLines } from "../../core/history/notes.ts";
+import { displayFaultName } from "../../core/faults/fault-types.ts";
+import { faultRecords } from "../../core/faults/faults.ts";
+import type { History } from "../../core/history/history.ts";
+import { type HarnessNote, harnessNotes, notedLines } from "../../core/history/notes.ts";
+import type { Op } from "../../core/history/op.ts";
+import { NS_PER_S } from "../../core/ids.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
+import type { NotTested } from "../../core/verdicts/not-tested.ts";
+import type { Finding } from "../../core/verdicts/verdict.ts";
+import { invokedIndex } from "./logs.ts";
+
+type Violation = Extract<HarnessNote, { note: "invariant" }>;
+
+const MAX_LISTED = 20;
+/**
+ * For how many seconds after its heal each disk fault still explains an I/O error. A node may take a moment to report
+ * an error, and corrupted data stays. A power loss shuts the disk down just before the kill, but the restart must work.
+ */
+const EXPLAINS_FOR_S: Readonly<Record<string, number>> = {
+  "disk-full": 2,
+  "disk-error": 2,
+  corruption: Infinity,
+  "stale-chunk": Infinity,
+  "power-loss": 0,
+  "crash-point": 0,
+};
 
 /**
- * Reports the first invariant violation that was observed in the nodes' internal state during the run.
- * A history without one is valid, so the caller must know whether invariants were monitored at all.
+ * Reports the first violation of each invariant or assertion inside the nodes, and the assertions that never held.
+ * A history without a violation is valid, so the caller must know whether invariants were monitored at all.
  */
 export function invariants(): Checker {
   return {
     name: "invariants",
     async check(history) {
+      const findings = new Map<string, Finding>();
+      const explained = new Map<string, string>();
       for (const { op, note } of notedLines(history)) {
-        if (note.note !== "invariant") continue;
-        const { name: anomaly, message } = note;
+        if (note.note !== "invariant" || findings.has(note.name)) continue;
+        const { name, sdk } = note;
+        const fault = sdk?.isAboutIo ? diskFaultBehind(note, op, history) : undefined;
+        const time = sdk
+          ? `, ${sdk.isLate ? "at most " : ""}${(op.time / NS_PER_S).toFixed(2)} s into the run`
+          : "";
+        if (fault)
+          explained.set(
+            name,
+            `The fault '${displayFaultName(fault)}' explains the failed assertion "${name}".`,
+          );
+        else findings.set(name, { anomaly: name, message: note.message + time, ops: [op.index] });
+      }
+      const {
+        neverHeld = [],
+        unchecked,
+        warnings = [],
+      } = harnessNotes(history).find((it) => it.note === "assertions") ?? {};
+      const gap = unchecked && `Not all assertions were checked: ${unchecked}.`;
+      const unlisted = neverHeld.length - MAX_LISTED;
+      const notTested = [
+        ...(gap ? [gap] : []),
+        ...warnings,
+        ...explained.values(),
+        ...neverHeld.slice(0, MAX_LISTED).map((it) => `The assertion "${it}" never held.`),
+        ...(unlisted > 0 ? [`Another ${unlisted} never held. See verdict.json.`] : []),
+      ].map((message): NotTested => ({ kind: "assertion", message }));
+      const listed = notTested.length > 0 && { notTested };
+      const [first] = findings.values();
+      if (first)
         return {
           valid: false,
-          reason: `${message}.`,
-          findings: [{ anomaly, message, ops: [op.index] }],
+          reason: `${first.message}.`,
+          findings: [...findings.values()],
+          ...listed,
         };
-      }
-      return { valid: true };
+      return gap ? { valid: "unknown", reason: gap, ...listed } : { valid: true, ...listed };
     },
   };
+}
+
+function diskFaultBehind(
+  { node, sdk }: Violation,
+  failure: Op,
+  history: History,
+): string | undefined {
+  const records = faultRecords(history).filter(({ record }) => record.outcome !== "skipped");
+  return records.find(({ op, record: { fault, nodes, outcome, phase } }, at) => {
+    const afterS = EXPLAINS_FOR_S[fault];
+    if (afterS === undefined || phase !== "start" || invokedIndex(op, history) > failure.index)
+      return false;
+    if (outcome === "installed" && !sdk?.isProgram && !nodes.includes(node)) return false;
+    const heal = records
+      .slice(at)
+      .find(({ record }) => record.fault === fault && record.phase === "stop")?.op;
+    if (heal === undefined || sdk?.isLate) return true;
+    if (afterS === 0) return failure.index < invokedIndex(heal, history);
+    return failure.time <= heal.time + afterS * NS_PER_S;
+  })?.record.fault;
 }

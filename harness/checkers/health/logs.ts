@@ -89,7 +89,7 @@ function causeOf(
 }
 
 /** A fault takes effect between its invocation and its record. */
-function invokedIndex(completion: Op, { nemesisOps }: History): number {
+export function invokedIndex(completion: Op, { nemesisOps }: History): number {
   const { f, index } = completion;
   return nemesisOps.findLast((op) => op.f === f && op.index < index)?.index ?? index;
 }

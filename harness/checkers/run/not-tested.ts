@@ -2,7 +2,7 @@ import { displayFaultName } from "../../core/faults/fault-types.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
 import type { History } from "../../core/history/history.ts";
-import { harnessNotes, notedLines } from "../../core/history/notes.ts";
+import { haltsRun, harnessNotes, notedLines } from "../../core/history/notes.ts";
 import { wasExecuted } from "../../core/history/served.ts";
 import { NS_PER_S } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
@@ -20,7 +20,7 @@ export function notTestedIn(
   limits: readonly NotTested[] = [],
 ): readonly NotTested[] {
   // A violated invariant ends the run at once, which explains every gap.
-  if (harnessNotes(history).some(({ note }) => note === "invariant")) return [];
+  if (harnessNotes(history).some(haltsRun)) return [];
   const noticed = Object.values(results).flatMap(({ notTested = [] }) => notTested);
   const hasFaults =
     plan.faults.length > 0 ||

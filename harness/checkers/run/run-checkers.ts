@@ -29,6 +29,8 @@ export interface CheckedRun {
   >;
   /** Clients that send each request to all nodes are on no side of a partition. */
   readonly clientsAskAllNodes: boolean;
+  /** The operations are programs, which have no home node. Some run only once, and some never end. */
+  readonly runsPrograms?: boolean;
   readonly failsWithoutFaults: boolean;
   readonly coverage: CoverageOptions;
   /** What the driver cannot show. */
@@ -46,8 +48,8 @@ const NO_CHECKER: Checker = {
 };
 
 /** All checkers that apply to a run. */
-export function checkersOf(run: CheckedRun, hasFailedAssertion = false): readonly Checker[] {
-  const { checkers, failsWithoutFaults, plan, traits } = run;
+export function checkersOf(run: CheckedRun, hasAssertions = false): readonly Checker[] {
+  const { checkers, failsWithoutFaults, plan, runsPrograms = false, traits } = run;
   const { isOneOfMany = false } = plan;
   const checksInvariants = !plan.ignoresInvariants && plan.driver === "sim" && traits.hasInvariants;
   // The workload may bring a recovery checker with other options.
@@ -62,19 +64,19 @@ export function checkersOf(run: CheckedRun, hasFailedAssertion = false): readonl
   return [
     ...(own.length === 0 ? [NO_CHECKER] : own),
     ...run.remarks,
-    ...(hasFailedAssertion || checksInvariants ? [invariants()] : []),
-    stats({ mayBeFruitless: isOneOfMany }),
+    ...(hasAssertions || checksInvariants ? [invariants()] : []),
+    stats({ mayBeFruitless: isOneOfMany || runsPrograms }),
     exceptions(),
     availability({
       failsWithoutFaults,
-      byType: !isOneOfMany,
+      byType: !isOneOfMany && !runsPrograms,
       hasOwnClient: plan.service !== undefined,
       nodes: plan.nodes,
       roles: plan.roles,
     }),
     nemesisCoverage(run.coverage),
     ...(!isOneOfMany && traits.notesBlocking ? [blocking()] : []),
-    ...(isOneOfMany || run.clientsAskAllNodes
+    ...(isOneOfMany || runsPrograms || run.clientsAskAllNodes
       ? []
       : [partitionSides({ nodes: plan.nodes, roundTripMs: roundTripMsOf(plan) })]),
     nodeIncidents({

@@ -99,7 +99,24 @@ const noteSchema = z.discriminatedUnion("note", [
     name: z.string(),
     message: z.string(),
     node: z.string(),
+    /**
+     * Present for an assertion of an Antithesis SDK, which does not end the run. `isLate`: it was read from a copy, some
+     * time after it failed. `isProgram`: `node` is a program of a test template.
+     */
+    sdk: z
+      .object({ isAboutIo: z.boolean(), isLate: z.boolean(), isProgram: z.boolean() })
+      .exactOptional(),
   }),
+  /** The messages of the SDK assertions that the run saw. `unchecked` says why a failure may have been missed. */
+  z.object({
+    note: z.literal("assertions"),
+    held: z.array(z.string()),
+    neverHeld: z.array(z.string()),
+    warnings: z.array(z.string()),
+    unchecked: z.string().exactOptional(),
+  }),
+  /** The programs of the test template that this run uses. */
+  z.object({ note: z.literal("template"), programs: z.array(z.string()) }),
   /** The liveness phase starts: the `core` nodes are healed and must make progress, while the others stay faulty. */
   z.object({ note: z.literal("liveness"), core: z.array(z.string()) }),
   /** Progress is not required, because too many nodes are permanently corrupted. */
@@ -221,4 +238,9 @@ export function harnessNote({ value }: Op): HarnessNote | null {
   if (typeof value !== "object" || value === null || !("note" in value)) return null;
   const parsed = noteSchema.safeParse(value);
   return parsed.success ? parsed.data : null;
+}
+
+/** Whether the note is a violation that ended its run. */
+export function haltsRun(note: HarnessNote | null): boolean {
+  return note?.note === "invariant" && note.sdk === undefined;
 }

@@ -1,3 +1,5 @@
+import type { VerdictDocument } from "../verdicts/verdict-document.ts";
+
 const PREFIX = "sometimes: ";
 /** Comments, strings, calls of `sometimes`, and the punctuation that separates arguments. */
 const TOKEN =
@@ -6,6 +8,14 @@ const TOKEN =
 /** The coverage mark that counts how often the `sometimes` with this message held. */
 export function goalMark(message: string): string {
   return PREFIX + message;
+}
+
+/** The coverage marks of a run's SDK assertions, on any driver: 1 if the assertion held, and otherwise 0. */
+export function assertionMarks({
+  assertions,
+}: Pick<VerdictDocument, "assertions">): ReadonlyMap<string, number> {
+  const { held = [], neverHeld = [] } = assertions ?? {};
+  return new Map([...held, ...neverHeld].map((it, at) => [goalMark(it), Number(at < held.length)]));
 }
 
 /** The messages of the `sometimes` assertions whose count is zero. */

@@ -16,6 +16,7 @@
  * - `time-limit`: the run stopped early because memory ran short.
  * - `operation`: the system does not support an operation type of the workload.
  * - `logs`: the nodes' logs were empty, or were not checked completely.
+ * - `assertion`: an assertion never held, a disk fault explains its failure, or its line was malformed.
  * - `simulator-limit`: the simulator cannot show some behavior of this system.
  */
 export type NotTestedKind =
@@ -35,6 +36,7 @@ export type NotTestedKind =
   | "time-limit"
   | "operation"
   | "logs"
+  | "assertion"
   | "simulator-limit";
 
 /** Something that a run did not exercise, so that its verdict says nothing about it. */

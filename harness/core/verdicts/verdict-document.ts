@@ -62,6 +62,8 @@ export interface VerdictDocument {
   readonly interrupted: boolean;
   /** The syncs and renames that the servers made. Absent unless the run recorded them. */
   readonly ioSites?: readonly IoSite[];
+  /** The messages of the Antithesis SDK assertions that held or were reached, and of those that should have. */
+  readonly assertions?: Readonly<Record<"held" | "neverHeld", readonly string[]>>;
   /**
    * A hash of all events of a simulated run. The same plan gives the same hash on any machine. Null for other drivers.
    */

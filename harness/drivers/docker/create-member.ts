@@ -1,8 +1,10 @@
+import { hostname } from "node:os";
 import { dirname } from "node:path";
 import type { Session } from "../../client/client.ts";
 import { PERFECT_LINKS } from "../../cluster/cluster.ts";
 import type { ByzantineNodes } from "../../cluster/common/byzantine-nodes.ts";
 import { askRealtime } from "../../cluster/common/node-requests.ts";
+import { newOutputFolder, SDK_FILE, sdkVariables } from "../../cluster/common/sdk-output.ts";
 import { writeNodeCommand } from "../../cluster/server/command-file.ts";
 import type { IoSite } from "../../core/faults/io-sites.ts";
 import { stderrFileOf } from "../common/node-notes.ts";
@@ -135,7 +137,8 @@ function containerSpec(
     writeNodeCommand(dirname(common.stderrFile), { command: made.command, image: made.image });
     // After the first start, the files belong to the server and must not be overwritten.
     const files = incarnation === 1 ? made.files : [];
-    return { ...common, ...made, files, onFiles: () => disks.of(id).sync() };
+    const spec = { ...common, ...made, files, onFiles: () => disks.of(id).sync() };
+    return withSdkOutput(spec, daemon.isLocal && daemon.hostname === hostname());
   }
   const tcp = {
     peerPort: PEER_PORT,
@@ -152,4 +155,19 @@ function containerSpec(
     mounts: [mount, ...(clock ? [clock.mount] : [])],
     env: clock?.env ?? [],
   };
+}
+
+const SDK_FOLDER = "/faultline-assertions";
+
+/** @param canMount false if the daemon has other files, as when it is remote or the controller is in a container. */
+function withSdkOutput(spec: NodeContainerSpec, canMount: boolean): NodeContainerSpec {
+  const folder = newOutputFolder(dirname(spec.stderrFile), canMount ? "start" : "copy");
+  const env = [...spec.env, ...Object.entries(sdkVariables(SDK_FOLDER)).map((it) => it.join("="))];
+  return canMount
+    ? {
+        ...spec,
+        env,
+        mounts: [...spec.mounts, { Type: "bind", Source: folder, Target: SDK_FOLDER }],
+      }
+    : { ...spec, env, output: { file: `${SDK_FOLDER}/${SDK_FILE}`, copyTo: folder } };
 }

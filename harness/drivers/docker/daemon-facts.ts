@@ -14,6 +14,7 @@ const versionSchema = z.object({
 });
 
 const infoSchema = z.object({
+  Name: z.string().optional(),
   KernelVersion: z.string(),
   CgroupVersion: z.enum(["1", "2"]),
   OSType: z.string().optional(),
@@ -45,6 +46,7 @@ export function negotiatedVersion(apiVersion: string): string {
 }
 
 export interface DaemonInfo {
+  readonly hostname?: string | undefined;
   readonly kernel: string;
   readonly cgroupVersion: "1" | "2";
   /** The daemon runs as an unprivileged user. */
@@ -60,7 +62,7 @@ export function parseInfo(response: unknown): DaemonInfo {
       hint: "Switch it to Linux containers.",
     });
   const isRootless = reportsRootless(info.SecurityOptions);
-  return { kernel, cgroupVersion, isRootless };
+  return { hostname: info.Name, kernel, cgroupVersion, isRootless };
 }
 
 /** Whether Docker or Podman reports that it runs rootless. */

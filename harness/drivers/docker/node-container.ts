@@ -35,6 +35,8 @@ export interface NodeContainerSpec {
   readonly workingFolder?: string;
   /** The absolute paths of log files to copy next to `stderrFile`. */
   readonly logs: readonly string[];
+  /** A file that the container can write, and the folder to copy it to at the end. Default: none. */
+  readonly output?: { readonly file: string; readonly copyTo: string };
   /** Files to copy into the container before it starts. */
   readonly files: readonly ContextFile[];
   /** Called after the files have been copied. */
@@ -92,6 +94,13 @@ export class NodeContainer {
         `write the entry point of ${name}`,
         container.putArchive(wrapper.archive, { path: "/" }),
       );
+    if (spec.output) {
+      const empty = await tarOf(
+        [{ path: spec.output.file.slice(1), content: Buffer.alloc(0) }],
+        0o666,
+      );
+      await dockerRequest(`write files of ${name}`, container.putArchive(empty, { path: "/" }));
+    }
     if (files.length > 0) {
       await dockerRequest(
         `write files of ${name}`,
@@ -130,14 +139,14 @@ export class NodeContainer {
 
   /** Copies the log files to the run folder, once. Never rejects. */
   saveLogs(): Promise<void> {
-    const { logs, mounts, stderrFile } = this.#spec;
+    const { logs, mounts, output, stderrFile } = this.#spec;
     // A file on the node's disk has the lines of earlier incarnations too. Other files start empty.
     const isKept = (file: string): boolean =>
       mounts.some(({ Target }) => file.startsWith(`${Target}/`));
     const folder = path.dirname(stderrFile);
     this.#savingLogs ??= Promise.all(
       logs.map((file) => copyFiles(this.#container, [file], folder, isKept(file) ? "w" : "a")),
-    ).then(() => {});
+    ).then(() => output && copyFiles(this.#container, [output.file], output.copyTo));
     return this.#savingLogs;
   }
 

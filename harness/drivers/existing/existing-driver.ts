@@ -1,9 +1,11 @@
 import type { Driver } from "../../cluster/driver.ts";
 import { capabilitiesOf } from "../../cluster/fault-table.ts";
+import { TEMPLATES_IN_IMAGES } from "../../cluster/program-host.ts";
 import type { ExistingServer, Server } from "../../cluster/server/server.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { prepareDaemon } from "../docker/docker-driver.ts";
 import { PROJECT_FAULTS, ProjectNodes } from "../docker/project/project-nodes.ts";
+import { ProjectPrograms } from "../docker/project/project-programs.ts";
 import { ADDRESS_FAULTS, nodesAt } from "./addresses.ts";
 import { ExistingCluster } from "./existing-cluster.ts";
 
@@ -34,7 +36,16 @@ export async function openExistingDriver(
             })
           : nodesAt(nodes, "addresses" in existing ? existing.addresses : [], settings);
       const cluster = new ExistingCluster({ clock, server, existing: found });
-      return { clock, cluster, play: (work) => work() };
+      const programsIn = (template: string) =>
+        prepared && isProject && template.startsWith(TEMPLATES_IN_IMAGES)
+          ? new ProjectPrograms({
+              docker: prepared.daemon.docker,
+              project: existing.project,
+              template,
+              printStatus,
+            })
+          : undefined;
+      return { clock, cluster, programsIn, play: (work) => work() };
     },
   };
 }

@@ -86,6 +86,7 @@ async function preparationOf(
       return {
         capabilities: capabilitiesOf(BINARY_FAULTS),
         howNodesStart: ({ initTimeoutMs }) => ({
+          hasSdkOutput: true,
           command,
           isForeign: true,
           ...(initTimeoutMs === undefined ? {} : { initTimeoutMs }),

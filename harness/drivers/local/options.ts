@@ -1,4 +1,5 @@
 import path from "node:path";
+import { newOutputFolder, sdkVariables } from "../../cluster/common/sdk-output.ts";
 import type { MessageObserver } from "../../cluster/message-observer.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Body } from "../../node/message.ts";
@@ -23,6 +24,8 @@ export interface LocalClusterOptions extends RealClusterOptions {
   readonly ownNetworks?: ListeningPorts;
   /** Whether nodes run a third-party server, whose version `isUpgraded` in their settings selects. Default: false. */
   readonly isServer?: boolean;
+  /** Whether each start gets a file for assertions. The wrapper of a server provides its own. Default: false. */
+  readonly hasSdkOutput?: boolean;
   /** Calls `start` for each node, in the order that the nodes need. Default: all nodes start at once. */
   readonly startAll?: (start: (node: NodeId) => Promise<void>) => Promise<void>;
   /** Default: 10 seconds, as in Maelstrom. */
@@ -45,6 +48,7 @@ export function processSpec(
   const settings: NodeSettings = { ...common, dataFolder, durableMarks: true, tcp: null };
   const env = {
     ...nodeEnv,
+    ...(options.hasSdkOutput && sdkVariables(newOutputFolder(path.dirname(dataFolder), "start"))),
     [RUN_VARIABLE]: runId,
     [NODE_SETTINGS_VARIABLE]: JSON.stringify(settings),
   };

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { FaultlineError } from "../../core/errors.ts";
 import { mockCalls } from "../../core/history/mock-calls.ts";
-import { harnessNote } from "../../core/history/notes.ts";
+import { haltsRun, harnessNote } from "../../core/history/notes.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { type SimulateOptions, simulate } from "../simulate.ts";
@@ -83,7 +83,7 @@ function whereViolated({
   fingerprint,
 }: Simulated): Pick<CandidateResult, "named" | "violatedAtMs"> {
   if (fingerprint === null) return { violatedAtMs: null };
-  const breach = history.nemesisOps.find((op) => harnessNote(op)?.note === "invariant");
+  const breach = history.nemesisOps.find((op) => haltsRun(harnessNote(op)));
   if (breach) return { violatedAtMs: breach.time / NS_PER_MS };
   const findings = verdict.checkers[fingerprint.split("/")[0] ?? ""]?.findings ?? [];
   const lastOf = (ops: readonly number[]): number => ops.reduce((a, b) => Math.max(a, b));

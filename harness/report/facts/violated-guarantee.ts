@@ -17,6 +17,7 @@ const CHECKER_GUARANTEES: Readonly<Record<string, string>> = {
   bank: "transfers preserve the total balance, and no account is overdrawn",
   echo: "each response contains the value that was sent",
   audit: "a replica that has caught up has every acknowledged write",
+  programs: "each program of the test template exits with status 0",
   invariants: "the nodes' internal state always satisfies its invariants",
   nodes: "a node exits only when a fault stops it",
   availability: "a healthy majority of nodes stays available to clients",

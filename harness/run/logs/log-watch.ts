@@ -1,3 +1,4 @@
+import type { ClusterSetup } from "../../cluster/driver.ts";
 import {
   type LogAnomaly,
   type LogFeed,
@@ -10,6 +11,7 @@ import type { NodeId } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { sleep } from "../../core/time/waiting.ts";
 import { traitsOf } from "../../system/node-traits.ts";
+import { AssertionWatch } from "../assertions/assertion-watch.ts";
 import type { Case } from "../case.ts";
 import type { RunFolder } from "../folder/run-folder.ts";
 import type { LogObserver, LogsRead } from "../runner/watch.ts";
@@ -27,6 +29,8 @@ const MAX_TEMPLATES = 20;
 
 /** Finds panics, failed assertions and the user's patterns in node logs, and notes them in the history. */
 export class LogWatch implements LogObserver {
+  /** Reads the SDKs' output during the same time. Undefined for built-in nodes, and with `--no-invariants`. */
+  readonly assertions: AssertionWatch | undefined;
   readonly #feed: LogFeed;
   readonly #clock: Clock;
   readonly #failing: readonly RegExp[];
@@ -42,12 +46,20 @@ export class LogWatch implements LogObserver {
   #lines = 0;
 
   /** @param folder the run folder, in which the lines of servers are kept for the timeline. Default: none. */
-  constructor(feed: LogFeed, clock: Clock, { plan, system }: Case, folder?: RunFolder) {
+  constructor(
+    feed: LogFeed,
+    clock: Clock,
+    { plan, system }: Case,
+    folder?: RunFolder,
+    onSdkOutput?: ClusterSetup["onSdkOutput"],
+  ) {
     this.#feed = feed;
     this.#clock = clock;
     this.#failing = (plan.failOnLog ?? []).map(logPattern);
     this.#ignored = (plan.ignoreLog ?? []).map(logPattern);
     this.#findsCrashes = !traitsOf(system).asserts;
+    if (this.#findsCrashes && !plan.ignoresInvariants)
+      this.assertions = new AssertionWatch(clock, folder, onSdkOutput);
     // The notes of built-in nodes have their own timestamps.
     this.#timed = folder && this.#findsCrashes ? new TimedLinesWriter(folder, feed, clock) : null;
     if (this.#findsCrashes || this.#failing.length > 0)
@@ -57,6 +69,7 @@ export class LogWatch implements LogObserver {
   begin(record: (note: HarnessNote) => void): void {
     this.#feed.flush?.();
     this.#timed?.begin();
+    this.assertions?.begin(record);
     this.#record = record;
     this.#recordPending();
   }
@@ -66,6 +79,7 @@ export class LogWatch implements LogObserver {
     this.#feed.flush?.();
     this.#recordPending();
     this.#timed?.stop();
+    this.assertions?.stop();
     this.#phase = "stopping";
   }
 
@@ -73,6 +87,7 @@ export class LogWatch implements LogObserver {
     this.#phase = "stopped";
     const skippedBytes = this.#feed.close?.() ?? 0;
     this.#recordPending();
+    this.assertions?.close();
     const isRelevant = this.#failing.length > 0 || (this.#findsCrashes && skippedBytes > 0);
     return isRelevant ? { logs: { lines: this.#lines, skippedBytes } } : {};
   }

@@ -28,6 +28,7 @@ import { faultlineCommand } from "../../options/command-line.ts";
 import { plannedEngines } from "../../simulator/engines.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import type { System } from "../../system/system.ts";
+import { assertRunsTemplate } from "../template/test-template.ts";
 import { auditOf, mayHave } from "./audit-of.ts";
 import { faultTimingOf } from "./fault-timing.ts";
 import { faultsOf } from "./faults-of.ts";
@@ -72,9 +73,8 @@ export function planOf(
     settings,
     ...(roles && { roles }),
   });
-  const chosen = ownWorkload
-    ? understood(ownWorkload, system)
-    : workloadOf(flags, system, settings);
+  const chosen = ownWorkload ? understood(ownWorkload, system) : workloadOf(flags, system);
+  if (chosen.template) assertRunsTemplate(system, chosen, flags.on);
   const workload = chosen.name;
   const knownFailures = [...new Set([...(system.knownFailures ?? []), ...flags.knownFailures])];
   return {
@@ -94,7 +94,7 @@ export function planOf(
     transactions: transactionShapeOf(flags),
     ...(flags.availability === undefined ? {} : { availability: flags.availability }),
     ...thresholdsOf(flags),
-    ...invariantsOf(flags),
+    ...(!flags.invariants && { ignoresInvariants: true }),
     ...logPatternsOf(flags, system),
     ...(knownFailures.length > 0 && { knownFailures }),
     ...(flags.topology === undefined ? {} : { topology: flags.topology }),
@@ -215,7 +215,7 @@ function assertKnown(workload: Workload, name: string, known: readonly string[])
   );
 }
 
-function workloadOf(flags: RunFlags, tested: System, settings: Plan["settings"]): Workload {
+function workloadOf(flags: RunFlags, tested: System): Workload {
   const canWrite = traitsOf(tested).server === null || mayHave(tested, "write");
   const forAudit = canWrite ? writeOnce.name : "set";
   const given = flags.workload ?? (flags.audit ? forAudit : undefined);
@@ -228,7 +228,7 @@ function workloadOf(flags: RunFlags, tested: System, settings: Plan["settings"])
     workloadsFor,
   } = tested;
   const supported = traitsOf(tested).server ? workloads : null;
-  const suitable = workloadsFor?.(settings) ?? supported;
+  const suitable = workloadsFor?.(flags.settings) ?? supported;
   if (given === undefined && suitable?.length === 0)
     throw new UsageError(`No built-in workload matches the client of ${system}`, {
       hint: "Write your own workload with defineWorkload, and list it in the system's workloads.",
@@ -280,14 +280,6 @@ function ppmOf(percent: number): number {
 function thresholdsOf({ thresholds }: RunFlags): Pick<Plan, "thresholds"> {
   const limits = Object.entries(thresholds).map(([name, text]) => [name, durationMs(text)]);
   return limits.length === 0 ? {} : { thresholds: Object.fromEntries(limits) };
-}
-
-function invariantsOf({ invariants, on }: RunFlags): Pick<Plan, "ignoresInvariants"> {
-  if (invariants) return {};
-  if (on === "sim") return { ignoresInvariants: true };
-  throw new UsageError(`--no-invariants does not work with --on ${on}`, {
-    hint: "Only the simulator checks the nodes' internal state. Remove the flag, or pass --on sim.",
-  });
 }
 
 export function concurrencyOf({ concurrency }: RunFlags, nodeCount: number): number {

@@ -97,6 +97,14 @@ export class Interpreter {
     }
   }
 
+  /** Shows the generator an operation that no worker ran. Fault scenarios wait for operations to succeed. */
+  observe(line: Op): void {
+    if (this.#generator === null) return;
+    this.#offer = null;
+    this.#emit(eventOf(0, line.time, line), false);
+    this.#wake();
+  }
+
   get isHalted(): boolean {
     return this.#halted;
   }

@@ -33,7 +33,7 @@ export async function endEarly(
   await interpreter.run(timeLimit(recoveryMs, limit(LAST_OPERATIONS, clients.resume())), interrupt);
 }
 
-function healing({ nemeses }: RunOptions): Generator {
+export function healing({ nemeses }: RunOptions): Generator {
   const healers = nemeses.map(({ name, finalGenerator }) => onLane(name, finalGenerator));
   return timeLimit(HEAL_TIMEOUT_MS, any(...healers));
 }

@@ -9,6 +9,7 @@ import type { Seed } from "../../core/random.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import type { Generator } from "../../generator/generator.ts";
 import type { NemesisPackage } from "../../nemesis/package.ts";
+import type { Interpreter } from "./interpreter.ts";
 import type { Journal } from "./journal.ts";
 import type { LivenessOptions } from "./liveness.ts";
 import type { RecoveryOptions } from "./recovery-wait.ts";
@@ -65,6 +66,8 @@ export interface RunOptions extends RunConnections {
   readonly watch?: Watch | undefined;
   /** Notes in the history what the nodes log. Default: their logs are not read. */
   readonly logWatch?: LogObserver;
+  /** The programs of a test template, which run in place of clients. Default: none. */
+  readonly programs?: ProgramPhases | undefined;
   /** The timeout for each client operation. */
   readonly opTimeoutMs: number;
   /** Operation types to which that timeout does not apply. Default: none. */
@@ -73,6 +76,19 @@ export interface RunOptions extends RunConnections {
   readonly onJournal?: (journal: Journal) => void;
   /** The wall-clock time in milliseconds since 1970. Omitted for simulated runs. */
   readonly realtime?: (() => number) | undefined;
+}
+
+/** The steps of a test template, in their order. */
+export interface ProgramPhases {
+  /** Called before the cluster starts. @throws UsageError if the template is invalid. */
+  open(): Promise<void>;
+  /** Called before the run's clock starts. Returns whether the run can continue. */
+  runFirst(): Promise<boolean>;
+  /** Runs the faults, and starts the drivers alongside them. */
+  runUnder(faults: Generator, interpreter: Interpreter, options: RunOptions): Promise<void>;
+  /** Called when the faults are healed. */
+  finish(): Promise<void>;
+  close(): Promise<void>;
 }
 
 export function homeOf({ clientNodes, cluster }: RunOptions, thread: number): NodeId {

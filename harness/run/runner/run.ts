@@ -35,7 +35,7 @@ export async function runPlan(given: RunOptions): Promise<History> {
   const journal = new Journal(clock, options.sink);
   options.onJournal?.(journal);
   const problem = (message: string): void => journal.note({ note: "problem", message });
-  const { cluster, logWatch, watch } = options;
+  const { cluster, logWatch, programs, watch } = options;
   cluster.onIncident((incident) => {
     const note = incident.kind === "restarted" ? "supervised-exit" : "incident";
     journal.note({ note, ...incident });
@@ -46,17 +46,20 @@ export async function runPlan(given: RunOptions): Promise<History> {
   let logs: LogsRead = {};
   try {
     options.onPhase("starting");
+    if (programs) await programs.open();
     await cluster.start();
+    const isPrepared = !programs || (await programs.runFirst()) || options.interrupt.aborted;
     clock.begin();
     if (options.realtime) journal.note({ note: "began", realtimeMs: options.realtime() });
     logWatch?.begin((note) => journal.note(note));
     if (options.overload) journal.note({ note: "overload", ...options.overload });
     try {
-      await drive(options, journal);
+      if (isPrepared) await drive(options, journal);
     } catch (thrown) {
       problem(`the run ended early: ${messageOf(thrown)}`);
     }
   } finally {
+    if (programs) await programs.close();
     logWatch?.stop();
     options.onPhase("stopping");
     messages = cluster.messageCounts();
@@ -110,7 +113,8 @@ async function drive(options: RunOptions, journal: Journal): Promise<void> {
     const outageMs = Math.floor(clock.now() / NS_PER_MS);
     const later = longOutage && { extensionMs: () => outageMs + (extensionMs?.() ?? 0) };
     const generator = clients?.resume() ?? options.generator;
-    await interpreter.run(mainGenerator({ ...options, ...later, generator }), stop);
+    const main = mainGenerator({ ...options, ...later, generator });
+    await (options.programs?.runUnder(main, interpreter, options) ?? interpreter.run(main, stop));
     if (clients && memoryShort?.aborted) await endEarly(options, journal, interpreter, clients);
     const isOver = (): boolean => interpreter.isHalted || stop.aborted || Boolean(options.liveness);
     const hasWaited = await awaitConnections(cluster, recoveryMs, { clock, isOver });
@@ -119,6 +123,7 @@ async function drive(options: RunOptions, journal: Journal): Promise<void> {
     if (clients)
       await awaitRecovery({ ...options, ...limits }, journal, interpreter, clients.resume());
     if (!interpreter.isHalted) await end(options, journal, interpreter);
+    if (options.programs) await options.programs.finish();
     const { audit } = options;
     if (audit && !interpreter.isHalted) await auditReplicas({ ...options, audit }, journal);
   } finally {

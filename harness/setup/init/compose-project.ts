@@ -21,15 +21,15 @@ export interface Shell {
 export function composeProjectIn(
   folder: string,
   shell: Shell,
-): (ComposeProject & { readonly file: string }) | null {
+): (ComposeProject & { readonly file: string; readonly files: readonly string[] }) | null {
   const { env, warn } = shell;
   const files = composeFilesIn(folder, readableVariablesIn(folder, env));
   if (files[0] === undefined) return null;
   const file = relative(folder, files[0]);
   const resolved = askDocker(folder, shell);
-  if (resolved !== null) return { ...resolved, file };
+  if (resolved !== null) return { ...resolved, file, files };
   const variables = withEnvFiles(env, [join(folder, ".env")], warn);
-  return { ...readComposeFiles(files, { variables, warn }), file };
+  return { ...readComposeFiles(files, { variables, warn }), file, files };
 }
 
 /** `.env` can name the Compose files, but it may also belong to another tool. Its errors count only if Faultline needs it. */

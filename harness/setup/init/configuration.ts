@@ -1,5 +1,6 @@
 import { assertNever } from "../../core/assert.ts";
 import type { Registry } from "../../system/registry.ts";
+import type { AntithesisProject } from "./antithesis.ts";
 import { envFunction, roleLines } from "./application-roles.ts";
 import type { ComposeRole } from "./compose-roles.ts";
 import type { ComposeProject, DetectedProject } from "./detect-project.ts";
@@ -21,6 +22,8 @@ export function configurationFor(
   switch (found.kind) {
     case "project":
       return ofProject(found, registry);
+    case "antithesis":
+      return ofAntithesis(found, registry);
     case "application":
       return ofApplication(found, registry);
     case "program":
@@ -121,6 +124,24 @@ function ofProject(found: ComposeProject, registry: Registry): Configuration {
 ${marked(placeholder(isHttp ? HTTP_PING : TCP_PING))}
 ${definitionsOf({ system: [system, composeOptions(found)] })}`,
   };
+}
+
+function ofAntithesis(
+  { project, roles, up }: AntithesisProject,
+  registry: Registry,
+): Configuration {
+  const system = unusedName(project.replaceAll("_", "-"), registry);
+  const options = [
+    `// Start the project first with: ${up}`,
+    `existing: { project: ${text(project)} },`,
+    "// Faultline partitions, kills and pauses these services. Templates run in every container that has them.",
+    "roles: {",
+    ...roles.map((role) => `  ${lineOf(role)}`),
+    "},",
+    "workloads: [testTemplate()],",
+  ];
+  const imports = 'import { defineConfig, defineSystem, testTemplate } from "faultline";';
+  return { system, text: `${imports}\n\n${definitionsOf({ system: [system, options] })}` };
 }
 
 function composeOptions({ file, jobs, project, roles }: ComposeProject): readonly string[] {

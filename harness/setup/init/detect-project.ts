@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
+import { type AntithesisProject, antithesisProjectIn } from "./antithesis.ts";
 import { type Application, applicationIn } from "./application.ts";
 import { serversOf } from "./application-roles.ts";
 import { composeProjectIn, type Shell } from "./compose-project.ts";
@@ -14,6 +15,7 @@ export type ComposeProject = {
 /** The testable system that was detected in a folder. */
 export type DetectedProject =
   | ComposeProject
+  | AntithesisProject
   /** `compose` is set if a Compose project also runs the application. */
   | ({
       readonly kind: "application";
@@ -36,6 +38,8 @@ const PROGRAM = /^(?:server|main|app|index|node)\.(js|mjs|py|rb)$/;
 /** Looks for an application with servers or workers, a Compose project, a start script, or a program with a common name. */
 export function detectProject(folder: string, shell: Shell): DetectedProject {
   const files = composeProjectIn(folder, shell);
+  const antithesis = antithesisProjectIn(folder, files, shell);
+  if (antithesis) return antithesis;
   const project = files && projectOf(files, shell);
   const application = applicationIn(folder, files?.services ?? {}, shell.warn);
   if (application === null) return project ?? programIn(folder) ?? { kind: "nothing" };

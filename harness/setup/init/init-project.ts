@@ -4,6 +4,7 @@ import { writeWhole } from "../../core/files/files.ts";
 import { shellWord } from "../../options/command-line.ts";
 import { CONFIG_FILE } from "../../system/load-config.ts";
 import type { Registry } from "../../system/registry.ts";
+import { OVERRIDE_FILE } from "./antithesis.ts";
 import { roleLines } from "./application-roles.ts";
 import { configurationFor, MARK } from "./configuration.ts";
 import { type DetectedProject, detectProject } from "./detect-project.ts";
@@ -23,9 +24,11 @@ export function initProject(registry: Registry, warn: (text: string) => void): s
     });
   const { system, text } = configurationFor(found, registry);
   writeWhole(CONFIG_FILE, text);
+  if (found.kind === "antithesis" && !existsSync(OVERRIDE_FILE))
+    writeWhole(OVERRIDE_FILE, found.override);
   const commands =
-    found.kind === "project"
-      ? ["docker compose up -d", `npx faultline run ${system}`]
+    found.kind === "project" || found.kind === "antithesis"
+      ? ["up" in found ? found.up : "docker compose up -d", `npx faultline run ${system}`]
       : found.kind === "application"
         ? [`npx faultline ${isNode(found.api) ? "hunt" : "run"} ${system}`]
         : [`npx faultline run ${system} -w sessions`];
@@ -45,6 +48,14 @@ function nextSteps(found: Exclude<DetectedProject, { readonly kind: "maelstrom" 
     ({ client, count, name }) =>
       `${name}${count > 1 ? ` (${count} nodes)` : ""}${client ? " with a client" : ""}`,
   );
+  if (found.kind === "antithesis")
+    return [
+      `created for the project's Antithesis test templates, with these roles: ${roles.join(", ")}.`,
+      ...found.clients.map(
+        (it) => `${it} has templates, and gets no faults unless you make it a role.`,
+      ),
+      `${OVERRIDE_FILE} lets Faultline read the setup line and the assertions. Run:`,
+    ].join("\n");
   return [
     `created with these roles: ${roles.join(", ")}.`,
     `Write your own requests under "${MARK}". Until then, a run shows only whether the services recover from faults.`,

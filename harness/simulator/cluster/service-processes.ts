@@ -1,4 +1,5 @@
 import type { LinkConditions } from "../../cluster/cluster.ts";
+import { sdkVariables } from "../../cluster/common/sdk-output.ts";
 import { launchOf, portsOf, roleNameOf, roleOf } from "../../cluster/server/roles.ts";
 import {
   addressOf,
@@ -98,7 +99,11 @@ export function nodeOf(
     openServer: mock ? async () => simulatedMock(mock, placed.port) : openEngine,
     launch: () => {
       const launch = outside(() => launchOf(server, placed));
-      return { ...launch, command: launch.command ?? [] };
+      return {
+        ...launch,
+        env: { ...launch.env, ...sdkVariables("/dev") },
+        command: launch.command ?? [],
+      };
     },
   });
   return { node, endpoint: { ...reached(name), nodes: nodes.map(reached), settings } };

@@ -48,6 +48,8 @@ export function setUpServices(
     clock: world.clock,
     cluster,
     logs,
+    onSdkOutput: (listener) =>
+      addObserver(all, { onSdkOutput: (node, text) => outside(() => listener(node, text)) }),
     marks: assertions.marks,
     watch: {
       hash: () => world.hash,

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { defineSystem, hunt, run } from "../../api/index.ts";
+import { sdkLine } from "../../run/template/testing/project.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "faultline-assert-")));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -21,10 +22,10 @@ createServer((_, response) => {
 }).listen(3000);`;
 writeFileSync(join(folder, "server.mjs"), PROGRAM);
 
-function options(limit) {
+function options(limit, file = "server.mjs") {
   const system = defineSystem({
     name: "counter",
-    command: ["node", join(folder, "server.mjs")],
+    command: ["node", join(folder, file)],
     count: 1,
     port: 3000,
     env: () => ({ LIMIT: `${limit}` }),
@@ -73,4 +74,19 @@ test("buggify follows the seed, and enables only some sites in a run", async () 
   expect(other).not.toEqual(first);
   expect(first).toContain(0);
   expect(Math.max(...first)).toSatisfy((most) => most > 10 && most < 60);
+});
+
+test("a hunt reads SDK lines too", async () => {
+  const program = `let count = 0;
+    const write = (line) => require("fs").appendFileSync(process.env.ANTITHESIS_OUTPUT_DIR + "/sdk.jsonl", line + "\\n");
+    write('${sdkLine("never", { assert_type: "sometimes" })}');
+    require("http").createServer((_, response) => {
+      if (++count > process.env.LIMIT) write('${sdkLine("it holds")}');
+      response.end();
+    }).listen(3000);`;
+  writeFileSync(join(folder, "sdk.cjs"), program);
+  const huntWith = (limit) =>
+    hunt({ ...options(limit, "sdk.cjs"), shrink: false, seeds: 1, runTime: 1 });
+  expect((await huntWith(1e9)).neverHeld).toEqual(["never"]);
+  expect((await huntWith(2)).summary).toContain('"it holds" failed on n1 at main.go:7');
 });

@@ -18,6 +18,8 @@ export interface FileHost {
   onCall?(call: string, path: string, detail?: Buffer): void;
   /** Receives the bytes of each write to a file. */
   onWritten?(bytes: Buffer): void;
+  /** Receives what the program writes to the file for assertions. */
+  onSdkOutput?(text: string): void;
   /** Writes to the standard output or the standard error. */
   print(fd: 1 | 2, text: string): void;
 }

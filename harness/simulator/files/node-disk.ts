@@ -77,6 +77,7 @@ function hostOf(
     onCall,
     onWritten: (bytes) => machine.contentHash?.addWritten(bytes),
     refuse: (name) => incarnation.refuse(name, REFUSAL_HINT),
+    onSdkOutput: (text) => machine.observer.onSdkOutput?.(machine.node, text),
     print: (fd, text) =>
       machine.observer.onOutput?.(machine.node, fd === 1 ? "stdout" : "stderr", text),
   };

@@ -1,5 +1,6 @@
 import { constants } from "node:fs";
 import { posix as path } from "node:path";
+import { SDK_FILE } from "../../cluster/common/sdk-output.ts";
 import type { FileHost } from "./file-host.ts";
 import { File, type Inode } from "./inodes.ts";
 import { Errno } from "./system-error.ts";
@@ -11,11 +12,13 @@ export const UMASK = 0o022;
 const FIRST_FD = 20;
 
 /** Where a device's output goes. A device has no input. */
-type Device = 1 | 2 | null;
+type Device = 1 | 2 | "sdk" | null;
 const DEVICES = new Map<string, Device>([
   ["/dev/null", null],
   ["/dev/stdout", 1],
   ["/dev/stderr", 2],
+  // As a device, the file for assertions is safe from disk faults.
+  [`/dev/${SDK_FILE}`, "sdk"],
 ]);
 
 interface OpenFile {
@@ -100,7 +103,8 @@ export class OpenFiles {
   write(fd: number, bytes: Buffer, position: number | null): void {
     const open = this.#get(fd);
     const { inode, flags, device } = open;
-    if (device) this.host.print(device, bytes.toString());
+    if (device === "sdk") this.host.onSdkOutput?.(bytes.toString());
+    else if (device) this.host.print(device, bytes.toString());
     if (device !== undefined) return;
     if (!isWritable(flags) || inode.kind !== "file") throw new Errno("EBADF");
     const start = flags & O_APPEND ? inode.size : (position ?? open.position);

@@ -153,6 +153,8 @@ export interface ServiceObserver {
   onProcess?(node: NodeId, event: ProcessEvent): void;
   /** Text written to the console, stdout or stderr, including its line breaks. */
   onOutput?(node: string, stream: "stdout" | "stderr", text: string): void;
+  /** Text written to the file for assertions. */
+  onSdkOutput?(node: string, text: string): void;
   onSent?(segment: Segment): void;
   /** The receiver is about to read the end of the segment. It is the same object as in `onSent`. */
   onReceived?(segment: Segment): void;

@@ -25,10 +25,10 @@ export function hashOf(files: readonly ContextFile[], ...others: readonly string
 }
 
 /** Packs the files as a tar archive. Entries are owned by root and have no timestamp, so the bytes are reproducible. */
-export async function tarOf(files: readonly ContextFile[]): Promise<Buffer> {
+export async function tarOf(files: readonly ContextFile[], mode = 0o644): Promise<Buffer> {
   const archive = (await import("tar-stream")).pack();
   for (const { path, content } of inOrder(files))
-    archive.entry({ name: path, mode: 0o644, mtime: new Date(0) }, content);
+    archive.entry({ name: path, mode, mtime: new Date(0) }, content);
   archive.finalize();
   return buffer(archive);
 }

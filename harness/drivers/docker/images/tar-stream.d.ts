@@ -4,7 +4,7 @@ declare module "tar-stream" {
     on(
       event: "entry",
       listener: (
-        header: { name: string; type: string },
+        header: { name: string; size: number; type: string },
         content: NodeJS.ReadableStream,
         next: (error?: unknown) => void,
       ) => void,

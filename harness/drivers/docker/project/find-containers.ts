@@ -80,9 +80,16 @@ export async function findContainers(
   return { byNode, others: running.filter((it) => !used.has(it)).map(nameOf) };
 }
 
-async function replicasIn(docker: Dockerode, project: string): Promise<readonly Replica[]> {
+export async function replicasIn(
+  docker: Dockerode,
+  project: string,
+  withStopped = false,
+): Promise<readonly Replica[]> {
   const filters = { label: [`${PROJECT}=${project}`] };
-  const all = await dockerRequest("list containers", docker.listContainers({ filters }));
+  const all = await dockerRequest(
+    "list containers",
+    docker.listContainers({ filters, all: withStopped }),
+  );
   return all
     .filter(({ Labels }) => Labels[ONE_OFF] !== "True")
     .map(({ Id, Labels }) => ({
@@ -94,7 +101,7 @@ async function replicasIn(docker: Dockerode, project: string): Promise<readonly 
     .sort((a, b) => compareTexts(a.service, b.service) || a.number - b.number);
 }
 
-function nameOf({ number, service }: Replica): string {
+export function nameOf({ number, service }: Replica): string {
   return `${service}-${number}`;
 }
 

@@ -21,9 +21,10 @@ import { copyFiles, outputOf } from "../container-logs.ts";
 import type { Daemon } from "../daemon.ts";
 import { labelsOf } from "../labels.ts";
 import { type Reaper, startReaper } from "../reaper.ts";
-import { findContainers, type Replica } from "./find-containers.ts";
+import { findContainers, nameOf, type Replica, replicasIn } from "./find-containers.ts";
 import { networksOf, ProjectContainer } from "./project-container.ts";
 import { openRoutesOf, ProjectNetwork } from "./project-network.ts";
+import { copySdkOutput, type SdkCopy } from "./sdk-copies.ts";
 
 export interface ProjectOptions {
   readonly daemon: Daemon;
@@ -66,6 +67,7 @@ export class ProjectNodes implements ExistingNodes {
   readonly #options: ProjectOptions;
   readonly #runId = randomUUID().replaceAll("-", "").slice(0, 12);
   readonly #containers = new Map<NodeId, ProjectContainer>();
+  readonly #sdkCopies = new Map<string, SdkCopy>();
   readonly #openedMs = Date.now();
   #replicas: ReadonlyMap<NodeId, Replica> = new Map();
   #network: ProjectNetwork | null = null;
@@ -99,6 +101,17 @@ export class ProjectNodes implements ExistingNodes {
     const infos = await Promise.all(
       nodes.map(async (node) => [node, await this.of(node).inspect()] as const),
     );
+    for (const replica of await replicasIn(docker, project)) {
+      const name = nodes.find((it) => byNode.get(it)?.id === replica.id) ?? nameOf(replica);
+      const onError = (why: string) =>
+        events.onLost(name, "has assertions that cannot be read", why);
+      const copy = await copySdkOutput(
+        docker.getContainer(replica.id),
+        path.join(this.#options.dataRoot, name),
+        onError,
+      );
+      if (copy) this.#sdkCopies.set(name, copy);
+    }
     this.#reaper = startReaper(this.#runId);
     this.#network = new ProjectNetwork({
       docker,
@@ -134,6 +147,7 @@ export class ProjectNodes implements ExistingNodes {
   }
 
   async restart(node: NodeId): Promise<Verification> {
+    await this.#sdkCopies.get(node)?.update();
     await this.of(node).start();
     const partition = await this.network.onStarted();
     await this.#untilUsable(node);
@@ -176,6 +190,7 @@ export class ProjectNodes implements ExistingNodes {
     for (const container of this.#containers.values()) container.stopWatching();
     await Promise.allSettled([
       this.#network?.close(),
+      ...[...this.#sdkCopies.values()].map((it) => it.close()),
       ...nodes.map((node) => this.#saveLogs(node)),
     ]);
     await this.#reaper?.close();

@@ -5,6 +5,7 @@ import { basename, dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { TEMPORARILY_UNAVAILABLE } from "../../../client/outcomes.ts";
+import { newOutputFolder, sdkVariables } from "../../../cluster/common/sdk-output.ts";
 import { writeNodeCommand } from "../../../cluster/server/command-file.ts";
 import {
   type Definition,
@@ -133,7 +134,7 @@ function start({ command, env: own, files, folder }: ServerLaunch, dataFolder: s
   const { [SERVER_VARIABLE]: _, ...env } = process.env;
   const child = spawn(file, args, {
     cwd: folder,
-    env: { ...env, ...own },
+    env: { ...env, ...own, ...sdkVariables(newOutputFolder(dirname(dataFolder), "start")) },
     stdio: ["ignore", 2, 2],
   });
   child.once("error", (error) => fail(`'${file}' cannot be started: ${error.message}`));

@@ -1,0 +1,214 @@
+import { existsSync, readdirSync, rmSync } from "node:fs";
+import { join, relative } from "node:path";
+import { ASSERTIONS_FOLDER, SDK_FILE } from "../../cluster/common/sdk-output.ts";
+import type { ClusterSetup } from "../../cluster/driver.ts";
+import { messageOf } from "../../core/errors.ts";
+import type { HarnessNote } from "../../core/history/notes.ts";
+import { oneLine } from "../../core/text/visible.ts";
+import type { Clock } from "../../core/time/clock.ts";
+import type { RunFolder } from "../folder/run-folder.ts";
+import { SdkFile } from "./sdk-file.ts";
+import { isAboutIo, outcomeOf, type SdkAssertion, SdkLines } from "./sdk-lines.ts";
+
+const POLL_MS = 25;
+const MAX_MEBIBYTES = 256;
+const MAX_MESSAGES = 10_000;
+const MAX_FAILURES = 1_000;
+const MESSAGE_CHARS = 300;
+const DETAIL_CHARS = 1_000;
+/** A disk fault may explain an I/O error now and not later, so such a failure is noted again after this time. */
+const REPEAT_NS = 5e9;
+
+interface Source {
+  /** A node, or a program of a test template. */
+  readonly name: string;
+  /** An `OutputKind`, or `program`. */
+  readonly kind: string;
+}
+
+/** Reads the output of the Antithesis SDKs. It notes each failed assertion, and at the end what the run reached. */
+export class AssertionWatch {
+  readonly #clock: Clock;
+  readonly #folder: RunFolder | undefined;
+  readonly #files = new Map<string, Source & { readonly file: SdkFile }>();
+  /** Whether each assertion has held, by its message. */
+  readonly #goals = new Map<string, boolean>();
+  readonly #failures = new Set<string>();
+  readonly #warnings = new Map<string, string>();
+  readonly #pending: HarnessNote[] = [];
+  #record: ((note: HarnessNote) => void) | null = null;
+  #timer: NodeJS.Timeout | undefined;
+  #bytes = 0;
+  /** Why some output was not checked. */
+  #unchecked: string | undefined;
+
+  constructor(clock: Clock, folder?: RunFolder, onSdkOutput?: ClusterSetup["onSdkOutput"]) {
+    this.#clock = clock;
+    this.#folder = onSdkOutput ? undefined : folder;
+    const simulated = new Map<string, SdkLines>();
+    onSdkOutput?.((name, text) => {
+      const lines =
+        simulated.get(name) ?? this.#linesOf({ name, kind: "start" }, `${SDK_FILE} of ${name}`);
+      simulated.set(name, lines);
+      lines.write(text);
+    });
+    if (this.#folder) this.#timer = setInterval(() => this.#poll(), POLL_MS).unref();
+  }
+
+  begin(record: (note: HarnessNote) => void): void {
+    this.#record = record;
+    this.#recordPending();
+  }
+
+  /** Follows the output of a template's program, until the returned function is called. */
+  follow(name: string, folder: string): () => void {
+    this.#add(folder, { name, kind: "program" });
+    return () => this.#finish(folder);
+  }
+
+  /** What nodes assert while Faultline stops them is not part of the run. */
+  stop(): void {
+    clearInterval(this.#timer);
+    this.#poll();
+    for (const [folder, { kind }] of this.#files) if (kind !== "copy") this.#finish(folder);
+  }
+
+  /** Call this after the cluster has stopped, when the last copies have arrived. */
+  close(): void {
+    this.#findFiles();
+    for (const [folder, { kind }] of this.#files) if (kind === "copy") this.#finish(folder);
+    this.#recordPending();
+    for (const [, folder] of this.#nodeFolders())
+      if (namesIn(folder).every((start) => namesIn(join(folder, start)).length === 0))
+        rmSync(folder, { recursive: true, force: true });
+    const unchecked = this.#unchecked;
+    if (this.#goals.size + this.#warnings.size === 0 && !unchecked) return;
+    const messages = [...this.#goals.keys()].sort();
+    this.#record?.({
+      note: "assertions",
+      held: messages.filter((it) => this.#goals.get(it)),
+      neverHeld: messages.filter((it) => !this.#goals.get(it)),
+      warnings: [...this.#warnings.values()],
+      ...(unchecked && { unchecked }),
+    });
+  }
+
+  #poll(): void {
+    this.#findFiles();
+    for (const { file } of this.#files.values()) this.#read(file);
+  }
+
+  #nodeFolders(): readonly (readonly [node: string, folder: string])[] {
+    const root = this.#folder?.nodesPath;
+    return root ? namesIn(root).map((node) => [node, join(root, node, ASSERTIONS_FOLDER)]) : [];
+  }
+
+  #findFiles(): void {
+    for (const [name, folder] of this.#nodeFolders())
+      for (const start of namesIn(folder))
+        this.#add(join(folder, start), { name, kind: start.replace(/-\d+$/, "") });
+  }
+
+  #add(folder: string, source: Source): void {
+    if (this.#files.has(folder)) return;
+    const path = join(folder, SDK_FILE);
+    const lines = this.#linesOf(source, relative(this.#folder?.path ?? ".", path));
+    this.#files.set(folder, { ...source, file: new SdkFile(path, lines) });
+  }
+
+  #finish(folder: string): void {
+    const file = this.#files.get(folder)?.file;
+    this.#files.delete(folder);
+    while (file && this.#read(file));
+    file?.lines.end();
+    this.#recordPending();
+  }
+
+  /** Returns whether the file had new bytes. */
+  #read(file: SdkFile): boolean {
+    const before = this.#bytes;
+    try {
+      if (before <= MAX_MEBIBYTES * 2 ** 20) this.#bytes += file.read();
+      else {
+        this.#unchecked ??= `the output exceeded the limit of ${MAX_MEBIBYTES} MiB. Write only the first pass and the first failure of each assertion`;
+        file.discard();
+      }
+    } catch (thrown) {
+      this.#unchecked ??= messageOf(thrown);
+    }
+    return this.#bytes > before;
+  }
+
+  #linesOf(source: Source, file: string): SdkLines {
+    return new SdkLines({
+      onAssertion: (assertion) => this.#onAssertion(source, assertion),
+      onMalformed: (line, problem) =>
+        this.#warn(
+          "malformed",
+          `Malformed assertion lines were skipped. The first, ${file} line ${line}, ${problem}`,
+        ),
+    });
+  }
+
+  #onAssertion(source: Source, assertion: SdkAssertion): void {
+    const name = oneLine(assertion.message, MESSAGE_CHARS);
+    const outcome = outcomeOf(assertion);
+    if (outcome === "failed") this.#onFailure(source, name, assertion);
+    else if (outcome === "declared" || this.#goals.get(name)) return;
+    else if (this.#goals.size < MAX_MESSAGES || this.#goals.has(name))
+      this.#goals.set(name, outcome === "held");
+    else
+      this.#warn(
+        "many",
+        `The limit of ${MAX_MESSAGES} different assertions was reached, so others were only checked for failures. Move values from messages to details.`,
+      );
+  }
+
+  #onFailure({ kind, name: node }: Source, name: string, assertion: SdkAssertion): void {
+    if (kind === "earlier") {
+      this.#unchecked ??= `"${name}" had failed on ${node} before this run, and an SDK reports each failure only once. Run docker compose down, and start the project again`;
+      return;
+    }
+    const { assert_type: type, details, location } = assertion;
+    const values = JSON.stringify(details ?? {});
+    const sdk = {
+      isAboutIo: isAboutIo(name, values),
+      isLate: kind === "copy",
+      isProgram: kind === "program",
+    };
+    const key = `${node} ${name} ${sdk.isAboutIo && Math.floor(this.#clock.now() / REPEAT_NS)}`;
+    if (this.#failures.has(key)) return;
+    if (this.#failures.size >= MAX_FAILURES) {
+      this.#unchecked ??= `the limit of ${MAX_FAILURES} failures was reached`;
+      return;
+    }
+    this.#failures.add(key);
+    const what =
+      type === "always" ? `assertion "${name}" failed` : `unreachable code "${name}" was reached`;
+    const line = location?.file
+      ? `${oneLine(location.file, MESSAGE_CHARS)}:${location.begin_line}`
+      : "an unknown line";
+    const shown = values === "{}" ? "" : ` with ${oneLine(values, DETAIL_CHARS)}`;
+    const message = `The ${what} ${sdk.isProgram ? "in" : "on"} ${node} at ${line}${shown}`;
+    this.#pending.push({ note: "invariant", name, message, node, sdk });
+    // In the simulator, this call is inside the node's own event.
+    this.#clock.schedule(this.#clock.now(), () => this.#recordPending());
+  }
+
+  #warn(topic: string, message: string): void {
+    if (!this.#warnings.has(topic)) this.#warnings.set(topic, message);
+  }
+
+  #recordPending(): void {
+    if (this.#record) for (const note of this.#pending.splice(0)) this.#record(note);
+  }
+}
+
+function namesIn(folder: string): readonly string[] {
+  try {
+    return existsSync(folder) ? readdirSync(folder) : [];
+  } catch {
+    // The run folder was removed, which the history's writer reports.
+    return [];
+  }
+}
