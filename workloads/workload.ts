@@ -88,6 +88,11 @@ export interface Workload extends OldWorkloadMembers<RequiredOperations> {
   introduction?(options: Pick<WorkloadOptions, "nodes" | "topology">): Body;
   /** For the audit: the operation that stores a number for good, as a key's only value or in a set. Default: none. */
   readonly writesOnce?: "write" | "add";
+  /**
+   * Whether a hunt may run other workloads on the same cluster. `any`: all keys are in its operations, so it can run
+   * several times on shifted keys. `own`: it touches only its own keys, which cannot be shifted. Default: it runs alone.
+   */
+  readonly keys?: "any" | "own" | undefined;
   /** The final operations end when none has succeeded for this long. Default: 10 seconds. */
   readonly finalTimeoutMs?: number;
   /** Operation types that have no timeout, because their client limits its own waiting. Default: none. */

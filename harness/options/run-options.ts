@@ -180,6 +180,15 @@ export const COMMON = {
       `neighbor topology for broadcast: ${TOPOLOGY_NAMES.join(", ")}`,
       { defaultText: "grid" },
     ),
+    statementPause: option(
+      integer(1, 60_000),
+      "pause for up to this many milliseconds between some statements of a transaction",
+    ),
+    valueSize: option(integer(1, 16_000_000), "pad written values to this many bytes"),
+    burst: option(
+      seconds(0.1),
+      "send as fast as the system responds for this many seconds, then at --rate for twice as long",
+    ),
   }),
   ...inGroup("Faults", {
     failoverTimeout: option(

@@ -4,7 +4,7 @@ import type { Plan } from "../core/plans/plan.ts";
 import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 import { engineLimits } from "../simulator/engines.ts";
 import { traitsOf } from "../system/node-traits.ts";
-import { aimsOf, type Case } from "./case.ts";
+import { aimsOf, type Case, caseOfGroup } from "./case.ts";
 import { claimedBy } from "./claims.ts";
 import { leadershipOf } from "./leadership.ts";
 import { matchingResponsesNeeded } from "./matching-responses.ts";
@@ -22,9 +22,14 @@ export function uncheckedVerdict(history: History, plan: Plan, reason: string): 
 export function checkedRunOf(testCase: Case): CheckedRun {
   const { failsWithoutFaults = false, plan, system, workload } = testCase;
   const claimed = claimedBy(testCase);
+  const audited = plan.groups?.find((it) => it.isAudited);
   return {
     plan,
-    claimed,
+    claimed: audited ? claimedBy(caseOfGroup(testCase, audited)) : claimed,
+    groups: plan.groups?.map((group) => {
+      const own = caseOfGroup(testCase, group);
+      return { group, checkers: own.workload.checkers(claimedBy(own), plan.settings) };
+    }),
     checkers: workload.checkers(claimed, plan.settings),
     remarks: plan.isOneOfMany ? [] : (workload.remarks?.(claimed) ?? []),
     traits: traitsOf(system),

@@ -3,7 +3,9 @@ import { WORKLOADS, type Workload } from "../../workloads/registry.ts";
 import { currentWorkload } from "../compat/old-names.ts";
 import { UsageError } from "../core/errors.ts";
 import { findNamed } from "../core/find-named.ts";
+import type { ClientGroup } from "../core/plans/client-groups.ts";
 import type { Plan } from "../core/plans/plan.ts";
+import { deriveSeed } from "../core/random.ts";
 import type { ListedFault } from "../nemesis/aim/fault-list.ts";
 import type { Fault } from "../nemesis/fault.ts";
 import { CONFIG_FILE, loadConfig } from "../system/load-config.ts";
@@ -81,4 +83,12 @@ export function recordedSystem({ binary, service, system }: Plan, registry: Regi
   if (binary !== null) return systemGivenBy(binary);
   const known = service === undefined && registry.find(({ name }) => name === system);
   return known || unknownSystem(system);
+}
+
+/** The case that a group of clients would be by itself. */
+export function caseOfGroup({ plan, system }: Case, group: ClientGroup): Case {
+  const { consistencyModels: _, groups: _groups, ...shared } = plan;
+  const { firstKey, fromMs: _from, isAudited: _isAudited, models, untilMs: _until, ...own } = group;
+  const seed = deriveSeed(plan.seed, "group", firstKey);
+  return caseOf({ ...shared, ...own, ...(models && { consistencyModels: models }), seed }, system);
 }

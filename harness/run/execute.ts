@@ -1,17 +1,10 @@
-import type { Workload, WorkloadOptions } from "../../workloads/registry.ts";
-import { broadcastSession } from "../client/broadcast-session.ts";
-import type { Session } from "../client/client.ts";
-import { notifyingOnClose } from "../client/notify-on-close.ts";
-import { retryingSession } from "../client/retrying-session.ts";
 import type { ClusterSetup, Driver, RunPhase } from "../cluster/driver.ts";
 import { bothMessageObservers, type MessageObserver } from "../cluster/message-observer.ts";
 import { longestGracePeriodMs } from "../cluster/server/supervisor.ts";
-import { HarnessError, UsageError } from "../core/errors.ts";
+import { HarnessError } from "../core/errors.ts";
 import type { History } from "../core/history/history.ts";
 import type { Op } from "../core/history/op.ts";
 import type { Trace } from "../core/history/trace.ts";
-import { NEMESIS, type Process, type ProcessId } from "../core/ids.ts";
-import { burstSizeOf, DEFAULT_TRANSACTION_SHAPE, type Plan } from "../core/plans/plan.ts";
 import { deriveSeed } from "../core/random.ts";
 import { createRealClock } from "../core/time/real-clock.ts";
 import { HistoryWriter } from "../history/histories.ts";
@@ -21,23 +14,16 @@ import type { Telemetry } from "../telemetry/telemetry.ts";
 import type { Case } from "./case.ts";
 import { ClientErrorWatch } from "./client-errors.ts";
 import type { RunFolder } from "./folder/run-folder.ts";
-import { LateResponses } from "./late-responses.ts";
 import { logsOf } from "./logs/file-feed.ts";
 import { LogWatch } from "./logs/log-watch.ts";
-import { matchingResponsesNeeded } from "./matching-responses.ts";
 import { guardMemory } from "./memory-guard.ts";
 import { MessageRecorder } from "./message-recorder.ts";
+import { clientsOf, type SessionObservers } from "./run-clients.ts";
 import { activityOf, triggersOf } from "./run-schedule.ts";
 import type { Journal } from "./runner/journal.ts";
-import type { LivenessOptions } from "./runner/liveness.ts";
 import { runPlan } from "./runner/run.ts";
 import type { RunOptions } from "./runner/run-options.ts";
 import { templateRunOf } from "./template/template-run.ts";
-import { votersOf } from "./voters.ts";
-
-/** A client that follows redirects makes several calls for one operation. */
-const CALLS_PER_OP = 4;
-const WAITING_CLIENT_EVERY = 4;
 
 export interface ExecuteOptions {
   readonly testCase: Case;
@@ -53,16 +39,13 @@ export interface ExecuteOptions {
 }
 
 export interface Observers
-  extends Pick<
-    RunOptions,
-    "interrupt" | "memoryShort" | "sink" | "onJournal" | "onPhase" | "log" | "realtime"
-  > {
+  extends SessionObservers,
+    Pick<
+      RunOptions,
+      "interrupt" | "memoryShort" | "sink" | "onJournal" | "onPhase" | "log" | "realtime"
+    > {
   /** The run folder, which has the logs of real nodes. Default: the run writes no files. */
   readonly folder?: RunFolder;
-  /** Called with the ID of the session that the client of `process` uses. */
-  readonly onSession?: (process: ProcessId, session: string) => void;
-  /** Returns the trace context to attach to this client's requests to a server. Default: none. */
-  readonly traceparentOf?: Telemetry["traceparentOf"] | undefined;
 }
 
 export interface Execution {
@@ -159,26 +142,18 @@ export function runOnCluster(
   const { clock, cluster, watch } = stage;
   const { plan, system, workload } = testCase;
   const traits = traitsOf(system);
-  const clientNodes = traits.clientNodes(plan.nodes);
   const logs = logsOf(testCase, stage, folder);
   const triggers = triggersOf(testCase, stage, logs);
   const observers = { ...given, ...stage.bridge?.(given) };
   let journal: Journal;
-  const workloadOptions: WorkloadOptions = {
-    ...workloadOptionsOf({ ...plan, nodes: clientNodes }),
-    clientMethods: traits.clientMethods,
-    run: {
-      clock,
-      interrupt: observers.interrupt,
-      isSimulated: cluster.driver === "sim",
-      log: observers.log,
-      history: () => journal.history(),
-      effectsAt: (role) => stage.mocks?.effectsAt(role),
-    },
-  };
+  const clients = clientsOf(
+    testCase,
+    stage,
+    { ...observers, onSession, traceparentOf },
+    () => journal,
+  );
   const logWatch = new LogWatch(logs, clock, testCase, folder, stage.onSdkOutput);
   const writes = cluster.driver === "sim" ? null : new RecentWrites(clock);
-  const late = new LateResponses((note) => journal.note(note));
   const history = stage.play(() =>
     runPlan({
       clock,
@@ -186,27 +161,9 @@ export function runOnCluster(
       watch,
       seed: deriveSeed(plan.seed, "threads"),
       concurrency: plan.concurrency,
-      ...activityOf(testCase, stage, workloadOptions, given.log, { triggers, writes }),
-      clientNodes,
+      ...activityOf(testCase, stage, clients.workloadOptions, given.log, { triggers, writes }),
+      ...clients.runOptions,
       recover: stage.recover,
-      openClient: async (process, node) => {
-        const opened = sessionFor(process, testCase, stage);
-        const session = traits.isOpaque
-          ? withContext(late.watch(opened, process), workload.name, () => traceparentOf?.(process))
-          : opened;
-        if (process !== NEMESIS) onSession?.(process, session.id);
-        return workload.openClient(session, node, workloadOptions);
-      },
-      audit: plan.audit,
-      ...(traits.isOpaque && {
-        openSession: () =>
-          withContext(notifyingOnClose(cluster.openSession()), workload.name, () => undefined),
-      }),
-      liveness: livenessOf(testCase, (client, attempt) =>
-        requiredOperationsOf(workload)(client, workloadOptions, attempt),
-      ),
-      opTimeoutMs: CALLS_PER_OP * plan.callTimeoutMs,
-      waitingOperations: workload.waitingOperations,
       onJournal(opened) {
         journal = opened;
         onJournal?.(opened);
@@ -221,7 +178,7 @@ export function runOnCluster(
       ...observers,
       sink(op) {
         writes?.onOp(op);
-        late.onOp(op);
+        clients.onOp(op);
         observers.sink(op);
       },
       logWatch,
@@ -234,93 +191,4 @@ export function runOnCluster(
     }),
   );
   return history.finally(() => logWatch.save());
-}
-
-/**
- * Opens a client session that retries requests if the plan says so; the system must then deduplicate them. With fault
- * scenarios, every fourth client waits for its first response instead, because a deposed leader may send a late, wrong
- * one. All clients then also resend some requests that already got a response.
- */
-function sessionFor(process: Process, testCase: Case, { clock, cluster }: ClusterSetup): Session {
-  const { nodes, requestCopies: copies = 1, scenes: usesScenarios = false } = testCase.plan;
-  const isServer = traitsOf(testCase.system).isOpaque;
-  const opened = isServer ? notifyingOnClose(cluster.openSession()) : cluster.openSession();
-  const wanted = process === NEMESIS ? null : matchingResponsesNeeded(testCase);
-  const session = wanted === null ? opened : broadcastSession(opened, { nodes, wanted });
-  const waitsForResponse =
-    usesScenarios && process !== NEMESIS && process % WAITING_CLIENT_EVERY === 0;
-  if (copies === 1) return session;
-  return retryingSession(session, {
-    clock,
-    nodes,
-    copies: waitsForResponse ? 1 : copies,
-    repeats: usesScenarios,
-  });
-}
-
-/** Adds the workload's name and the current operation's trace context to each request. */
-function withContext(
-  session: Session,
-  workload: string,
-  traceparent: () => string | undefined,
-): Session {
-  return {
-    id: session.id,
-    call(node, body, timeoutMs, id) {
-      const value = traceparent();
-      const carrying = { ...body, workload, ...(value !== undefined && { traceparent: value }) };
-      return session.call(node, carrying, timeoutMs, id);
-    },
-    close: () => session.close(),
-  };
-}
-
-function livenessOf(
-  { plan, system }: Case,
-  requirements: LivenessOptions["requirements"],
-): LivenessOptions | null {
-  const { livenessMs: budgetMs } = plan;
-  if (budgetMs === 0) return null;
-  const quorumsIn = plan.faults.includes("membership")
-    ? traitsOf(system).administration?.quorumsIn
-    : undefined;
-  const voters = votersOf({ plan, system });
-  return {
-    seed: deriveSeed(plan.seed, "liveness"),
-    budgetMs,
-    voters,
-    needed: system.neededToServe?.(voters.length, plan.settings),
-    requirements,
-    quorumsIn,
-  };
-}
-
-function workloadOptionsOf(plan: Plan): WorkloadOptions {
-  const { nodes, concurrency, keyCount, valueCount, callTimeoutMs, settings } = plan;
-  const { readers = false, scenes: usesScenarios = false, topology } = plan;
-  const { transactions = DEFAULT_TRANSACTION_SHAPE } = plan;
-  const seed = deriveSeed(plan.seed, "workload");
-  return {
-    seed,
-    nodes,
-    concurrency,
-    keyCount,
-    valueCount,
-    callTimeoutMs,
-    settings,
-    readers,
-    burstSize: burstSizeOf(plan),
-    turns: usesScenarios,
-    nodesStayAway: plan.livenessMs > 0,
-    transactions,
-    ...(topology === undefined ? {} : { topology }),
-  };
-}
-
-function requiredOperationsOf(workload: Workload): NonNullable<Workload["requiredOperations"]> {
-  const required = workload.requiredOperations;
-  if (required !== undefined) return required.bind(workload);
-  throw new UsageError(`The workload ${workload.name} has no requiredOperations`, {
-    hint: "Add requiredOperations: () => [...], with operations that must succeed after recovery.",
-  });
 }

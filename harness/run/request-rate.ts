@@ -22,9 +22,15 @@ export function atRate(plan: Plan, generator: Generator): Generator {
   const speedAt = (timeMs: number, count: number): number =>
     recoveryRate < rate && timeMs >= timeLimitMs - recoveryMs
       ? recoveryRate / rate
-      : usual(timeMs, count);
+      : isAtFullSpeed(plan, timeMs)
+        ? Number.POSITIVE_INFINITY
+        : usual(timeMs, count);
   const staggered = stagger(deriveSeed(plan.seed, "rate"), 1_000 / plan.rate, generator, speedAt);
   return restAfter(needsBackOff, BACKOFF_MS, staggered);
+}
+
+function isAtFullSpeed({ load }: Plan, timeMs: number): boolean {
+  return load?.burstMs !== undefined && Math.floor(timeMs / load.burstMs) % 3 === 1;
 }
 
 function speedWith({ durationMs, factor, windowMs }: Overload): (timeMs: number) => number {

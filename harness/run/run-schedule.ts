@@ -6,7 +6,7 @@ import { isFaultRecord } from "../core/faults/faults.ts";
 import type { Schedule } from "../core/faults/schedule.ts";
 import type { LogFeed } from "../core/history/log-lines.ts";
 import { RECOVERY_WAIT_MS } from "../core/history/recovery-status.ts";
-import { NS_PER_MS, type TimeNs } from "../core/ids.ts";
+import { NS_PER_MS } from "../core/ids.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import { deriveSeed } from "../core/random.ts";
 import type { Clock } from "../core/time/clock.ts";
@@ -28,6 +28,7 @@ import { normalizePlan } from "./normalize-schedule.ts";
 import { atRate } from "./request-rate.ts";
 import { FINAL_TIMEOUT_MS } from "./runner/run-end.ts";
 import type { RunOptions } from "./runner/run-options.ts";
+import { notBefore } from "./runner/until.ts";
 import { shapeOf } from "./scenario-shape.ts";
 import { scheduledOperations } from "./scheduled-operations.ts";
 import { votersOf } from "./voters.ts";
@@ -218,7 +219,9 @@ function generated(
         operationWaitMs: operationWaitMsOf(plan),
         isSharded: system.servesWhenWhole === "all" && workload.requests.includes("txn"),
       });
-  const awaitsRecovery = !plan.isOneOfMany && livenessMs === 0 && recoveryMs > 0 && plan.rate > 0;
+  // A simulated hunt has its own wait (`recoveryOf`).
+  const isSimulatedHunt = plan.isOneOfMany && plan.driver === "sim";
+  const awaitsRecovery = !isSimulatedHunt && livenessMs === 0 && recoveryMs > 0 && plan.rate > 0;
   const { lookInstead } = workload;
   const operations = workload.generator(options);
   const withReads =
@@ -299,16 +302,4 @@ function administeredBy({ plan, system }: Case, clock: Clock): Administered | un
     clock,
     membersAtStart: administration.membersAtStart(nodes, settings),
   };
-}
-
-/** The operations of `g`, which is first polled at a time of the run and sees no earlier event. */
-function notBefore(startNs: TimeNs, g: Generator): Generator {
-  const self: Generator = {
-    next: (context) =>
-      context.time < startNs
-        ? { kind: "pending", rest: self, standsUntil: startNs }
-        : g.next(context),
-    update: (context, event) => (context.time < startNs ? self : g.update(context, event)),
-  };
-  return self;
 }

@@ -10,24 +10,38 @@ const valueSchema = z
   .union([z.string(), z.number(), z.boolean()], "expected a string, a number or a boolean")
   .transform(String);
 
+const stressSchema = z.array(valueSchema).min(1).optional();
+
 const settingSchema = strictOptions({
   default: valueSchema,
   values: z.array(valueSchema).min(1).optional(),
   range: z.tuple([z.number().int(), z.number().int()]).optional(),
+  stress: stressSchema,
   summary: z.string().default(""),
 })
   .refine((it) => it.values?.includes(it.default) ?? true, "the default is not among the values")
-  .transform(({ default: initial, range, summary, values }): SettingType<unknown> => {
-    if (values) return choice(values, initial, summary || values.join(", "));
-    if (!range) return anyText(initial, summary);
-    return { ...integer(0, summary, { least: range[0], most: range[1] }), initial };
+  .transform(({ default: initial, range, stress, summary, values }): SettingType<unknown> => {
+    if (values) return { ...choice(values, initial, summary || values.join(", ")), stress };
+    if (!range) return { ...anyText(initial, summary), stress };
+    return { ...integer(0, summary, { least: range[0], most: range[1] }), initial, stress };
   })
-  .refine((it) => it.read(it.initial) !== undefined, "the default is not an integer in the range");
+  .refine((it) => it.read(it.initial) !== undefined, "the default is not an integer in the range")
+  .refine(
+    ({ read, stress = [] }) => stress.every((it) => read(it) !== undefined),
+    "a stress value is not among the values or in the range",
+  );
 
 const listSchema = z.array(
-  strictOptions({ name: z.string().min(1), summary: z.string(), initial: z.string() }).transform(
-    ({ initial, name, summary }) => ({ name, ...anyText(initial, summary) }),
-  ),
+  strictOptions({
+    name: z.string().min(1),
+    summary: z.string(),
+    initial: z.string(),
+    stress: stressSchema,
+  }).transform(({ initial, name, stress, summary }) => ({
+    name,
+    stress,
+    ...anyText(initial, summary),
+  })),
 );
 const recordSchema = z
   .record(

@@ -3,6 +3,8 @@ import type { Workload } from "../../workloads/registry.ts";
 import { isNodeOf } from "../cluster/server/roles.ts";
 import { whyAmbiguous } from "../compat/old-names.ts";
 import { logPatternsSchema } from "../core/history/log-lines.ts";
+import { MOST } from "../core/plans/limits.ts";
+import { LOAD_SHAPES } from "../core/plans/load.ts";
 import { OVERLOAD_DEFAULTS, type Overload } from "../core/plans/overload.ts";
 import { meant } from "../core/unknown-name.ts";
 import { settingsSchema } from "./declared-settings.ts";
@@ -86,6 +88,8 @@ const fieldsSchema = strictOptions({
   toleratedOutage: secondsSchema.optional(),
   recoveryTimeout: msSchema.optional(),
   needsOperator: z.boolean().optional(),
+  nodeCounts: z.array(z.int().min(1).max(MOST.nodes)).min(1).optional(),
+  loadShapes: z.array(z.enum(LOAD_SHAPES)).optional(),
   repairsOnRequest: z.boolean().optional(),
   callTimeout: secondsSchema.optional(),
   overload: overloadSchema.optional(),

@@ -155,6 +155,8 @@ export interface SettingDefinition {
   readonly values?: readonly SettingValue[];
   /** Allows only the integers from the first number to the second. */
   readonly range?: readonly [min: number, max: number];
+  /** Values that make rare work frequent and keep your claim. Hunts on real nodes try them. */
+  readonly stress?: readonly SettingValue[];
   readonly summary?: string;
 }
 
@@ -246,6 +248,10 @@ export interface SystemDefinition<
   readonly recoveryTimeout?: number;
   /** The system may stay down until an operator helps, so that is UNKNOWN and not INVALID. Default: whether it has a `recover` hook. */
   readonly needsOperator?: boolean;
+  /** The numbers of nodes that a hunt on real nodes may choose. Default: only `count`. */
+  readonly nodeCounts?: readonly number[];
+  /** The parts of `endpoint.load` that your client honors. Default: none. */
+  readonly loadShapes?: readonly ("statementPause" | "valueSize")[];
   /** A replica may lack writes until an operator starts a repair, so the audit requires only that some replica has each write. Default: false. */
   readonly repairsOnRequest?: boolean;
   /** The time that a client waits for a response, after which the outcome is unknown. Default: 1. */

@@ -13,6 +13,8 @@ export interface SettingType<Value> {
   readonly expected: string;
   /** All valid values, if they can be listed. */
   readonly choices?: readonly string[];
+  /** See {@link Setting.stress}. */
+  readonly stress?: readonly string[] | undefined;
 }
 
 /** The settings of a system. */
@@ -66,7 +68,12 @@ export function defineSettings<Of extends Kinds>(
     return all;
   };
   return {
-    list: Object.entries(kinds).map(([name, { initial, summary }]) => ({ name, summary, initial })),
+    list: Object.entries(kinds).map(([name, { initial, stress, summary }]) => ({
+      name,
+      summary,
+      initial,
+      ...(stress && { stress }),
+    })),
     read(given) {
       const values = known.get(given) ?? read(given);
       known.set(given, values);

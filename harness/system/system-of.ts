@@ -51,13 +51,22 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
     summary,
     nodes,
     bugs,
-    settings: declared?.map(({ name, summary, initial }) => ({ name, summary, initial })) ?? [],
+    settings:
+      declared?.map(({ name, summary, initial, stress }) => ({
+        name,
+        summary,
+        initial,
+        ...(stress && { stress }),
+      })) ?? [],
     checkSettings(given, version) {
       definition.checkSettings?.(given, version);
       table?.read(given);
     },
     workloads:
       listed?.map((it) => (typeof it === "string" ? it : it.name)) ?? suitableWorkloads(nodes),
+    guessesWorkloads: workloads === undefined,
+    nodeCounts: definition.nodeCounts,
+    loadShapes: definition.loadShapes,
     ownWorkloads: listed?.filter((it) => typeof it !== "string") ?? [],
     ...(typeof workloads === "function" && {
       workloadsFor: (given) => workloads({ ...defaults, ...given }),

@@ -3,6 +3,7 @@ import type { Server } from "../cluster/server/server.ts";
 import type { Administration } from "../core/faults/administration.ts";
 import type { FaultName } from "../core/faults/faults.ts";
 import type { NodeId } from "../core/ids.ts";
+import type { LoadShape } from "../core/plans/load.ts";
 import type { Overload } from "../core/plans/overload.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { Random } from "../core/random.ts";
@@ -53,6 +54,8 @@ export interface Setting {
   readonly summary: string;
   /** The default value. */
   readonly initial: string;
+  /** Values that make rare work frequent and keep the claim. Hunts on real nodes try them. Default: none. */
+  readonly stress?: readonly string[] | undefined;
 }
 
 /** A system's guarantee in one configuration. Runs are checked against it. Stronger models are only reported. */
@@ -147,6 +150,8 @@ export interface System {
   readonly checkSettings: (settings: Settings, version?: string) => void;
   /** The supported workloads. The first is the default. Null: unknown, so any workload is accepted. */
   readonly workloads: readonly string[] | null;
+  /** Whether `workloads` was derived from the client's methods. An `add` is for either sets or counters, so some may not fit. */
+  readonly guessesWorkloads?: boolean;
   /** Those of `workloads` that the user defined. */
   readonly ownWorkloads?: readonly Workload[];
   /**
@@ -174,6 +179,10 @@ export interface System {
   readonly callTimeoutMs?: number;
   /** The default number of nodes. Default: 5. */
   readonly nodeCount?: number;
+  /** The numbers of nodes that a hunt on real nodes may choose. Default: only the usual one. */
+  readonly nodeCounts?: readonly number[] | undefined;
+  /** The parts of `endpoint.load` that the system's client honors. Default: none. */
+  readonly loadShapes?: readonly LoadShape[] | undefined;
   /** Defaults for the run flags. For example, a system with slow failure detection needs long faults. */
   readonly runDefaults?: {
     readonly concurrency?: string;

@@ -27,3 +27,18 @@ export const VERSION_SETTINGS = {
   },
   upgrade: { ...VERSION, summary: "the version that the `upgrade` fault installs" },
 };
+
+const DEFAULT = "default";
+
+/** An option of the server itself, under its own name. The server validates the value. */
+export function tuning(summary: string, ...stress: readonly string[]): SettingType<string> {
+  const read = (text: string) => (/^[\w.]+$/.test(text) ? text : undefined);
+  return { summary, stress, read, initial: DEFAULT, expected: `a value such as ${stress[0]}` };
+}
+
+/** Those of the `tuning` options that have a value, as `name=value`. */
+export function tunedOptions(options: object, settings: Settings): readonly string[] {
+  return Object.keys(options).flatMap((name) =>
+    (settings[name] ?? DEFAULT) === DEFAULT ? [] : `${name}=${settings[name]}`,
+  );
+}

@@ -24,6 +24,7 @@ export const consumerGroup: Workload = {
   summary:
     "producers that retry and a consumer group that rebalances: no message is lost, duplicated, skipped or reordered",
   requests: ["produce", "fetch", "heartbeat"],
+  keys: "own",
   generator: (options) => operations(options, false),
   finalGenerator: ({ keyCount }) =>
     onThreads(

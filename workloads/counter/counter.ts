@@ -17,6 +17,7 @@ export const counter: Workload = {
   aliases: [],
   summary: "adds and reads on counters: each acknowledged add counts exactly once",
   requests: ["read", "add"],
+  keys: "any",
   generator: ({ seed, keyCount, settings }) => {
     const least = settings.value === WITH_DECREMENTS ? -MAX_DELTA : 1;
     return clients(emitEach((n) => counterOp(seed, { keyCount, least }, n)));

@@ -27,6 +27,7 @@ export const kafka: Workload = {
   aliases: [],
   summary: "Maelstrom's Kafka-style logs: each message has one offset, and polls skip no message",
   requests: ["send", "poll", "commit_offsets", "list_committed_offsets"],
+  keys: "own",
   generator: (options) => clients(emitEach((n) => operation(options, n))),
   finalGenerator: () =>
     clients(

@@ -12,6 +12,7 @@ export const listAppend: Workload = {
   aliases: ["txn-list-append"],
   summary: "transactions that append to and read lists, checked for dependency cycles as in Elle",
   requests: ["txn"],
+  keys: "any",
   generator: ({
     seed,
     keyCount,

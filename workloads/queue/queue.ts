@@ -13,6 +13,7 @@ export const queue: Workload = {
   aliases: [],
   summary: "enqueues and dequeues with a final drain: no element is lost, duplicated or reordered",
   requests: ["read", "cas"],
+  keys: "any",
   generator: ({ seed, keyCount }) => clients(emitEach((n) => queueOp(seed, keyCount, n))),
   finalGenerator: ({ keyCount }) =>
     settled(keyCount, (key) =>

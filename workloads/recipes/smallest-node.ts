@@ -10,6 +10,7 @@ const MAX_WAITS = 2;
 
 export const smallestNode: Workload = {
   ...lock,
+  keys: undefined,
   name: "smallest-node",
   summary:
     "the lock workload on znodes: the client with the lowest sequential znode holds the lock",

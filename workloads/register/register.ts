@@ -23,6 +23,7 @@ export const register: Workload = {
   summary:
     "reads, writes and compare-and-set on independent keys: linearizable, unless the system claims less",
   requests: ["read", "write", "cas"],
+  keys: "any",
   generator: ({ seed, keyCount, valueCount, readers = false, turns = false }) =>
     clients(registerOps({ seed, keyCount, valueCount, readers, turns })),
   finalGenerator: (options) => {

@@ -17,6 +17,7 @@ export const rwRegister: Workload = {
   aliases: ["txn-rw-register"],
   summary: "transactions that write and read registers, checked for dependency cycles as in Elle",
   requests: ["txn"],
+  keys: "any",
   generator: ({ seed, keyCount, readers = false, transactions = DEFAULT_TRANSACTION_SHAPE }) =>
     clients(transactionOps({ ...transactions, seed, keyCount, readers, writer: "w" })),
   finalGenerator: ({ keyCount }, history) => allClientsRead(keyCount, history),

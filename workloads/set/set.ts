@@ -13,6 +13,7 @@ export const set: Workload = {
   aliases: [],
   summary: "adds and reads on sets: every acknowledged element is in the final reads",
   requests: ["read", "add"],
+  keys: "any",
   writesOnce: "add",
   generator: ({ seed, keyCount }) => clients(emitEach((n) => setOp(seed, keyCount, n))),
   finalGenerator: ({ keyCount }) => settledReads(keyCount),

@@ -32,6 +32,7 @@ export function transactionWorkload({
     aliases: [],
     summary,
     requests: ["txn"],
+    keys: "any",
     finalGenerator,
     generator: ({ keyCount, seed, turns = false }: WorkloadOptions) =>
       clients(emitEach((n) => op(seed, n, keyCount, turns))),

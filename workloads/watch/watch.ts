@@ -19,6 +19,7 @@ export const watch: Workload = {
   aliases: [],
   summary: "writes and watches: each watcher receives every change exactly once, in order",
   requests: ["write", "watch"],
+  keys: "own",
   generator({ concurrency, keyCount, seed }) {
     const writes = eachOf(seed, "write", keyCount, (n) => n);
     const watches = eachOf(seed, "watch", keyCount, () => null);

@@ -8,6 +8,7 @@ export const writeOnce: Workload = {
   aliases: [],
   summary: "writes each key once, then audits the replicas: no node's own copy has a hole",
   requests: ["write", "readReplica"],
+  keys: "any",
   writesOnce: "write",
   generator: () => clients(emitEach((n) => ({ f: "write", key: `once-${n}`, value: n }))),
   finalGenerator: () => null,

@@ -1,3 +1,4 @@
+import { historyOfGroups } from "../../core/plans/client-groups.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
 import type { ClaimedModel } from "../../core/verdicts/consistency.ts";
@@ -14,6 +15,7 @@ import { recovery } from "../health/recovery.ts";
 import { servedShare } from "../health/served-share.ts";
 import { stats } from "../health/stats.ts";
 import { thresholds } from "../health/thresholds.ts";
+import { type GroupCheckers, groupCheckers } from "./group-checkers.ts";
 
 /** What the checkers need to know about a run, besides its history. */
 export interface CheckedRun {
@@ -23,6 +25,8 @@ export interface CheckedRun {
   /** The workload's checkers. Its `remarks` only inform, and never make a run invalid. */
   readonly checkers: readonly Checker[];
   readonly remarks: readonly Checker[];
+  /** If the plan has groups of clients, their checkers replace `checkers`. */
+  readonly groups?: readonly GroupCheckers[] | undefined;
   /** See `NodeTraits`. */
   readonly traits: Readonly<
     Record<"isOpaque" | "asserts" | "hasInvariants" | "notesBlocking", boolean>
@@ -49,7 +53,8 @@ const NO_CHECKER: Checker = {
 
 /** All checkers that apply to a run. */
 export function checkersOf(run: CheckedRun, hasAssertions = false): readonly Checker[] {
-  const { checkers, failsWithoutFaults, plan, runsPrograms = false, traits } = run;
+  const { failsWithoutFaults, groups, plan, runsPrograms = false, traits } = run;
+  const checkers = groups ? groupCheckers(plan, groups) : run.checkers;
   const { isOneOfMany = false } = plan;
   const checksInvariants = !plan.ignoresInvariants && plan.driver === "sim" && traits.hasInvariants;
   // The workload may bring a recovery checker with other options.
@@ -59,7 +64,7 @@ export function checkersOf(run: CheckedRun, hasAssertions = false): readonly Che
     ...(plan.thresholds === undefined ? [] : [thresholds(plan.thresholds)]),
     ...(plan.availability === undefined ? [] : [servedShare(plan.availability)]),
     ...checkers,
-    ...(plan.audit ? [audit(plan.audit, run.claimed)] : []),
+    ...(plan.audit ? [onAuditedGroups(audit(plan.audit, run.claimed), plan)] : []),
   ];
   return [
     ...(own.length === 0 ? [NO_CHECKER] : own),
@@ -84,6 +89,17 @@ export function checkersOf(run: CheckedRun, hasAssertions = false): readonly Che
       asserts: traits.asserts,
     }),
   ];
+}
+
+function onAuditedGroups(checker: Checker, plan: Plan): Checker {
+  return {
+    ...checker,
+    check: (history, budget) =>
+      checker.check(
+        historyOfGroups(history, plan, (it) => it.isAudited),
+        budget,
+      ),
+  };
 }
 
 /** The round-trip time between nodes, or null if the run adds no latency. */

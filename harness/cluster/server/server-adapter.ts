@@ -97,7 +97,7 @@ export class ServerAdapter {
 
   #call(src: string, body: Body, endpoint?: ServerEndpoint): Promise<Body> {
     return correlated(body.traceparent, () =>
-      this.#clients.use(src, body.workload, (client) => callClient(client, body), endpoint),
+      this.#clients.use(src, body, (client) => callClient(client, body), endpoint),
     );
   }
 

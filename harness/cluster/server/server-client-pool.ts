@@ -1,4 +1,6 @@
 import { messageOf } from "../../core/errors.ts";
+import { loadSchema } from "../../core/plans/load.ts";
+import type { Body } from "../../node/message.ts";
 import { DefiniteFailure, type Server, type ServerClient, type ServerEndpoint } from "./server.ts";
 
 interface PooledClient {
@@ -24,11 +26,11 @@ export class ServerClientPool {
   /** @throws whatever `work` throws, or DefiniteFailure if no client could be opened (nothing was sent). */
   async use<T>(
     src: string,
-    workload: unknown,
+    request: Body,
     work: (client: ServerClient) => Promise<T>,
     endpoint = this.#endpoint,
   ): Promise<T> {
-    const pooled = this.#acquire(src, workload, endpoint);
+    const pooled = this.#acquire(src, request, endpoint);
     pooled.isBusy = true;
     try {
       return await work(await pooled.client);
@@ -53,12 +55,12 @@ export class ServerClientPool {
     this.#pool.clear();
   }
 
-  #acquire(src: string, workload: unknown, endpoint: ServerEndpoint): PooledClient {
+  #acquire(src: string, request: Body, endpoint: ServerEndpoint): PooledClient {
     const known = this.#pool.get(src);
     if (known && !known.isBusy) return known;
     if (known) close(known);
     const pooled: PooledClient = {
-      client: this.#open(workload, endpoint),
+      client: this.#open(request, endpoint),
       isBusy: false,
       isDismissed: false,
     };
@@ -70,10 +72,14 @@ export class ServerClientPool {
     return pooled;
   }
 
-  async #open(workload: unknown, node: ServerEndpoint): Promise<ServerClient> {
+  async #open({ load, workload }: Body, node: ServerEndpoint): Promise<ServerClient> {
     const clients = this.#clients;
     if (!clients) throw new DefiniteFailure(`the role of ${this.#endpoint.name} has no client`);
-    const endpoint = { ...node, ...(typeof workload === "string" && { workload }) };
+    const endpoint = {
+      ...node,
+      ...(typeof workload === "string" && { workload }),
+      ...(load !== undefined && { load: loadSchema.parse(load) }),
+    };
     try {
       return "open" in clients ? await clients.open(endpoint) : new clients(endpoint);
     } catch (thrown) {

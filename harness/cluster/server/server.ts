@@ -1,6 +1,7 @@
 import type { MockRequest } from "../../core/history/mock-calls.ts";
 import type { MockFault } from "../../core/history/notes.ts";
 import type { NodeId } from "../../core/ids.ts";
+import type { Load } from "../../core/plans/load.ts";
 import type { Json } from "../../core/values/json.ts";
 import type { Software } from "../../software/software.ts";
 
@@ -58,6 +59,8 @@ export interface ServerEndpoint<RoleName extends string = string, Setting extend
   readonly settings: Readonly<Record<Setting, string>>;
   /** The name of the run's workload. Only clients receive it. */
   readonly workload?: string;
+  /** The shape of this client's load. List the parts that your client honors in `loadShapes`. */
+  readonly load?: Load;
   /** In containers: whether the node itself accepts connections. Docker accepts them on a published port regardless. */
   readonly isListening?: () => Promise<boolean>;
 }

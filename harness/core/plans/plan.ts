@@ -6,6 +6,7 @@ import { AUDITED_OPERATIONS } from "../history/audit.ts";
 import { logPatternSchema } from "../history/log-lines.ts";
 import { MOCK_FAULTS } from "../history/notes.ts";
 import { CONSISTENCY_MODELS, TRANSACTION_MODELS } from "../verdicts/consistency.ts";
+import { loadSchema } from "./load.ts";
 import { overloadSchema } from "./overload.ts";
 import { thresholdsSchema } from "./thresholds.ts";
 import { TOPOLOGY_NAMES } from "./topology.ts";
@@ -59,6 +60,28 @@ const auditSchema = z
   .readonly();
 export type Audit = z.infer<typeof auditSchema>;
 
+const modelsSchema = z.array(z.enum([...CONSISTENCY_MODELS, ...TRANSACTION_MODELS])).readonly();
+
+/** See client-groups.ts. Fields that a plan has too mean the same. */
+const clientGroupSchema = z
+  .object({
+    workload: z.string(),
+    fromMs: z.number().nonnegative(),
+    /** From the plan's time limit on, the group also works while the run waits for recovery. */
+    untilMs: z.number().nonnegative(),
+    concurrency: z.number().int().positive(),
+    rate: z.number().nonnegative(),
+    keyCount: z.number().int().positive(),
+    /** Is added to each key of the workload. */
+    firstKey: z.number().int().nonnegative(),
+    transactions: transactionShapeSchema.exactOptional(),
+    load: loadSchema.exactOptional(),
+    /** Default: the system's claims for this workload. */
+    models: modelsSchema.exactOptional(),
+    isAudited: z.literal(true).exactOptional(),
+  })
+  .readonly();
+
 /** Everything that determines a run: plan.json. */
 export const planSchema = z
   .object({
@@ -81,10 +104,13 @@ export const planSchema = z
       .exactOptional(),
     workload: z.string(),
     keyCount: z.number().int().positive(),
+    /** Several workloads, of which `workload` is the first. Default: all clients run `workload`. */
+    groups: z.array(clientGroupSchema).min(1).readonly().exactOptional(),
     /** Written values range from 0 up to this number. Null: every written value is unique. */
     valueCount: z.number().int().positive().nullable(),
     /** Default: `DEFAULT_TRANSACTION_SHAPE`. */
     transactions: transactionShapeSchema.exactOptional(),
+    load: loadSchema.exactOptional(),
     /** The neighbor topology, for workloads that send one to the nodes. Default: a grid. */
     topology: z.enum(TOPOLOGY_NAMES).exactOptional(),
     /** The minimum fraction of operations that must succeed. Default: no minimum. */
@@ -102,10 +128,7 @@ export const planSchema = z
     /** Parts of the names of failure groups that do not make the run invalid. Default: none. */
     knownFailures: z.array(z.string()).readonly().exactOptional(),
     /** The models that the user requires. Default: the system's claims. */
-    consistencyModels: z
-      .array(z.enum([...CONSISTENCY_MODELS, ...TRANSACTION_MODELS]))
-      .readonly()
-      .exactOptional(),
+    consistencyModels: modelsSchema.exactOptional(),
     /** Operations per second over all workers. 0 means no operations. */
     rate: z.number().nonnegative(),
     /** The most operations per second in the recovery period. Default: `rate`. */

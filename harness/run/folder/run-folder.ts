@@ -134,7 +134,7 @@ function latestIn(results: string): string | null {
 }
 
 /** Renames a new link over the old one, so that readers never see `latest` missing. */
-function pointLatestAt(results: string, runPath: string): void {
+export function pointLatestAt(results: string, runPath: string): void {
   const next = join(results, `.latest-${process.pid}`);
   try {
     rmSync(next, { force: true });

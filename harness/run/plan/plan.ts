@@ -9,12 +9,7 @@ import { UsageError } from "../../core/errors.ts";
 import { FAULT_NAMES } from "../../core/faults/faults.ts";
 import { findNamed } from "../../core/find-named.ts";
 import { MOST } from "../../core/plans/limits.ts";
-import {
-  faultableNodes,
-  type Plan,
-  SIMULATED_GRACE_PERIOD,
-  type TransactionShape,
-} from "../../core/plans/plan.ts";
+import { faultableNodes, type Plan, SIMULATED_GRACE_PERIOD } from "../../core/plans/plan.ts";
 import { durationMs } from "../../core/plans/thresholds.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import {
@@ -32,6 +27,7 @@ import { assertRunsTemplate } from "../template/test-template.ts";
 import { auditOf, mayHave } from "./audit-of.ts";
 import { faultTimingOf } from "./fault-timing.ts";
 import { faultsOf } from "./faults-of.ts";
+import { loadOf } from "./load-of.ts";
 import { layoutOf } from "./node-names.ts";
 import { type RunFlags, runArguments } from "./run-request.ts";
 
@@ -91,7 +87,7 @@ export function planOf(
     ...(system.ownWorkloads?.some(({ name }) => name === workload) && { hasOwnWorkload: true }),
     keyCount: flags.keyCount,
     valueCount: flags.valueCount ?? null,
-    transactions: transactionShapeOf(flags),
+    ...loadOf(flags, system),
     ...(flags.availability === undefined ? {} : { availability: flags.availability }),
     ...thresholdsOf(flags),
     ...(!flags.invariants && { ignoresInvariants: true }),
@@ -250,21 +246,6 @@ function workloadOf(flags: RunFlags, tested: System): Workload {
           : `To run ${workload}, use settings such as --set ${set.join()}.`,
     },
   );
-}
-
-function transactionShapeOf(flags: RunFlags): TransactionShape {
-  const { keyDist, maxTxnLength, maxWritesPerKey, minTxnLength } = flags;
-  if (minTxnLength > maxTxnLength)
-    throw new UsageError(`--min-txn-length ${minTxnLength} is more than --max-txn-length`, {
-      hint: `--max-txn-length is ${maxTxnLength}. Raise it too.`,
-    });
-  return {
-    minLength: minTxnLength,
-    maxLength: maxTxnLength,
-    maxWritesPerKey,
-    writesPerKey: "zipf",
-    keyDistribution: keyDist,
-  };
 }
 
 function checkedBugs(names: readonly string[], system: System): readonly string[] {

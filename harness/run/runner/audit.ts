@@ -24,7 +24,7 @@ type Options = RunOptions & { readonly audit: Audit };
 export async function auditReplicas(options: Options, journal: Journal): Promise<void> {
   const { audit, cluster, clientNodes = cluster.nodes, interrupt, log } = options;
   const history = journal.history();
-  const writes = auditedWrites(history, audit.operation);
+  const writes = auditedWrites(options.auditedPart?.(history) ?? history, audit.operation);
   if (interrupt.aborted || writes.length === 0) return;
   options.onPhase("final");
   if (finalPhaseIndex(history) === Infinity) journal.note({ note: "final-phase" });

@@ -37,6 +37,8 @@ export interface RunOptions extends RunConnections {
   readonly finalTimeoutMs?: number | undefined;
   /** Follows the final operations. Default: none. */
   readonly audit?: Plan["audit"] | undefined;
+  /** The lines of the clients whose writes are audited. Default: all. */
+  readonly auditedPart?: (history: History) => History;
   /** Opens a session for the audit, which never sends a request on to another node. Default: the cluster's own. */
   readonly openSession?: () => Session;
   /** How long a started node may take to be ready. Extends the heal and final timeouts. Default: 0. */

@@ -35,3 +35,15 @@ class Until implements Generator {
     return rest === this.#g ? this : new Until(this.#endNs, rest);
   }
 }
+
+/** The operations of `g`, which is first polled at a time of the run and sees no earlier event. */
+export function notBefore(startNs: TimeNs, g: Generator): Generator {
+  const self: Generator = {
+    next: (context) =>
+      context.time < startNs
+        ? { kind: "pending", rest: self, standsUntil: startNs }
+        : g.next(context),
+    update: (context, event) => (context.time < startNs ? self : g.update(context, event)),
+  };
+  return self;
+}

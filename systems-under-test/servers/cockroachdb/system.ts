@@ -33,6 +33,7 @@ export const cockroachdb: DefinedSystem = defineSystem({
   // Other nodes need a few seconds to take over a failed node's ranges.
   runDefaults: { faultInterval: 10, timeLimit: 55 },
   versionCommand: ["cockroach", "version"],
+  loadShapes: ["statementPause", "valueSize"],
   settings: SETTINGS.list,
   checkSettings: SETTINGS.read,
   workloads: SQL_WORKLOADS,

@@ -1,6 +1,7 @@
 import { choice } from "../../../harness/system/settings.ts";
 import { SNAPSHOT_ISOLATION } from "../mariadb/settings.ts";
 import { defineServerSettings } from "../server-settings.ts";
+import { TABLES_SETTING } from "../sql/tables.ts";
 
 /** Settings use the name of the server variable, where one exists. */
 export const SETTINGS = defineServerSettings("galera", {
@@ -15,4 +16,5 @@ export const SETTINGS = defineServerSettings("galera", {
     "1: the log is synced before a commit is acknowledged; 0: once per second, as Galera's documentation advises",
   ),
   "innodb-snapshot-isolation": SNAPSHOT_ISOLATION,
+  ...TABLES_SETTING,
 });

@@ -38,6 +38,7 @@ export const galera: DefinedSystem = defineSystem({
   // Nodes detect a failed peer after 1.5 seconds.
   runDefaults: { faultInterval: 10, concurrency: "8n", timeLimit: 40 },
   versionCommand: ["mariadbd", "--version"],
+  loadShapes: ["statementPause", "valueSize"],
   settings: SETTINGS.list,
   checkSettings(settings, version) {
     SETTINGS.read(settings);

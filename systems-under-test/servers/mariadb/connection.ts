@@ -1,6 +1,7 @@
 import type { ReachedNode, ServerCluster } from "../../../harness/cluster/server/server.ts";
 import { pollUntil } from "../poll-until.ts";
 import { type SqlConnection, type SqlResult, withSqlConnection } from "../sql/client.ts";
+import { forEachTable } from "../sql/tables.ts";
 
 /** Shorter than the client's request timeout. */
 const TIMEOUT_MS = 900;
@@ -29,9 +30,15 @@ export async function connectTo({ host, port }: ReachedNode): Promise<SqlConnect
   };
 }
 
-export async function createTable({ nodes: [first], signal }: ServerCluster): Promise<void> {
-  const text = "CREATE TABLE IF NOT EXISTS faultline_kv (k VARCHAR(40) PRIMARY KEY, value TEXT)";
-  if (first)
+export async function createTable({
+  nodes: [first],
+  settings,
+  signal,
+}: ServerCluster): Promise<void> {
+  const create =
+    "CREATE TABLE IF NOT EXISTS faultline_kv (k VARCHAR(40) PRIMARY KEY, value MEDIUMTEXT)";
+  if (!first) return;
+  for (const text of forEachTable(create, settings))
     await pollUntil("the table to be created", signal, () =>
       withSqlConnection(connectTo(first), ({ query }) => query(text)),
     );

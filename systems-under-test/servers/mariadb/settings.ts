@@ -2,13 +2,23 @@ import { UsageError } from "../../../harness/core/errors.ts";
 import { isAtLeast } from "../../../harness/core/values/version-order.ts";
 import { choice } from "../../../harness/system/settings.ts";
 import type { Settings } from "../../../harness/system/system.ts";
-import { defineServerSettings } from "../server-settings.ts";
+import { defineServerSettings, tuning } from "../server-settings.ts";
+import { TABLES_SETTING } from "../sql/tables.ts";
 
 export const SNAPSHOT_ISOLATION = choice(
   ["default", "on", "off"],
   "default",
   "on: a transaction cannot write a row that changed after its snapshot; off: it can; default: on from MariaDB 11.6.2",
 );
+
+export const TUNING = {
+  "innodb-log-file-size": tuning("the size of the redo log, whose end forces a checkpoint", "4M"),
+  "innodb-buffer-pool-size": tuning("the size of the page cache", "8M"),
+  "innodb-max-dirty-pages-pct": tuning(
+    "the percentage of dirty pages at which they are flushed",
+    "1",
+  ),
+};
 
 export const SETTINGS = defineServerSettings("mariadb", {
   isolation: choice(
@@ -17,6 +27,8 @@ export const SETTINGS = defineServerSettings("mariadb", {
     "transaction isolation level: repeatable-read, serializable or read-committed",
   ),
   "innodb-snapshot-isolation": SNAPSHOT_ISOLATION,
+  ...TABLES_SETTING,
+  ...TUNING,
 });
 
 /** The first release of each series that has the variable `innodb_snapshot_isolation`. All later series have it. */

@@ -2,6 +2,7 @@ import { type DefinedSystem, defineSystem } from "../../../harness/system/define
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";
 import { firstResponse } from "../first-response.ts";
+import { tunedOptions } from "../server-settings.ts";
 import { sqlClient, withSqlConnection } from "../sql/client.ts";
 import { SQL_WORKLOADS } from "../sql/workloads.ts";
 import { DIALECT } from "./client.ts";
@@ -11,6 +12,7 @@ import {
   hasSnapshotIsolation,
   SETTINGS,
   snapshotOptionsOf,
+  TUNING,
 } from "./settings.ts";
 import { START_SCRIPT } from "./start.ts";
 
@@ -26,6 +28,7 @@ export const mariadb: DefinedSystem = defineSystem({
     ...["sh", `${dataFolder}/start`, `--port=${port}`],
     `--transaction-isolation=${SETTINGS.read(settings).isolation}`,
     ...snapshotOptionsOf(settings).map((option) => `--${option}`),
+    ...tunedOptions(TUNING, settings).map((option) => `--${option}`),
   ],
   files: () => ({ start: START_SCRIPT }),
   ports: { client: 3306 },
@@ -39,6 +42,7 @@ export const mariadb: DefinedSystem = defineSystem({
   client: sqlClient(DIALECT),
   runDefaults: { concurrency: "8n" },
   versionCommand: ["mariadbd", "--version"],
+  loadShapes: ["statementPause", "valueSize"],
   settings: SETTINGS.list,
   checkSettings(settings, version) {
     SETTINGS.read(settings);

@@ -1,5 +1,6 @@
 import { choice } from "../../../harness/system/settings.ts";
 import { defineServerSettings } from "../server-settings.ts";
+import { TABLES_SETTING } from "../sql/tables.ts";
 
 export const SETTINGS = defineServerSettings("patroni", {
   replication: choice(
@@ -7,4 +8,5 @@ export const SETTINGS = defineServerSettings("patroni", {
     "asynchronous",
     "synchronous: a commit waits for a replica, and only that replica can be promoted; asynchronous: commits do not wait",
   ),
+  ...TABLES_SETTING,
 });

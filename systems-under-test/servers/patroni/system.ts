@@ -52,6 +52,7 @@ export const patroni: DefinedSystem = defineSystem({
   failoverTime: 10,
   runDefaults: { faultInterval: 40, timeLimit: 60 },
   versionCommand: ["patroni", "--version"],
+  loadShapes: ["statementPause", "valueSize"],
   settings: SETTINGS.list,
   checkSettings: SETTINGS.read,
   workloads: ["set", ...SQL_WORKLOADS.filter((name) => name !== "set")],

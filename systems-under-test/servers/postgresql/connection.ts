@@ -6,6 +6,7 @@ import type {
 import { firstResponse } from "../first-response.ts";
 import { pollUntil } from "../poll-until.ts";
 import { type SqlConnection, withSqlConnection } from "../sql/client.ts";
+import { forEachTable } from "../sql/tables.ts";
 
 /** Shorter than the client's request timeout. */
 const TIMEOUT_MS = 900;
@@ -66,13 +67,14 @@ function startupMessage(user: string): string {
   return `\0\0\0${String.fromCharCode(4 + body.length)}${body}`;
 }
 
-/** Creates the clients' table through the first node. */
+/** Creates the clients' tables through the first node. */
 export async function createTable(
-  { nodes: [first], signal }: ServerCluster,
+  { nodes: [first], settings, signal }: ServerCluster,
   connect: (node: ServerEndpoint) => Promise<SqlConnection>,
 ): Promise<void> {
-  if (first)
+  if (!first) return;
+  for (const text of forEachTable(CREATE_TABLE, settings))
     await pollUntil("the table to be created", signal, () =>
-      withSqlConnection(connect(first), ({ query }) => query(CREATE_TABLE)),
+      withSqlConnection(connect(first), ({ query }) => query(text)),
     );
 }

@@ -1,11 +1,12 @@
 import { type DefinedSystem, defineSystem } from "../../../harness/system/define-system.ts";
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";
+import { tunedOptions } from "../server-settings.ts";
 import { sqlClient, withSqlConnection } from "../sql/client.ts";
 import { SQL_WORKLOADS } from "../sql/workloads.ts";
 import { DIALECT } from "./client.ts";
 import { acceptsConnections, connectTo, createTable, runningVersion } from "./connection.ts";
-import { ISOLATION_MODELS, SETTINGS } from "./settings.ts";
+import { ISOLATION_MODELS, SETTINGS, TUNING } from "./settings.ts";
 import { START_SCRIPT, VERSION_COMMAND } from "./start.ts";
 
 /** A single node with a configurable isolation level. Debian's version is the default. */
@@ -20,6 +21,7 @@ export const postgresql: DefinedSystem = defineSystem({
   command: ({ dataFolder, host, port, settings }) => [
     ...["sh", `${dataFolder}/start`, "-h", host, "-p", String(port)],
     `--default_transaction_isolation=${SETTINGS.read(settings).isolation.replace("-", " ")}`,
+    ...tunedOptions(TUNING, settings).map((option) => `--${option}`),
   ],
   files: () => ({ start: START_SCRIPT }),
   ports: { client: 5432 },
@@ -33,6 +35,7 @@ export const postgresql: DefinedSystem = defineSystem({
   runDefaults: { concurrency: "8n" },
   versionCommand: VERSION_COMMAND,
   runningVersion,
+  loadShapes: ["statementPause", "valueSize"],
   settings: SETTINGS.list,
   checkSettings: SETTINGS.read,
   workloads: SQL_WORKLOADS,

@@ -5,7 +5,9 @@ import {
   type ServerEndpoint,
 } from "../../../harness/cluster/server/server.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
+import { paddedJson, pauseAfterStatement } from "../load-shapes.ts";
 import { elementText, valueOfText } from "../text-values.ts";
+import { forTableOf } from "./tables.ts";
 
 /** A connection to a SQL server. */
 export interface SqlConnection {
@@ -84,17 +86,24 @@ class SqlClient implements ServerClient {
   async cas(key: string, from: Json, to: Json, createIfMissing: boolean): Promise<boolean> {
     const { create, swap } = this.#dialect;
     return this.#transact(async (connection) => {
-      const text = JSON.stringify(to);
-      const swapped = await connection.query(swap, [text, key, JSON.stringify(from)]);
+      const text = paddedJson(to, this.#endpoint);
+      const swapped = await connection.query(this.#sql(swap, key), [
+        text,
+        key,
+        paddedJson(from, this.#endpoint),
+      ]);
       if (swapped.changed === 1 || !createIfMissing) return swapped.changed === 1;
-      return (await connection.query(create, [key, text])).changed === 1;
+      return (await connection.query(this.#sql(create, key), [key, text])).changed === 1;
     });
   }
 
   txn(operations: readonly MicroOperation[]): Promise<readonly MicroOperation[]> {
     return this.#transact(async (connection) => {
       const done: MicroOperation[] = [];
-      for (const operation of operations) done.push(await this.#execute(connection, operation));
+      for (const operation of operations) {
+        done.push(await this.#execute(connection, operation));
+        if (this.#endpoint.load) await pauseAfterStatement(this.#endpoint);
+      }
       return done;
     });
   }
@@ -130,12 +139,16 @@ class SqlClient implements ServerClient {
     const { append, read, write } = this.#dialect;
     const name = String(key);
     if (f === "r") {
-      const { rows } = await connection.query(read, [name]);
+      const { rows } = await connection.query(this.#sql(read, name), [name]);
       return [f, key, valueOfText(rows[0]?.value)];
     }
-    if (f === "append") await connection.query(append, [name, elementText(value)]);
-    else await connection.query(write, [name, JSON.stringify(value)]);
+    if (f === "append") await connection.query(this.#sql(append, name), [name, elementText(value)]);
+    else await connection.query(this.#sql(write, name), [name, paddedJson(value, this.#endpoint)]);
     return [f, key, value];
+  }
+
+  #sql(statement: string, key: string): string {
+    return forTableOf(key, statement, this.#endpoint.settings);
   }
 
   #isRefusal(thrown: unknown): boolean {

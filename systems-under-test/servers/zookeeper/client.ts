@@ -4,6 +4,7 @@ import {
   type ServerEndpoint,
 } from "../../../harness/cluster/server/server.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
+import { paddedJson } from "../load-shapes.ts";
 import { ZookeeperConnection, ZookeeperError } from "./connection.ts";
 import type { JuteWriter } from "./jute.ts";
 import { SETTINGS } from "./settings.ts";
@@ -62,7 +63,7 @@ export class ZookeeperClient implements ServerClient {
   async cas(key: string, from: Json, to: Json, createIfMissing: boolean): Promise<boolean> {
     const found = await this.#find(key);
     if (found === null) return createIfMissing && this.#create(key, to);
-    if (found.text !== JSON.stringify(from)) return false;
+    if (found.text !== paddedJson(from, this.#endpoint)) return false;
     if (await this.#set(key, to, found.version)) return true;
     throw new DefiniteFailure("conflict with a concurrent write");
   }
@@ -102,7 +103,7 @@ export class ZookeeperClient implements ServerClient {
   /** Returns false if the znode does not exist or has a different version. */
   async #set(key: string, value: Json, version: number): Promise<boolean> {
     const connection = await this.#connected();
-    const text = JSON.stringify(value);
+    const text = paddedJson(value, this.#endpoint);
     return isDone(
       connection.ask("setData", (to) => to.text(pathOf(key)).text(text).int(version)),
       [NO_NODE, BAD_VERSION],
@@ -112,7 +113,7 @@ export class ZookeeperClient implements ServerClient {
   /** Returns false if the znode already exists. */
   async #create(key: string, value: Json): Promise<boolean> {
     const connection = await this.#connected();
-    const text = JSON.stringify(value);
+    const text = paddedJson(value, this.#endpoint);
     return isDone(
       connection.ask("create", (to) => OPEN_TO_ALL(to.text(pathOf(key)).text(text)).int(0)),
       [NODE_EXISTS],

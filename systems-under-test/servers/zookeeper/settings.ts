@@ -7,10 +7,17 @@ export const SETTINGS = defineServerSettings("zookeeper", {
     "local",
     "local: reads use the node's local state; synced: the node first catches up with the leader",
   ),
-  "commit-log-count": integer(
-    500,
-    "transactions that a follower can be behind and still catch up without a snapshot",
-    { least: 500 },
-  ),
+  "snap-count": {
+    ...integer(100_000, "transactions between two snapshots", { least: 2 }),
+    stress: ["500", "20000"],
+  },
+  "commit-log-count": {
+    ...integer(
+      500,
+      "transactions that a follower can be behind and still catch up without a snapshot",
+      { least: 500 },
+    ),
+    stress: ["20000"],
+  },
   ...VERSION_SETTINGS,
 });

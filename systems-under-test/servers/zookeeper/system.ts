@@ -40,6 +40,7 @@ export const zookeeper: DefinedSystem = defineSystem({
   name: "zookeeper",
   summary: "ZooKeeper: a coordination service replicated with Zab",
   count: 3,
+  nodeCounts: [1, 3],
   packages: ["zookeeper"],
   mavenArtifacts: [
     "org.apache.zookeeper:zookeeper",
@@ -64,6 +65,8 @@ export const zookeeper: DefinedSystem = defineSystem({
   }),
   ports: { client: 2181, peer: 2888, election: 3888 },
   dataFolder: "/data",
+  // Old snapshots are purged at most once an hour.
+  diskMegabytes: 1_024,
   ready: async (endpoint) => (await modeOf(endpoint)) !== null,
   readyTimeout: 60,
   isLeader: async (endpoint) => (await modeOf(endpoint)) === "leader",
@@ -77,6 +80,7 @@ export const zookeeper: DefinedSystem = defineSystem({
     `java -cp "$CLASSPATH:${JAR}" org.apache.zookeeper.version.VersionInfoMain`,
   ],
   runningVersion: statusOf,
+  loadShapes: ["valueSize"],
   settings: SETTINGS.list,
   checkSettings: SETTINGS.read,
   workloads: ["register", "set", "queue", "sessions"],
@@ -115,6 +119,7 @@ function configurationOf({ dataFolder, nodes, ports, settings }: ServerNode): st
     "admin.enableServer=false",
     "4lw.commands.whitelist=srvr",
     `commitLogCount=${SETTINGS.read(settings).commitLogCount}`,
+    `snapCount=${SETTINGS.read(settings).snapCount}`,
     `dataDir=${dataFolder}`,
     `clientPort=${ports.client}`,
     ...servers,
@@ -125,8 +130,11 @@ function configurationOf({ dataFolder, nodes, ports, settings }: ServerNode): st
 function claims(given: Settings, workload?: string): ClaimDefinition {
   const isSynced = SETTINGS.read(given).reads === "synced";
   return {
-    // Only a set shows every lost write. For registers, the model would stay undecided.
-    models: workload === "set" ? ["sequential", "no-lost-writes"] : ["sequential"],
+    // Only data that is written once shows every lost write. For registers, the model would stay undecided.
+    models:
+      workload === "set" || workload === "write-once"
+        ? ["sequential", "no-lost-writes"]
+        : ["sequential"],
     sources: [
       "https://zookeeper.apache.org/doc/r3.10.0/developer/programmers-guide/consistency-guarantees/",
     ],

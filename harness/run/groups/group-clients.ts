@@ -1,0 +1,130 @@
+import { randomInt } from "node:crypto";
+import type { WorkloadOptions } from "../../../workloads/registry.ts";
+import type { Client } from "../../client/client.ts";
+import { History } from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
+import { NEMESIS, NS_PER_MS, type Process } from "../../core/ids.ts";
+import {
+  type ClientGroup,
+  firstThreadOf,
+  groupOfProcess,
+  historyOfGroups,
+  KEYS_PER_GROUP,
+} from "../../core/plans/client-groups.ts";
+import type { Generator } from "../../generator/generator.ts";
+import { any, onThreads } from "../../generator/index.ts";
+import { traitsOf } from "../../system/node-traits.ts";
+import { type Case, caseOfGroup } from "../case.ts";
+import { atRate } from "../request-rate.ts";
+import { notBefore, until } from "../runner/until.ts";
+import { shifted, shiftKeys } from "./shift-keys.ts";
+
+/** An operation that was generated within its window can start this much later. */
+const LATE_MS = 1_000;
+
+/** One group of a run. */
+interface Part extends Case {
+  readonly options: WorkloadOptions;
+  readonly firstKey: number;
+}
+
+/** The operations and the clients of a run that has groups. */
+export class GroupClients {
+  readonly #plan: Case["plan"];
+  readonly #parts: ReadonlyMap<ClientGroup, Part>;
+  /** The open clients that have no work after their group's window. */
+  readonly #temporary = new Set<{ readonly untilNs: number; closeIfIdle(): void }>();
+
+  constructor(testCase: Case, optionsOf: (part: Case) => WorkloadOptions) {
+    this.#plan = testCase.plan;
+    // A running cluster still has the data of earlier runs, also of this same plan.
+    const freshKey = traitsOf(testCase.system).server?.existing
+      ? KEYS_PER_GROUP * randomInt(1, 1e10)
+      : 0;
+    this.#parts = new Map(
+      testCase.plan.groups?.map((group) => {
+        const part = caseOfGroup(testCase, group);
+        const firstKey = group.firstKey + (part.workload.keys === "any" ? freshKey : 0);
+        return [group, { ...part, firstKey, options: optionsOf(part) }];
+      }),
+    );
+  }
+
+  partOf(process: Process): Part | undefined {
+    const group = groupOfProcess(this.#plan, process);
+    return group && this.#parts.get(group);
+  }
+
+  generator(): Generator {
+    const all = [...this.#parts].map(([group, { firstKey, options, plan, workload }]) => {
+      const own = atRate(plan, shiftKeys(firstKey, workload.generator(options)));
+      const started = notBefore(group.fromMs * NS_PER_MS, own);
+      const ending = this.#isLasting(group)
+        ? started
+        : until(() => group.untilMs * NS_PER_MS, started);
+      return this.#onThreadsOf(group, group.concurrency, ending);
+    });
+    return any(...all);
+  }
+
+  finalGenerator(history: History): Generator | null {
+    const all = [...this.#parts].flatMap(([group, { firstKey, options, workload }]) => {
+      const { facts, ops } = historyOfGroups(history, this.#plan, (it) => it === group);
+      const own = new History(
+        ops.map((op) => shifted(op, -firstKey)),
+        facts,
+      );
+      const reads = workload.finalGenerator(options, own);
+      return reads
+        ? this.#onThreadsOf(group, this.#readersOf(group), shiftKeys(firstKey, reads))
+        : [];
+    });
+    return all.length === 0 ? null : any(...all);
+  }
+
+  /** Closes the client after its last operation, because servers limit their connections. */
+  closingWhenDone(process: Process, client: Client): Client {
+    const group = groupOfProcess(this.#plan, process);
+    if (!group || process === NEMESIS) return client;
+    const position = (process % this.#plan.concurrency) - firstThreadOf(this.#plan, group);
+    // A fixed schedule can run late.
+    if (position < this.#readersOf(group) || this.#plan.schedule?.operations.length) return client;
+    let isBusy = false;
+    const close = (): void => {
+      if (this.#temporary.delete(entry)) client.close();
+    };
+    const entry = {
+      untilNs: (group.untilMs + LATE_MS) * NS_PER_MS,
+      closeIfIdle: () => isBusy || close(),
+    };
+    this.#temporary.add(entry);
+    return {
+      close,
+      invoke(op) {
+        isBusy = true;
+        return client.invoke(op).finally(() => {
+          isBusy = false;
+        });
+      },
+    };
+  }
+
+  onOp({ time }: Op): void {
+    for (const entry of this.#temporary) if (time > entry.untilNs) entry.closeIfIdle();
+  }
+
+  #isLasting({ untilMs }: ClientGroup): boolean {
+    return untilMs >= this.#plan.timeLimitMs;
+  }
+
+  /** The number of clients that do the final reads. After a window, one for each node remains. */
+  #readersOf(group: ClientGroup): number {
+    const nodeCount = this.#parts.get(group)?.options.nodes.length ?? 1;
+    return this.#isLasting(group) ? group.concurrency : Math.min(group.concurrency, nodeCount);
+  }
+
+  #onThreadsOf(group: ClientGroup, count: number, g: Generator): Generator {
+    const first = firstThreadOf(this.#plan, group);
+    return onThreads((it) => typeof it === "number" && it >= first && it < first + count, g);
+  }
+}
