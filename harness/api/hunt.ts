@@ -3,6 +3,8 @@ import type { Validity } from "../core/verdicts/verdict.ts";
 import { huntReport, neverOccurred } from "../hunt/hunt-report.ts";
 import { huntFlagsOf } from "../hunt/hunt-request.ts";
 import { huntForSmallest } from "../hunt/hunt-smallest.ts";
+import type { RealHuntObservers } from "../hunt/real/hunt-real.ts";
+import { type RealHunt, realHuntOf } from "../hunt/real/real-request.ts";
 import { saveAndShrink, searchSeeds } from "../hunt/search-seeds.ts";
 import { isInThisProcess } from "../hunt/subject.ts";
 import { HUNT_OPTIONS } from "../options/hunt-options.ts";
@@ -52,7 +54,7 @@ export interface HuntFinding {
 }
 
 /**
- * Runs one seed after another in the deterministic simulator until a run fails, and then shrinks that run.
+ * Runs one seed after another until a run fails, in the simulator or on real nodes, and then shrinks that run.
  * @throws UsageError for an unknown name or an invalid option.
  */
 export async function hunt<
@@ -63,9 +65,12 @@ export async function hunt<
   const options = given as unknown as HuntOptions;
   const { log = () => {}, signal } = options;
   const { named, ...subject } = await definitionsIn(options);
-  const flags = huntFlagsOf(parseOptions(HUNT_OPTIONS, named), subject);
+  const values = parseOptions(HUNT_OPTIONS, named);
   const commandFor = isInThisProcess(subject) ? testCommand : undefined;
   const interrupt = signal ?? new AbortController().signal;
+  const real = await realHuntOf(values, subject, log);
+  if (real) return onRealNodes({ ...real, commandFor }, { interrupt, printStatus: log });
+  const flags = huntFlagsOf(values, subject);
   const outcome = await huntForSmallest({ ...flags, commandFor }, (each, workers) =>
     searchSeeds(each, workers, { interrupt, printStatus: log }, saveAndShrink),
   );
@@ -81,5 +86,21 @@ export async function hunt<
     neverHeld: unmetGoals(result.tally.marks),
     neverOccurred: neverOccurred(outcome, flags),
     summary: huntReport(outcome, flags),
+  };
+}
+
+async function onRealNodes(real: RealHunt, observers: RealHuntObservers): Promise<HuntResult> {
+  const { findingsOf, huntReal, realReport, verdictOf } = await import("../hunt/real/hunt-real.ts");
+  const outcome = await huntReal(real, observers);
+  return {
+    valid: verdictOf(outcome).valid,
+    seeds: outcome.tally.seeds,
+    finds: outcome.finds.flatMap((find) => {
+      const { fingerprint, folder, group, plan, reason } = find.shrunk ?? find;
+      return find.isViolation ? { fingerprint, group, reason, seed: plan.seed, folder } : [];
+    }),
+    neverHeld: unmetGoals(outcome.tally.marks),
+    neverOccurred: neverOccurred(findingsOf(outcome), real),
+    summary: realReport(outcome),
   };
 }

@@ -24,8 +24,8 @@ const COMMANDS = [
     async () => (await import("./commands/challenge.ts")).challengeCommand,
   ),
   command(
-    "hunt <system>",
-    "Search for violations in the deterministic simulator, with a new cluster and faults per seed",
+    "hunt [system]",
+    "Search for violations with varied workloads and faults, on real nodes or in the simulator",
     async () => (await import("./commands/hunt.ts")).huntCommand,
   ),
   command(

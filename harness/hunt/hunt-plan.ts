@@ -86,7 +86,7 @@ export function huntedSystem({ subject }: Pick<HuntFlags, "subject">): System {
 }
 
 /** Takes settings, workload and faults from the first planted bug that specifies each, unless the user set them. */
-function withBugDefaults(run: RunFlags, planted: readonly PlantedBug[]): RunFlags {
+export function withBugDefaults(run: RunFlags, planted: readonly PlantedBug[]): RunFlags {
   const settings = planted.find((bug) => bug.settings)?.settings ?? {};
   const workload = run.workload ?? planted.find((bug) => bug.workload !== undefined)?.workload;
   const faults = planted.find((bug) => bug.faults)?.faults;
@@ -148,7 +148,9 @@ function reproduceCommand(flags: HuntFlags, seed: Seed, defaultMs: number): stri
   const { commandFor, fixed, ioFaults, run, runTimeMs } = flags;
   if (commandFor) return commandFor(seed);
   const runTime = runTimeMs === null || runTimeMs === defaultMs ? undefined : runTimeMs / 1_000;
-  const values = repeatedOf({ ...run, ...fixed, ioFaults, runTime });
+  // With a version, a hunt of a server would go to real nodes.
+  const on = run.settings.version === undefined ? undefined : run.on;
+  const values = repeatedOf({ ...run, ...fixed, ioFaults, runTime, on });
   const changed = argumentsOf(
     HUNT_FLAGS,
     values,

@@ -74,7 +74,7 @@ export function neverOccurred({ planOf, result }: HuntFindings, flags: HuntFlags
   return knownFailures.filter((entry) => !groups.some((group) => isListedAs(entry, group)));
 }
 
-function remarks(findings: HuntFindings, flags: HuntFlags): readonly string[] {
+export function remarks(findings: HuntFindings, flags: HuntFlags): readonly string[] {
   const { errors, examples, planOf, result } = findings;
   const { limits, tally } = result;
   const all = countOf(tally.seeds, "seed");
@@ -126,6 +126,10 @@ type Describe = (name: string, occurrences: Occurrences) => string;
 
 /** Formats a hunt's result as JSON. */
 export function huntDocument(findings: HuntFindings, flags: HuntFlags): string {
+  return asJson(huntFacts(findings, flags));
+}
+
+export function huntFacts(findings: HuntFindings, flags: HuntFlags): object {
   const { catches, errors, examples, planOf, result } = findings;
   const { tally, elapsedMs, limits } = result;
   const listed = (kinds: Kinds) =>
@@ -135,7 +139,7 @@ export function huntDocument(findings: HuntFindings, flags: HuntFlags): string {
       return { name, seeds, seed, reproduce, folder, story: story && storyDocument(story) };
     });
   const { seeds, events, operations, violations, unknown, unknownRuns, virtualMs } = tally;
-  return asJson({
+  return {
     schema: 1,
     seeds,
     events,
@@ -157,7 +161,7 @@ export function huntDocument(findings: HuntFindings, flags: HuntFlags): string {
       ...factsOf(run),
       shrunk: shrunk === null ? null : shrunkFacts(shrunk),
     })),
-  });
+  };
 }
 
 /** Shows the shrunk run if there is one, and otherwise the run that was found. */

@@ -48,11 +48,10 @@ export interface HuntFlags {
   readonly commandFor?: ((seed: number) => string) | undefined;
 }
 
-/** @param values those of `hunt()`, or those of `faultline hunt`, which has a few more. */
-export function huntFlagsOf(
-  values: ValuesOf<typeof HUNT_OPTIONS> & Partial<ValuesOf<typeof HUNT_FLAGS>>,
-  subject: Subject,
-): HuntFlags {
+/** The options of `hunt()`, or those of `faultline hunt`, which has a few more. */
+export type HuntValues = ValuesOf<typeof HUNT_OPTIONS> & Partial<ValuesOf<typeof HUNT_FLAGS>>;
+
+export function huntFlagsOf(values: HuntValues, subject: Subject): HuntFlags {
   const {
     budget,
     everyBug = false,
@@ -64,6 +63,8 @@ export function huntFlagsOf(
     runTime,
     seeds = null,
     shrink,
+    feedback: _feedback,
+    shrinkBudget: _shrinkBudget,
     ...ofRuns
   } = values;
   const given: Given = ofRuns;
@@ -78,7 +79,7 @@ export function huntFlagsOf(
     shrink,
     subject,
     seedCount: seeds,
-    run: runFlagsOf({ system: subject.system.name, ...ofRuns }),
+    run: runFlagsOf({ system: subject.system.name, ...ofRuns, on: "sim" }),
     fixed: mapOptions(VARIED, (_, name) => given[name]),
     firstSeed: values.seed ?? 1,
     runTimeMs: runTime === undefined ? null : Math.round(runTime * 1_000),

@@ -1,5 +1,6 @@
 import type { Driver } from "../cluster/driver.ts";
 import { UsageError } from "../core/errors.ts";
+import type { History } from "../core/history/history.ts";
 import { openDriver } from "../drivers/drivers.ts";
 import { planVersionsOf, withVersions } from "../drivers/planning.ts";
 import type { RunData } from "../report/run-data.ts";
@@ -62,6 +63,8 @@ export interface RunObservers
   extends Pick<Execution, "interrupt" | "log">,
     Partial<Pick<Execution, "onOp">> {
   readonly onPhase?: (phase: Parameters<Execution["onPhase"]>[0] | "checking") => void;
+  /** Called when the cluster has stopped, before the history is checked. */
+  readonly onRecorded?: (history: History, folder: RunFolder) => void;
   /** Receives the logs that the flags ask for. Default: `log`. */
   readonly show?: (line: string) => void;
 }
@@ -113,6 +116,7 @@ export async function runCase(
       throw thrown;
     });
   messageLog?.end();
+  observers.onRecorded?.(history, folder);
   onPhase("checking");
   const rates = plantedBugDetection(folder, testCase);
   const withSources = (hash: string | null) =>

@@ -3,9 +3,10 @@
 import { MOST } from "../core/plans/limits.ts";
 import { integer, number, oneOf, positive, text } from "./kinds.ts";
 import { inGroup, mapOptions, type Option, option, toggle } from "./option.ts";
-import { COMMON, JSON_FLAG, RUN_FLAGS, SUBJECT, VARIED } from "./run-options.ts";
+import { COMMON, DRIVER, JSON_FLAG, RUN_FLAGS, SUBJECT, VARIED } from "./run-options.ts";
 
 export const DEFAULT_BUDGET_S = 60;
+export const REAL_BUDGET_S = 600;
 
 export const SEARCH = inGroup("Search", {
   seeds: option(integer(1, MOST.runs), "number of runs", {
@@ -13,16 +14,14 @@ export const SEARCH = inGroup("Search", {
   }),
   budget: option(positive(MOST.timeLimitS, "a number of seconds"), "seconds to search", {
     formerly: "timeLimit",
-    defaultText: `${DEFAULT_BUDGET_S}; unlimited with --seeds`,
+    defaultText: `${DEFAULT_BUDGET_S}; ${REAL_BUDGET_S} on real nodes; unlimited with --seeds`,
   }),
-  runTime: option(
-    number(0.1, 3_600, "a number of seconds"),
-    "maximum simulated seconds of faults per run",
-    { defaultText: "8; 4 for Node.js services" },
-  ),
-  jobs: option(integer(1, MOST.jobs), "number of simulator processes", {
+  runTime: option(number(0.1, 3_600, "a number of seconds"), "maximum seconds of faults per run", {
+    defaultText: "8; 4 for Node.js services; about a minute on real nodes",
+  }),
+  jobs: option(integer(1, MOST.jobs), "number of simulator processes, or of real clusters", {
     short: "j",
-    defaultText: "one per core",
+    defaultText: "one process per core; one cluster",
   }),
   ioFaults: toggle(
     "in some seeds, inject faults just before or after a Node.js service's socket writes and file changes",
@@ -46,7 +45,12 @@ const EACH_RUN = {
   ...SUBJECT,
   nodeCount: { ...SUBJECT.nodeCount, defaultText: "varies by seed; 3 for Node.js services" },
   settings: { ...SUBJECT.settings, defaultText: "varies by seed" },
-  seed: { ...SUBJECT.seed, group: "Search" as const, help: "the first seed", defaultText: "1" },
+  seed: {
+    ...SUBJECT.seed,
+    group: "Search" as const,
+    help: "the first seed",
+    defaultText: "1; on real nodes, after the last hunt's",
+  },
   faults: { ...SUBJECT.faults, default: "all", defaultText: "all; each seed uses some of them" },
   ...(mapOptions(VARIED, ({ default: _, ...it }) => ({
     ...it,
@@ -60,17 +64,30 @@ const EACH_RUN = {
 export const HUNT_OPTIONS = {
   ...EACH_RUN,
   ...SEARCH,
+  ...DRIVER,
   ...inGroup("System", {
-    on: option(oneOf(["sim"]), "driver: a hunt is always simulated", { default: "sim" }),
+    on: option(oneOf(["local", "docker", "kubernetes", "sim"]), DRIVER.on.help, {
+      defaultText:
+        "sim; docker, or else local, for a shipped server that is not simulated or has a version",
+    }),
+  }),
+  ...inGroup("Search", {
+    feedback: toggle("on real nodes: aim at the I/O sites and log lines of earlier runs", {
+      default: true,
+    }),
+    shrinkBudget: option(
+      positive(MOST.timeLimitS, "a number of seconds"),
+      "on real nodes: seconds to shrink",
+      { defaultText: "300" },
+    ),
   }),
 };
 
 /** The flags of `faultline hunt`. */
 export const HUNT_FLAGS = {
-  system: {
-    ...RUN_FLAGS.system,
-    help: "a built-in system (see: faultline list systems), or a Node.js service defined in faultline.config.ts",
-  },
+  system: RUN_FLAGS.system,
+  bin: RUN_FLAGS.bin,
+  initTimeout: RUN_FLAGS.initTimeout,
   ...HUNT_OPTIONS,
   ...inGroup("Search", {
     redis: option(

@@ -8,6 +8,7 @@ import { huntedSystem, huntPlans } from "../../hunt/hunt-plan.ts";
 import { huntDocument, huntReport } from "../../hunt/hunt-report.ts";
 import type { HuntFlags } from "../../hunt/hunt-request.ts";
 import { huntForSmallest } from "../../hunt/hunt-smallest.ts";
+import { realHuntOf } from "../../hunt/real/real-request.ts";
 import { saveAndShrink } from "../../hunt/search-seeds.ts";
 import { type WorkerPool, withWorkers } from "../../hunt/worker-pool.ts";
 import { HUNT_FLAGS } from "../../options/hunt-options.ts";
@@ -31,7 +32,14 @@ import { print, printStatus } from "../output.ts";
 export const huntCommand: Command = {
   builder: (yargs) => buildHunt(yargs),
   handler: async (argv) => {
-    const found = await findSystem(flagsOf("hunt")(HUNT_FLAGS, argv), SYSTEMS);
+    const values = flagsOf("hunt")(HUNT_FLAGS, argv);
+    const args = [argv["--"] ?? []].flat().map(String);
+    const found = await findSystem({ ...values, args }, SYSTEMS);
+    const real = await realHuntOf(values, { system: found }, printStatus, args);
+    if (real) {
+      process.exitCode = await (await import("../hunt/hunt-real-nodes.ts")).huntRealNodes(real);
+      return;
+    }
     const flags = parseHuntFlags(argv, found);
     process.exitCode = await withRedis(flags, modeOf(flags));
   },
@@ -39,6 +47,8 @@ export const huntCommand: Command = {
 
 function buildHunt(yargs: Argv): Argv {
   return declareFlags(yargs, HUNT_FLAGS)
+    .example("$0 hunt zookeeper --set version=3.8.0", "search a real cluster for ten minutes")
+    .example("$0 hunt my-cluster --on docker", "search your own system, in any language")
     .example("$0 hunt raft-kv", "simulate for a minute on all cores; should find nothing")
     .example("$0 hunt my-service --faults kill:target=worker", "simulate your own Node.js service")
     .example("$0 hunt raft-kv --bug stale-read", "find a planted bug")

@@ -5,6 +5,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 const MAX_LOAD_PER_CORE = 2;
 const POLL_MS = 5_000;
 
+/** The load of the last minute, if it was high enough to distort a run. */
+export function excessLoad(): number | null {
+  const [load = 0] = loadavg();
+  return load > MAX_LOAD_PER_CORE * availableParallelism() ? load : null;
+}
+
 export interface QuietOptions {
   /** Returns the one-minute load average. */
   readonly load?: () => number;

@@ -1,0 +1,34 @@
+// The process that executes and checks the runs of a hunt on real nodes, one at a time.
+
+import { SYSTEMS } from "../../../systems-under-test/registry.ts";
+import { runReal, unfinishedRun } from "../../hunt/real/real-run.ts";
+import type { RunRequest, RunResponse } from "../../hunt/real/run-processes.ts";
+import { subjectOf } from "../../hunt/subject.ts";
+import { exitWithParent } from "../../node/exit-with-parent.ts";
+import { handleClientError } from "../../run/client-errors.ts";
+
+// The reaper removes the nodes of a process that has been killed.
+exitWithParent();
+process.on("uncaughtException", (thrown) => {
+  if (!handleClientError(thrown)) throw thrown;
+});
+// A hunt has too many runs for one summary each.
+delete process.env.GITHUB_STEP_SUMMARY;
+
+const send = (response: RunResponse) => process.send?.(response);
+let current = new AbortController();
+
+process.on("message", async (request: RunRequest) => {
+  if (request.kind === "interrupt") return current.abort();
+  current = new AbortController();
+  const { job } = request;
+  const run = await subjectOf(job.plan, SYSTEMS).then(
+    (subject) =>
+      runReal(job, subject, {
+        interrupt: current.signal,
+        onStopped: (observation) => send({ kind: "stopped", observation }),
+      }),
+    unfinishedRun,
+  );
+  send({ kind: "checked", run });
+});

@@ -1,0 +1,151 @@
+// The entry of hunts on real nodes. `search.ts` chooses the runs, and `hunt-runs.ts` keeps the clusters busy.
+
+import { join, resolve } from "node:path";
+import { messageOf } from "../../core/errors.ts";
+import { appendTo, assertWritable, makeFolder, writeWhole } from "../../core/files/files.ts";
+import { NS_PER_MS } from "../../core/ids.ts";
+import { createRealClock } from "../../core/time/real-clock.ts";
+import { pointLatestAt } from "../../run/folder/run-folder.ts";
+import { shrinkFinding } from "../live/finding.ts";
+import { openRuns } from "../run-case.ts";
+import { isInThisProcess } from "../subject.ts";
+import { Tally } from "../tally.ts";
+import { huntRuns } from "./hunt-runs.ts";
+import type { RealFind, RealOutcome } from "./outcome.ts";
+import { findLines, introduction, pageOf, progressLine, runLine } from "./real-report.ts";
+import type { RealHunt } from "./real-request.ts";
+import { failuresOf, type RealRun, type RealRunner, runReal } from "./real-run.ts";
+import { RunProcesses } from "./run-processes.ts";
+import { type PlannedRun, Search } from "./search.ts";
+import { usualPlan } from "./search-space.ts";
+import { openStore } from "./store.ts";
+
+export { verdictOf } from "./outcome.ts";
+export { findingsOf, realDocument, realReport } from "./real-report.ts";
+
+export interface RealHuntObservers {
+  /** Ends the runs in progress. What was found is kept. */
+  readonly interrupt: AbortSignal;
+  readonly printStatus: (message: string) => void;
+  /** Receives the progress line as a function of the time, or null once the search is over. */
+  readonly show?: (line: (() => string) | null) => void;
+}
+
+/**
+ * Searches, shrinks what it found, and writes the hunt's page.
+ * @param remote executes the runs. Default: this machine does.
+ */
+export async function huntReal(
+  hunt: RealHunt,
+  observers: RealHuntObservers,
+  remote?: RealRunner,
+): Promise<RealOutcome> {
+  const { interrupt, printStatus, show } = observers;
+  const { run: flags, subject } = hunt;
+  const { context, out, registry } = flags;
+  assertWritable(out);
+  // This builds any images, which does not count against the budget.
+  const { driver } = await openRuns(flags, subject, printStatus);
+  const usual = usualPlan(hunt, driver.capabilities);
+  const folder = join(out, "hunts", usual.system);
+  makeFolder(folder);
+  const store = openStore(folder, usual, printStatus);
+  const search = new Search(hunt, driver.capabilities, store.knowledge);
+  const outcome: RealOutcome = {
+    hunt,
+    usual,
+    search,
+    folder,
+    tally: new Tally(),
+    runs: [],
+    finds: [],
+    elapsedMs: 0,
+  };
+  for (const line of [
+    ...introduction(outcome, store.knowledge.runs),
+    ...(driver.describe?.(usual) ?? []),
+  ])
+    printStatus(line);
+
+  const clock = createRealClock();
+  const startedNs = clock.now();
+  const elapsedMs = (): number => Math.round((clock.now() - startedNs) / NS_PER_MS);
+  const save = (): void => {
+    store.save();
+    writeWhole(join(folder, "index.html"), pageOf(outcome));
+  };
+  const processes = new RunProcesses();
+  const here: RealRunner = (job, { interrupt }) => runReal(job, subject, { interrupt });
+  const runner = remote ?? (isInThisProcess(subject) ? here : processes.run);
+  await huntRuns({
+    ...hunt,
+    search,
+    elapsedMs,
+    interrupt,
+    runner: (plan, its) => runner({ plan, out, context, registry }, its),
+    onStart: (planned) => show?.(() => progressLine(outcome, planned, elapsedMs())),
+    onResult(planned, run) {
+      outcome.elapsedMs = elapsedMs();
+      record(outcome, planned, run, printStatus);
+      save();
+    },
+  }).finally(() => processes.close());
+  show?.(null);
+  outcome.elapsedMs = elapsedMs();
+  const violations = outcome.finds.filter((it) => it.isViolation);
+  if (hunt.shrink)
+    for (const find of violations)
+      if (!interrupt.aborted)
+        await shrink(find, hunt, hunt.shrinkBudgetMs / violations.length, observers);
+  const [first] = violations;
+  if (first) pointLatestAt(resolve(out), resolve(first.shrunk?.folder ?? first.folder));
+  save();
+  return outcome;
+}
+
+function record(
+  outcome: RealOutcome,
+  planned: PlannedRun,
+  run: RealRun,
+  printStatus: (message: string) => void,
+): void {
+  const { elapsedMs: foundAfterMs, finds, hunt } = outcome;
+  const { plan } = planned;
+  const { folder } = run;
+  outcome.tally.add(plan.seed, run.summary);
+  outcome.runs.push({ ...run, planned });
+  printStatus(runLine(planned, run, foundAfterMs));
+  if (folder === null) return;
+  for (const failure of run.failures) {
+    const { group, reason } = failure;
+    const line = JSON.stringify({ group, reason, seed: plan.seed, folder, foundAfterMs });
+    appendTo(join(outcome.folder, "finds.jsonl"), `${line}\n`);
+    if (finds.some((it) => it.group === group || (it.isViolation && !hunt.keepGoing))) continue;
+    const find = { ...failure, plan, folder, foundAfterMs };
+    finds.push(find);
+    // Otherwise the summary follows at once.
+    const goesOn = hunt.keepGoing || hunt.shrink || !find.isViolation;
+    if (goesOn) for (const text of findLines(find, hunt)) printStatus(text);
+  }
+}
+
+async function shrink(
+  find: RealFind,
+  hunt: RealHunt,
+  budgetMs: number,
+  observers: RealHuntObservers,
+) {
+  observers.printStatus(
+    `Shrinking ${find.group} for up to ${Math.round(budgetMs / 1_000)} s. Ctrl-C keeps the result so far.`,
+  );
+  try {
+    const options = { ...hunt.run, ...observers, subject: hunt.subject, budgetMs };
+    const { failures, kept, runs } = await shrinkFinding(find.folder, find.group, options);
+    find.repeats = { failures, runs };
+    const failure = kept && failuresOf(kept).find((it) => it.group === find.group);
+    if (failure && kept.plan && kept.runFolder)
+      find.shrunk = { ...failure, plan: kept.plan, folder: kept.runFolder };
+  } catch (thrown) {
+    observers.printStatus(`Not shrunk: ${messageOf(thrown)}`);
+  }
+}

@@ -1,0 +1,93 @@
+import { HarnessError, UsageError } from "../../core/errors.ts";
+import type { Plan } from "../../core/plans/plan.ts";
+import type { Observation } from "./observe.ts";
+import type { RealHunt } from "./real-request.ts";
+import type { RealRun, RealRunner } from "./real-run.ts";
+import type { PlannedRun, Search } from "./search.ts";
+
+export interface RunsOptions
+  extends Pick<RealHunt, "jobs" | "keepGoing" | "seedCount" | "timeLimitMs"> {
+  readonly search: Pick<Search, "learn" | "next">;
+  readonly runner: (plan: Plan, observers: Parameters<RealRunner>[1]) => Promise<RealRun>;
+  readonly elapsedMs: () => number;
+  readonly interrupt: AbortSignal;
+  readonly onStart: (planned: PlannedRun) => void;
+  readonly onResult: (planned: PlannedRun, run: RealRun) => void;
+}
+
+/** A shorter run would be mostly its start. */
+const SHORTEST_RUN_MS = 8_000;
+/** After this many clusters in a row have failed to start, something has changed on the machine. */
+const MAX_FAILED_STARTS = 3;
+
+/**
+ * Keeps `jobs` clusters busy until the budget is spent or a run fails. Each run is checked while the next one starts.
+ * @throws if the first cluster does not start.
+ */
+export async function huntRuns(options: RunsOptions): Promise<void> {
+  const { elapsedMs, jobs, keepGoing, runner, search, seedCount, timeLimitMs } = options;
+  const stop = new AbortController();
+  const interrupt = AbortSignal.any([options.interrupt, stop.signal]);
+  const errors: unknown[] = [];
+  /** The time that each run took besides its workloads. */
+  const overheadsMs: number[] = [];
+  let startedCount = 0;
+  let failedStarts = 0;
+
+  const runOne = async (planned: PlannedRun, onFree: () => void): Promise<void> => {
+    const startedMs = elapsedMs();
+    let hasStopped = false;
+    const onStopped = (observation: Observation): void => {
+      if (hasStopped || observation.workMs === 0) return;
+      hasStopped = true;
+      overheadsMs.push(elapsedMs() - startedMs - observation.workMs);
+      search.learn(planned, observation, elapsedMs());
+    };
+    options.onStart(planned);
+    const run = await runner(planned.plan, {
+      interrupt,
+      onStopped(observation) {
+        onStopped(observation);
+        onFree();
+      },
+    });
+    onStopped(run.observation);
+    const { error, summary } = run;
+    // A run that was cut short says nothing, unless it has already failed.
+    if (interrupt.aborted && (run.wasInterrupted || error) && summary.valid !== false) return;
+    if (error && planned.isFirst)
+      throw new (error.exitCode === 254 ? UsageError : HarnessError)(
+        error.message,
+        error.hint ? { hint: error.hint } : {},
+      );
+    failedStarts = error ? failedStarts + 1 : 0;
+    options.onResult(planned, run);
+    if (failedStarts >= MAX_FAILED_STARTS || (summary.valid === false && !keepGoing)) stop.abort();
+  };
+
+  const keepBusy = async (): Promise<void> => {
+    let checking: Promise<void> = Promise.resolve();
+    while (!interrupt.aborted && startedCount < (seedCount ?? Infinity)) {
+      // One slow recovery must not count as the usual overhead.
+      const overheadMs = overheadsMs.toSorted((a, b) => a - b)[(overheadsMs.length - 1) >> 1] ?? 0;
+      const leftMs = (timeLimitMs ?? Infinity) - elapsedMs() - overheadMs;
+      if (startedCount > 0 && leftMs < SHORTEST_RUN_MS) break;
+      startedCount++;
+      const previous = checking;
+      await new Promise<void>((onFree) => {
+        const start = async () => runOne(search.next({ leftMs, overheadMs }), onFree);
+        checking = start()
+          .catch((thrown) => {
+            errors.push(thrown);
+            stop.abort();
+          })
+          .finally(onFree);
+      });
+      await previous;
+    }
+    await checking;
+  };
+
+  await Promise.all(Array.from({ length: jobs }, keepBusy));
+  if (errors.length > 0) throw errors[0];
+}

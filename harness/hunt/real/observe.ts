@@ -1,0 +1,71 @@
+import { z } from "zod";
+import { faultRecords } from "../../core/faults/faults.ts";
+import { ioSiteSchema } from "../../core/faults/io-sites.ts";
+import type { History } from "../../core/history/history.ts";
+import { templateOf } from "../../core/history/log-lines.ts";
+import { harnessNotes } from "../../core/history/notes.ts";
+import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
+import { withoutValues } from "../../core/verdicts/failure-groups.ts";
+import type { RunFolder } from "../../run/folder/run-folder.ts";
+import { readTimedLines } from "../../run/logs/timed-lines.ts";
+
+export const BEHAVIOR_KINDS = ["log", "error", "failover", "assertion"] as const;
+export type BehaviorKind = (typeof BEHAVIOR_KINDS)[number];
+
+/** What a run reached, whatever its verdict. Times count from the moment that the cluster was up. */
+export const observationSchema = z.object({
+  /** Each at its first occurrence. */
+  behaviors: z.array(
+    z.object({ kind: z.enum(BEHAVIOR_KINDS), text: z.string(), atMs: z.number() }),
+  ),
+  /** The faults that took effect, with the time at which their injection began. */
+  faults: z.array(z.object({ fault: z.string(), atMs: z.number() })),
+  failovers: z.number(),
+  sites: z.array(ioSiteSchema).readonly(),
+  /** For how long the clients ran the workloads, without the final reads. */
+  workMs: z.number(),
+});
+export type Observation = Readonly<z.infer<typeof observationSchema>>;
+
+export const NOTHING_OBSERVED: Observation = {
+  behaviors: [],
+  faults: [],
+  failovers: 0,
+  sites: [],
+  workMs: 0,
+};
+
+/** A log whose lines differ in more than their numbers has no end of templates. */
+const MAX_BEHAVIORS = 2_000;
+
+export function observe(history: History, folder: RunFolder, timeLimitMs: number): Observation {
+  const behaviors = new Map<string, Observation["behaviors"][number]>();
+  const add = (kind: BehaviorKind, text: string, atNs: TimeNs): void => {
+    if (!behaviors.has(kind + text) && behaviors.size < MAX_BEHAVIORS)
+      behaviors.set(kind + text, { kind, text, atMs: atNs / NS_PER_MS });
+  };
+  const records = faultRecords(history);
+  const failovers = records.filter(({ record }) => record.failover?.to);
+  for (const { op, record } of failovers) add("failover", record.fault, op.time);
+  const { columns, lines } = history;
+  for (let row = 0; row < columns.count; row++) {
+    if (columns.outcome(row) !== "fail" && columns.outcome(row) !== "info") continue;
+    const error = [lines.error(columns.completion(row))].flat().at(-1);
+    add("error", withoutValues(String(error)), columns.endNs(row));
+  }
+  // Indented lines continue a message, as in a stack trace.
+  for (const { text, time } of readTimedLines(folder))
+    if (/^\S/.test(text)) add("log", templateOf(text), time);
+  const faults = records.flatMap(({ op, record: { fault, outcome } }) => {
+    if (outcome !== "installed") return [];
+    const invoked = history.nemesisOps.findLast((it) => it.f === op.f && it.index < op.index);
+    return { fault, atMs: (invoked ?? op).time / NS_PER_MS };
+  });
+  return {
+    behaviors: [...behaviors.values()],
+    faults,
+    failovers: failovers.length,
+    sites: harnessNotes(history).flatMap((it) => (it.note === "finished" && it.ioSites) || []),
+    workMs: columns.count && Math.min(timeLimitMs, columns.startNs(columns.count - 1) / NS_PER_MS),
+  };
+}

@@ -1,0 +1,110 @@
+// What a hunt on real nodes found, what it reached, and what never happened.
+
+import { displayFaultName } from "../../core/faults/fault-types.ts";
+import type { Plan } from "../../core/plans/plan.ts";
+import { countOf } from "../../core/text/numbers.ts";
+import type { Validity } from "../../core/verdicts/verdict.ts";
+import type { Tally } from "../tally.ts";
+import { faultsIn } from "./feedback.ts";
+import type { RealHunt } from "./real-request.ts";
+import type { RealFailure, RealRun } from "./real-run.ts";
+import type { PlannedRun, Search } from "./search.ts";
+
+export interface SavedFailure extends RealFailure {
+  readonly plan: Plan;
+  readonly folder: string;
+}
+
+/** The first run that showed a failure. */
+export interface RealFind extends SavedFailure {
+  readonly foundAfterMs: number;
+  shrunk?: SavedFailure;
+  /** How often the smallest plan failed. */
+  repeats?: { readonly failures: number; readonly runs: number };
+}
+
+/** It grows while the hunt runs. */
+export interface RealOutcome {
+  readonly hunt: RealHunt;
+  /** The plan without any variation, and with all faults that the hunt may use. */
+  readonly usual: Plan;
+  readonly search: Pick<Search, "curve" | "faults" | "workloads">;
+  /** Has the hunt's page and its store. */
+  readonly folder: string;
+  readonly tally: Tally;
+  readonly runs: (RealRun & { readonly planned: PlannedRun })[];
+  readonly finds: RealFind[];
+  elapsedMs: number;
+}
+
+export function verdictOf(outcome: RealOutcome): { valid: Validity; reason: string } {
+  const { finds, runs, search, tally, usual } = outcome;
+  const all = `${countOf(tally.seeds, "run")}, ${countOf(tally.operations, "operation")}`;
+  const { length } = finds.filter((it) => it.isViolation);
+  if (length > 0)
+    return { valid: false, reason: `Found ${countOf(length, "violation")} in ${all}.` };
+  const none = `No ${tally.known.size > 0 ? "new " : ""}violation found in ${all}`;
+  const unknown = (why: string) => ({ valid: "unknown", reason: `${none}, but ${why}.` }) as const;
+  if (runs.length === 0) return unknown("no run was completed");
+  if (tally.isInconclusive) return unknown("some runs were UNKNOWN");
+  // A fault that the user named must be tested. Of the others, a short hunt can try only some.
+  const missing = neverInjected(outcome);
+  if (missing.length > 0 && (!usual.optionalFaults || missing.length === search.faults.size))
+    return unknown(`these faults never took effect: ${missing.join(", ")}`);
+  return { valid: true, reason: `${none}.` };
+}
+
+function neverInjected({ runs, search }: RealOutcome): readonly string[] {
+  const injected = new Set(runs.flatMap((it) => it.observation.faults.map(({ fault }) => fault)));
+  return [...search.faults].filter((it) => !injected.has(it)).map(displayFaultName);
+}
+
+export function coverageOf(outcome: RealOutcome) {
+  const { elapsedMs, hunt, runs, search } = outcome;
+  const observations = runs.map((it) => it.observation);
+  const sum = (countIn: (it: RealRun["observation"]) => number): number =>
+    observations.reduce((total, it) => total + countIn(it), 0);
+  const distinct = (kind: string): number =>
+    new Set(
+      observations.flatMap((it) => it.behaviors.flatMap((b) => (b.kind === kind ? b.text : []))),
+    ).size;
+  const phases = runs.flatMap(({ observation, planned }) =>
+    planned.phases
+      .filter(({ fromMs }) => fromMs < observation.workMs)
+      .map((it) => ({
+        workloads: it.workloads,
+        faults: faultsIn(it, observation).map(displayFaultName),
+      })),
+  );
+  const sites = observations
+    .flatMap((it) => it.sites)
+    .map((it) => ({ ...it, name: `${it.call} ${it.file}` }));
+  const crashedSites = [...new Set(sites.filter((it) => it.crashes > 0).map((it) => it.name))];
+  const failovers = sum((it) => it.failovers);
+  const never = {
+    "Faults that never took effect": neverInjected(outcome),
+    "Workloads that never ran": search.workloads.filter(
+      (name) => !phases.some((it) => it.workloads.includes(name)),
+    ),
+    "I/O sites without a crash": [...new Set(sites.map((it) => it.name))].filter(
+      (it) => !crashedSites.includes(it),
+    ),
+  };
+  const mayFailOver = hunt.subject.system.hasLeaders !== false && outcome.usual.nodes.length > 1;
+  return {
+    phases,
+    crashedSites,
+    never,
+    lacksFailover: mayFailOver && failovers === 0,
+    /** The share of the time in which clients ran the workloads. */
+    workShare: sum((it) => it.workMs) / Math.max(1, elapsedMs * hunt.jobs),
+    reached: {
+      phases: phases.length,
+      faults: sum((it) => it.faults.length),
+      failovers,
+      logTemplates: distinct("log"),
+      clientErrors: distinct("error"),
+      crashedSites: crashedSites.length,
+    },
+  };
+}

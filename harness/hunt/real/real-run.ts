@@ -1,0 +1,150 @@
+import { relative } from "node:path";
+import { z } from "zod";
+import { FaultlineError, messageOf } from "../../core/errors.ts";
+import { assertionMarks } from "../../core/history/sometimes.ts";
+import type { Plan } from "../../core/plans/plan.ts";
+import { groupName } from "../../core/verdicts/failure-groups.ts";
+import { failuresIn } from "../../core/verdicts/named-failure.ts";
+import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
+import { openDriver } from "../../drivers/drivers.ts";
+import type { RunData } from "../../report/run-data.ts";
+import { serverStoryOf, storyDocument, storyLines } from "../../report/stories.ts";
+import { excessLoad } from "../detection/quiet-machine.ts";
+import { fingerprintOf, groupOf } from "../fingerprint.ts";
+import { runCase } from "../run-case.ts";
+import { isIdle, lostRun, type RunSummary, runSummarySchema } from "../run-summary.ts";
+import { caseFor, type Subject } from "../subject.ts";
+import { NOTHING_OBSERVED, type Observation, observationSchema, observe } from "./observe.ts";
+
+/** One run of a hunt on real nodes, as data that another process can execute. */
+export interface RealJob {
+  readonly plan: Plan;
+  readonly out: string;
+  readonly context?: string | undefined;
+  readonly registry?: string | undefined;
+}
+
+const failureSchema = z.object({
+  group: z.string(),
+  fingerprint: z.string(),
+  reason: z.string(),
+  /** False for a failure to recover, which leaves a run UNKNOWN. */
+  isViolation: z.boolean(),
+  storyLines: z.array(z.string()).readonly(),
+  story: z.unknown(),
+});
+export type RealFailure = Readonly<z.infer<typeof failureSchema>>;
+
+export const realRunSchema = z.object({
+  summary: runSummarySchema,
+  observation: observationSchema,
+  /** One for each group. */
+  failures: z.array(failureSchema).readonly(),
+  /** Relative to the working directory. Null if the cluster did not start. */
+  folder: z.string().nullable(),
+  wasInterrupted: z.boolean().optional(),
+  /** Why the cluster did not start. */
+  error: z
+    .object({ exitCode: z.number(), message: z.string(), hint: z.string().optional() })
+    .optional(),
+});
+export type RealRun = Readonly<z.infer<typeof realRunSchema>>;
+
+export interface RealObservers {
+  readonly interrupt: AbortSignal;
+  /** The cluster has stopped, so the next one can start while this run is checked. A runner need not call this. */
+  readonly onStopped?: (observation: Observation) => void;
+}
+
+/** Executes a job. Rejects only if the whole hunt must end. */
+export type RealRunner = (job: RealJob, observers: RealObservers) => Promise<RealRun>;
+
+/** Starts the cluster, runs the plan, checks it and writes its folder, all in this process. Never rejects. */
+export async function runReal(
+  job: RealJob,
+  subject: Subject,
+  { interrupt, onStopped }: RealObservers,
+): Promise<RealRun> {
+  const { plan } = job;
+  let observation = NOTHING_OBSERVED;
+  try {
+    const cluster = { on: plan.driver, nodeCount: plan.nodes.length, settings: plan.settings };
+    const driver = await openDriver(subject.system, { ...job, ...cluster, printStatus() {} });
+    const { data, folder } = await runCase(caseFor(plan, subject), driver, job, {
+      interrupt,
+      log() {},
+      onRecorded(history, recordedIn) {
+        observation = observe(history, recordedIn, plan.timeLimitMs);
+        onStopped?.(observation);
+      },
+    });
+    const failures = failuresOf(data);
+    const summary = summaryOf(data.verdict, observation, failures);
+    const wasInterrupted = data.verdict.interrupted;
+    return {
+      summary,
+      observation,
+      failures,
+      wasInterrupted,
+      folder: relative(process.cwd(), folder.path),
+    };
+  } catch (thrown) {
+    return unfinishedRun(thrown);
+  }
+}
+
+export function unfinishedRun(thrown: unknown): RealRun {
+  const message = messageOf(thrown);
+  const { exitCode = 255, hint } = thrown instanceof FaultlineError ? thrown : {};
+  const error = { exitCode, message, hint };
+  return {
+    summary: lostRun(message),
+    observation: NOTHING_OBSERVED,
+    failures: [],
+    folder: null,
+    error,
+  };
+}
+
+/** The failure that is closest to the cause comes first. */
+export function failuresOf(data: RunData): readonly RealFailure[] {
+  const failures = new Map<string, RealFailure>();
+  for (const [checker, result] of Object.entries(data.verdict.checkers))
+    for (const finding of failuresIn(result)) {
+      const group = groupName(checker, finding);
+      if (failures.has(group)) continue;
+      const story = serverStoryOf(data, group);
+      failures.set(group, {
+        group,
+        fingerprint: groupName(checker, { anomaly: finding.anomaly }),
+        reason: finding.message,
+        isViolation: result.valid === false,
+        storyLines: storyLines(story),
+        story: storyDocument(story),
+      });
+    }
+  const isFirst = ({ group }: RealFailure) => Number(group === groupOf(data.verdict));
+  return [...failures.values()].sort((a, b) => isFirst(b) - isFirst(a));
+}
+
+function summaryOf(
+  verdict: VerdictDocument,
+  { faults }: Observation,
+  failures: readonly RealFailure[],
+): RunSummary {
+  const { checkers, reason, valid } = verdict;
+  // Lack of CPU excuses neither a node that exited nor a system that stayed down.
+  const mayBeSlow = valid === "unknown" && failures.length === 0 && checkers.nodes?.valid === true;
+  const load = mayBeSlow ? excessLoad() : null;
+  return {
+    ...lostRun(load === null ? reason : `${reason} The machine's load was ${load.toFixed(1)}.`),
+    valid,
+    fingerprint: fingerprintOf(verdict),
+    group: groupOf(verdict),
+    known: verdict.knownFailures,
+    operationCount: verdict.ops.total.invoked,
+    marks: Object.fromEntries(assertionMarks(verdict)),
+    faultCount: faults.length,
+    isIdle: isIdle(verdict) || load !== null,
+  };
+}

@@ -1,0 +1,130 @@
+// What a hunt on real nodes may vary: whatever the system's definition allows and the user has not given.
+
+import { WORKLOADS, type Workload, writeOnce } from "../../../workloads/registry.ts";
+import type { Capabilities } from "../../cluster/cluster.ts";
+import { UsageError } from "../../core/errors.ts";
+import { isClientFault } from "../../core/faults/fault-types.ts";
+import { FAULT_NAMES, type FaultName } from "../../core/faults/faults.ts";
+import type { Plan } from "../../core/plans/plan.ts";
+import { hasTrait } from "../../nemesis/faults/registry.ts";
+import { planOf } from "../../run/plan/plan.ts";
+import type { RunFlags } from "../../run/plan/run-request.ts";
+import { traitsOf } from "../../system/node-traits.ts";
+import { caseFor } from "../subject.ts";
+import type { Choices } from "./choices.ts";
+import type { GroupLoad } from "./loads.ts";
+import type { RealHunt } from "./real-request.ts";
+
+/** In seconds. The audit waits this long for each replica that has a hole. */
+const AUDIT_TIMEOUT = 6;
+
+/** The plan that `run` would make, with all faults that the hunt may use. */
+export function usualPlan(
+  { run, subject }: RealHunt,
+  capabilities: Capabilities,
+  varied: Partial<RunFlags> = {},
+): Plan {
+  const { system, workload } = subject;
+  const flags = {
+    ...run,
+    ...varied,
+    ...(varied.audit && { auditTimeout: run.auditTimeout ?? AUDIT_TIMEOUT }),
+  };
+  const plan = {
+    ...planOf(flags, flags.seed ?? 0, new Date(), capabilities, system, workload),
+    isOneOfMany: true,
+  };
+  if (run.faults?.trim() !== "all") return plan;
+  const { binary, server } = traitsOf(system);
+  const { tolerates } = system.claimOf(plan.settings);
+  const isAllowed = (fault: FaultName): boolean => {
+    // Maelstrom never restarts a program, so most keep their state in memory.
+    if (binary) return fault === "partition" && plan.faults.includes(fault);
+    if (isClientFault(fault)) return capabilities[fault] === null && tolerates.includes(fault);
+    // A node that is removed from its cluster loses its data.
+    return plan.faults.includes(fault) && !(server?.existing && hasTrait(fault, "losesMembers"));
+  };
+  const faults = FAULT_NAMES.filter(isAllowed);
+  const leftOutFaults = plan.leftOutFaults.filter(({ fault }) => !faults.includes(fault));
+  return { ...plan, faults, optionalFaults: faults, leftOutFaults };
+}
+
+/** A stress value is in most runs, but not in all, because frequent snapshots and the like also repair damage. */
+export function chooseCluster(
+  { run, subject: { system } }: RealHunt,
+  choices: Choices,
+): Partial<RunFlags> {
+  if (traitsOf(system).server?.existing) return {};
+  const { nodeCounts } = system;
+  const nodeCount =
+    run.nodeCount ??
+    (nodeCounts && choices.pick("nodes", nodeCounts, (it) => (it === system.nodeCount ? 4 : 1)));
+  const stressed = system.settings.flatMap(({ name, stress = [] }) =>
+    stress.length > 0 && choices.share(`stress ${name} with ${nodeCount}`, 0.65)
+      ? [[name, choices.pick(name, stress)]]
+      : [],
+  );
+  const settings = { ...Object.fromEntries(stressed), ...run.settings };
+  try {
+    system.checkSettings(settings);
+    return { nodeCount, settings };
+  } catch (thrown) {
+    if (thrown instanceof UsageError) return { nodeCount };
+    throw thrown;
+  }
+}
+
+export function workloadsOf({ run, subject }: RealHunt, usual: Plan) {
+  const {
+    guessesWorkloads,
+    ownWorkloads = [],
+    readsReplicas,
+    workloads,
+    workloadsFor,
+  } = subject.system;
+  const first = caseFor(usual, subject).workload;
+  // Models and audits fit only some workloads.
+  if (run.workload !== undefined || subject.workload || run.consistencyModels || run.audit)
+    return {
+      workloads: [subject.workload || usual.hasOwnWorkload ? alone(first) : first],
+      audited: usual.audit && first,
+    };
+  const { clientMethods = [], server } = traitsOf(subject.system);
+  const names =
+    workloadsFor?.(usual.settings) ?? ((!guessesWorkloads && workloads) || [first.name]);
+  const known = [...ownWorkloads.map(alone), ...WORKLOADS];
+  const listed = names.flatMap((name) => known.find((it) => it.name === name) ?? []);
+  // The data of earlier runs is still in a running cluster, and only shifted keys avoid it.
+  const fresh = listed.filter(
+    (it) => !server?.existing || it.keys === "any" || !WORKLOADS.includes(it),
+  );
+  const canWrite = readsReplicas || clientMethods.includes("write");
+  const audited = canWrite ? writeOnce : listed.find((it) => it.writesOnce && it.keys);
+  return {
+    workloads: fresh.length > 0 ? fresh : listed,
+    audited: readsReplicas || clientMethods.includes("readReplica") ? audited : undefined,
+  };
+}
+
+/** A user's workload may be a changed copy of a built-in one. */
+function alone({ keys: _, ...workload }: Workload): Workload {
+  return workload;
+}
+
+/** Replaces what the search has chosen with the values that the user gave. */
+export function withGivenLoad<Load extends GroupLoad>(
+  load: Load,
+  usual: Plan,
+  { fixed }: RealHunt,
+): Load {
+  const isGiven = (...names: string[]) => names.some((name) => fixed[name] !== undefined);
+  const { concurrency, keyCount, rate, transactions } = usual;
+  return {
+    ...load,
+    ...(isGiven("concurrency") && { concurrency }),
+    ...(isGiven("rate") && { rate }),
+    ...(isGiven("keyCount") && { keyCount }),
+    ...(isGiven("minTxnLength", "maxTxnLength", "maxWritesPerKey", "keyDist") && { transactions }),
+    ...(usual.load && { load: { ...load.load, ...usual.load } }),
+  };
+}

@@ -1,0 +1,270 @@
+// Chooses the runs of a hunt on real nodes, and learns from them. It starts no node, and knows no server and no bug.
+
+import type { Capabilities } from "../../cluster/cluster.ts";
+import type { Chain } from "../../core/faults/chains.ts";
+import type { FaultName } from "../../core/faults/faults.ts";
+import { KEYS_PER_GROUP, withGroups } from "../../core/plans/client-groups.ts";
+import type { Plan } from "../../core/plans/plan.ts";
+import { random } from "../../core/random.ts";
+import { traitsOf } from "../../system/node-traits.ts";
+import { commandToReplay } from "../replay/command-to-replay.ts";
+import { Choices } from "./choices.ts";
+import { learnFrom, type Phase, variation } from "./feedback.ts";
+import {
+  type GroupLoad,
+  type LoadSituation,
+  loneLoad,
+  mainWorkload,
+  phaseLoad,
+  steadyLoads,
+} from "./loads.ts";
+import type { Observation } from "./observe.ts";
+import { PATTERNS, type Situation } from "./patterns.ts";
+import type { RealHunt } from "./real-request.ts";
+import { chooseCluster, usualPlan, withGivenLoad, workloadsOf } from "./search-space.ts";
+import type { Knowledge } from "./store.ts";
+
+export interface PlannedRun {
+  readonly plan: Plan;
+  readonly phases: readonly Phase[];
+  /** Whether it is the first of this hunt. */
+  readonly isFirst: boolean;
+}
+
+export interface TimeLeft {
+  readonly leftMs: number;
+  /** The time that a run takes besides its workloads. 0 before the first run. */
+  readonly overheadMs: number;
+}
+
+/** The first run is short, because it finds the easy bugs and the I/O sites. Later runs are long enough to pay for their start. */
+const RUN_MS = {
+  least: 3_000,
+  first: 24_000,
+  usual: 40_000,
+  most: 100_000,
+  perOverhead: 6,
+} as const;
+const PHASE_MS = 6_000;
+const RECOVERY_MS = 1_000;
+
+export class Search {
+  readonly workloads: readonly string[];
+  /** The faults that are possible in some run. */
+  readonly faults: Set<FaultName>;
+  /** The number of behaviors that no earlier hunt had reached, over time. */
+  readonly curve: { readonly atMs: number; readonly total: number }[] = [];
+  readonly #hunt: RealHunt;
+  readonly #capabilities: Capabilities;
+  readonly #knowledge: Knowledge;
+  readonly #firstSeed: number;
+  #count = 0;
+
+  constructor(hunt: RealHunt, capabilities: Capabilities, knowledge: Knowledge) {
+    this.#hunt = hunt;
+    this.#capabilities = capabilities;
+    this.#knowledge = knowledge;
+    this.#firstSeed = hunt.run.seed ?? knowledge.nextSeed;
+    const usual = usualPlan(hunt, capabilities);
+    const { audited, workloads } = workloadsOf(hunt, usual);
+    this.workloads = [...new Set([...workloads, audited].flatMap((it) => it?.name ?? []))];
+    this.faults = new Set(usual.faults);
+  }
+
+  next(time: TimeLeft): PlannedRun {
+    const hunt = this.#hunt;
+    const { system } = hunt.subject;
+    const isFirst = this.#count === 0;
+    const seed = this.#firstSeed + this.#count++;
+    this.#knowledge.nextSeed = Math.max(this.#knowledge.nextSeed, seed + 1);
+    const choices = this.#choices(seed, "run");
+    const cluster = chooseCluster(hunt, choices);
+    const sized = usualPlan(hunt, this.#capabilities, cluster);
+    const loads: LoadSituation = {
+      ...workloadsOf(hunt, sized),
+      choices,
+      nodeCount: traitsOf(system).clientNodes(sized.nodes).length,
+      // Maelstrom's default rate is too low for a search.
+      rate: sized.binary ? 50 : sized.rate,
+      callTimeoutMs: sized.callTimeoutMs,
+      shapes: system.loadShapes ?? [],
+    };
+    const main = mainWorkload(loads);
+    const isAlone = main.keys === undefined || !mayShare(hunt, sized);
+    const audited = isAlone ? undefined : loads.audited;
+    const flags = {
+      ...cluster,
+      seed,
+      workload: (audited ?? main).name,
+      ...(audited && { audit: true }),
+    };
+    const base = usualPlan(hunt, this.#capabilities, flags);
+    for (const fault of base.faults) this.faults.add(fault);
+    const { chained, phases } = this.#faultsOf(base, choices, this.#runMsOf(time));
+    const whole = { fromMs: 0, untilMs: chained.timeLimitMs };
+    const steady = isAlone ? [loneLoad(loads, main, base)] : steadyLoads(loads, main);
+    const added = phases.map((it) =>
+      isAlone ? null : phaseLoad(loads, it.pattern, it.needsBurst),
+    );
+    const timed = [
+      ...steady.map((load) => ({ ...load, ...whole })),
+      ...phases.flatMap(({ fromMs, untilMs }, at) =>
+        added[at] ? { ...added[at], fromMs, untilMs } : [],
+      ),
+    ].map((load) => withGivenLoad(load, base, hunt));
+    const plan =
+      main.keys === undefined || base.overload
+        ? withLoad(chained, timed[0])
+        : this.#grouped(chained, timed);
+    const reproduce = `${commandToReplay(plan, hunt.run.out)} --on ${plan.driver}`;
+    return {
+      isFirst,
+      plan: { ...plan, reproduce: hunt.commandFor?.(seed) ?? reproduce },
+      phases: phases.map((it, at) => ({
+        ...it,
+        workloads: [...steady, added[at]].flatMap((load) => load?.workload ?? []),
+      })),
+    };
+  }
+
+  /** @param nowMs the time since the start of the hunt. */
+  learn(run: PlannedRun, observation: Observation, nowMs: number): void {
+    for (const atMs of learnFrom(this.#knowledge, run, observation))
+      this.curve.push({
+        atMs: Math.max(
+          this.curve.at(-1)?.atMs ?? 0,
+          Math.min(nowMs, nowMs - observation.workMs + atMs),
+        ),
+        total: this.curve.length + 1,
+      });
+  }
+
+  #choices(seed: number, purpose: string | number): Choices {
+    return new Choices(this.#knowledge.choices, random(seed, "search", purpose));
+  }
+
+  #runMsOf({ leftMs, overheadMs }: TimeLeft): number {
+    const paying = Math.min(RUN_MS.most, Math.max(RUN_MS.usual, RUN_MS.perOverhead * overheadMs));
+    const wanted = this.#knowledge.runs === 0 ? RUN_MS.first : paying;
+    // The last run takes the rest of the budget.
+    const fitting = leftMs < 1.5 * wanted ? Math.max(RUN_MS.least, leftMs - RECOVERY_MS) : wanted;
+    return Math.round(this.#hunt.runTimeMs ?? fitting);
+  }
+
+  #faultsOf(
+    base: Plan,
+    choices: Choices,
+    runMs: number,
+  ): { chained: Plan; phases: readonly Phase[] } {
+    const { definedFaults = [], system } = this.#hunt.subject;
+    const isTimedByUser =
+      base.aimedFaults || base.flipFlops || base.overload || definedFaults.length > 0;
+    // The scenarios of `run` can stall the disks of built-in nodes, and see when those have unsynced writes.
+    const usesScenarios =
+      isTimedByUser || (traitsOf(system).entry !== null && choices.share("scenarios", 0.5));
+    const timeLimitMs = Math.max(
+      runMs + RECOVERY_MS,
+      isTimedByUser && this.#hunt.runTimeMs === null ? base.timeLimitMs : 0,
+    );
+    const timed = base.overload
+      ? base
+      : { ...base, timeLimitMs, recoveryMs: RECOVERY_MS, extendsForFailover: false };
+    if (usesScenarios) {
+      const whole = {
+        fromMs: 0,
+        untilMs: timed.timeLimitMs,
+        steps: [],
+        needsBurst: false,
+        workloads: [],
+      };
+      return { chained: timed, phases: [{ ...whole, pattern: "scenarios", choices }] };
+    }
+    const phases: Phase[] = [];
+    for (let fromMs = 0; fromMs < runMs; ) {
+      const phase = this.#phaseAt(base, phases.length);
+      const untilMs =
+        runMs - fromMs - phase.lengthMs < PHASE_MS / 2 ? runMs : fromMs + phase.lengthMs;
+      phases.push({ ...phase, fromMs, untilMs, workloads: [] });
+      fromMs = untilMs;
+    }
+    const chains = phases.map(({ fromMs, steps, untilMs }) => ({ fromMs, untilMs, steps }));
+    const faults = base.faults.filter((it) =>
+      chains.some(({ steps }) => steps.some(({ fault }) => fault === it)),
+    );
+    const { optionalFaults: _, ...rest } = timed;
+    return { chained: { ...rest, chains, faults }, phases };
+  }
+
+  #phaseAt(plan: Plan, position: number) {
+    const { feedback, subject } = this.#hunt;
+    const {
+      failoverMs = 1_000,
+      hasLeaders = true,
+      rejoinMs = 0,
+      toleratedOutageMs = Infinity,
+    } = subject.system;
+    const choices = this.#choices(plan.seed, position);
+    const { length } = plan.nodes;
+    const sites = (feedback && this.#knowledge.sites[length]) || [];
+    const at: Situation = {
+      ...plan,
+      choices,
+      failoverMs,
+      sites,
+      hasLeaders: hasLeaders && length > 1,
+    };
+    const pattern =
+      (feedback && variation(this.#knowledge, at)) ||
+      choices.pickNamed(`pattern with ${length}`, PATTERNS, (it) => it.weight(at));
+    const steps = pattern
+      .steps(at)
+      .map((it) => ({ ...it, durationMs: Math.min(it.durationMs, toleratedOutageMs) }));
+    const stepsMs = steps.reduce((sum, it) => sum + it.delayMs + it.durationMs, 0);
+    const recoveryMs = steps.length > 0 && length > 1 ? failoverMs / 4 + rejoinMs : 0;
+    const lengthMs = Math.round(Math.max(PHASE_MS, stepsMs + PHASE_MS / 3) + recoveryMs);
+    return {
+      pattern: pattern.name,
+      needsBurst: pattern.needsBurst === true,
+      steps,
+      choices,
+      lengthMs,
+    };
+  }
+
+  /** `check` does not load a user's configuration, so each group stores its models. */
+  #grouped(plan: Plan, loads: readonly (GroupLoad & Pick<Chain, "fromMs" | "untilMs">)[]): Plan {
+    const { run, subject } = this.#hunt;
+    const groups = loads.map((load, at) => {
+      const models = run.consistencyModels
+        ? plan.consistencyModels
+        : subject.system.claimOf(plan.settings, load.workload, plan.serverVersion).models;
+      const isAudited = plan.audit && load.workload === plan.workload;
+      return {
+        ...load,
+        firstKey: at * KEYS_PER_GROUP,
+        ...(models && { models }),
+        ...(isAudited && { isAudited }),
+      };
+    });
+    return withGroups(plan, groups);
+  }
+}
+
+/** A given total of clients, operations or keys cannot be spread over groups that come and go. */
+function mayShare({ fixed }: RealHunt, { availability, overload, thresholds }: Plan): boolean {
+  const totals = [
+    fixed.rate,
+    fixed.concurrency,
+    fixed.keyCount,
+    availability,
+    overload,
+    thresholds,
+  ];
+  return totals.every((it) => it === undefined);
+}
+
+function withLoad(plan: Plan, load: GroupLoad | undefined): Plan {
+  if (load === undefined || plan.overload) return plan;
+  const { concurrency, keyCount, rate } = load;
+  return { ...plan, concurrency, keyCount, rate };
+}
