@@ -27,7 +27,7 @@ const WAITING_CLIENT_EVERY = 4;
 
 export interface SessionObservers {
   /** Called with the ID of the session that the client of `process` uses. */
-  readonly onSession?: (process: ProcessId, session: string) => void;
+  readonly onSession?: ((process: ProcessId, session: string) => void) | undefined;
   /** Returns the trace context to attach to this client's requests to a server. Default: none. */
   readonly traceparentOf?: Telemetry["traceparentOf"] | undefined;
 }
