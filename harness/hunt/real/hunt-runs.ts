@@ -1,3 +1,4 @@
+import { median } from "../../core/values/statistics.ts";
 import { HarnessError, UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import type { Observation } from "./observe.ts";
@@ -69,7 +70,7 @@ export async function huntRuns(options: RunsOptions): Promise<void> {
     let checking: Promise<void> = Promise.resolve();
     while (!interrupt.aborted && startedCount < (seedCount ?? Infinity)) {
       // One slow recovery must not count as the usual overhead.
-      const overheadMs = overheadsMs.toSorted((a, b) => a - b)[(overheadsMs.length - 1) >> 1] ?? 0;
+      const overheadMs = median(overheadsMs) ?? 0;
       const leftMs = (timeLimitMs ?? Infinity) - elapsedMs() - overheadMs;
       if (startedCount > 0 && leftMs < SHORTEST_RUN_MS) break;
       startedCount++;

@@ -4,8 +4,10 @@ import { ioSiteSchema } from "../../core/faults/io-sites.ts";
 import type { History } from "../../core/history/history.ts";
 import { templateOf } from "../../core/history/log-lines.ts";
 import { harnessNotes } from "../../core/history/notes.ts";
+import type { Op } from "../../core/history/op.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import { withoutValues } from "../../core/verdicts/failure-groups.ts";
+import { hasTrait } from "../../nemesis/faults/registry.ts";
 import type { RunFolder } from "../../run/folder/run-folder.ts";
 import { readTimedLines } from "../../run/logs/timed-lines.ts";
 
@@ -21,6 +23,8 @@ export const observationSchema = z.object({
   /** The faults that took effect, with the time at which their injection began. */
   faults: z.array(z.object({ fault: z.string(), atMs: z.number() })),
   failovers: z.number(),
+  /** How long crashed nodes took to be ready again. */
+  restartsMs: z.array(z.number()),
   sites: z.array(ioSiteSchema).readonly(),
   /** For how long the clients ran the workloads, without the final reads. */
   workMs: z.number(),
@@ -31,6 +35,7 @@ export const NOTHING_OBSERVED: Observation = {
   behaviors: [],
   faults: [],
   failovers: 0,
+  restartsMs: [],
   sites: [],
   workMs: 0,
 };
@@ -56,15 +61,22 @@ export function observe(history: History, folder: RunFolder, timeLimitMs: number
   // Indented lines continue a message, as in a stack trace.
   for (const { text, time } of readTimedLines(folder))
     if (/^\S/.test(text)) add("log", templateOf(text), time);
-  const faults = records.flatMap(({ op, record: { fault, outcome } }) => {
-    if (outcome !== "installed") return [];
-    const invoked = history.nemesisOps.findLast((it) => it.f === op.f && it.index < op.index);
-    return { fault, atMs: (invoked ?? op).time / NS_PER_MS };
-  });
+  const invokedMs = (op: Op): number =>
+    (history.nemesisOps.findLast((it) => it.f === op.f && it.index < op.index) ?? op).time /
+    NS_PER_MS;
+  const faults = records.flatMap(({ op, record: { fault, outcome } }) =>
+    outcome === "installed" ? { fault, atMs: invokedMs(op) } : [],
+  );
+  const restartsMs = records.flatMap(({ op, record: { fault, nodes, outcome } }) =>
+    outcome === "healed" && nodes.length > 0 && hasTrait(fault, "isCrash")
+      ? op.time / NS_PER_MS - invokedMs(op)
+      : [],
+  );
   return {
     behaviors: [...behaviors.values()],
     faults,
     failovers: failovers.length,
+    restartsMs,
     sites: harnessNotes(history).flatMap((it) => (it.note === "finished" && it.ioSites) || []),
     workMs: columns.count && Math.min(timeLimitMs, columns.startNs(columns.count - 1) / NS_PER_MS),
   };

@@ -87,7 +87,7 @@ async function defaultDriver(
   }
 }
 
-export function realNodesHint(system: System): string {
+function realNodesHint(system: System): string {
   const { binary, server } = traitsOf(system);
   const existing = server?.existing;
   const ofExisting =

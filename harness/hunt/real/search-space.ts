@@ -60,9 +60,7 @@ export function chooseCluster(
     run.nodeCount ??
     (nodeCounts && choices.pick("nodes", nodeCounts, (it) => (it === system.nodeCount ? 4 : 1)));
   const stressed = system.settings.flatMap(({ name, stress = [] }) =>
-    stress.length > 0 && choices.share(`stress ${name} with ${nodeCount}`, 0.65)
-      ? [[name, choices.pick(name, stress)]]
-      : [],
+    stress.length > 0 && choices.stream.chance(2, 3) ? [[name, choices.pick(name, stress)]] : [],
   );
   const settings = { ...Object.fromEntries(stressed), ...run.settings };
   try {

@@ -1,11 +1,13 @@
 // Chooses the runs of a hunt on real nodes, and learns from them. It starts no node, and knows no server and no bug.
 
 import type { Capabilities } from "../../cluster/cluster.ts";
-import type { Chain } from "../../core/faults/chains.ts";
+import type { Chain, ChainStep } from "../../core/faults/chains.ts";
 import type { FaultName } from "../../core/faults/faults.ts";
 import { KEYS_PER_GROUP, withGroups } from "../../core/plans/client-groups.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { random } from "../../core/random.ts";
+import { median } from "../../core/values/statistics.ts";
+import { hasTrait } from "../../nemesis/faults/registry.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import { commandToReplay } from "../replay/command-to-replay.ts";
 import { Choices } from "./choices.ts";
@@ -58,6 +60,7 @@ export class Search {
   readonly #capabilities: Capabilities;
   readonly #knowledge: Knowledge;
   readonly #firstSeed: number;
+  readonly #restartsMs: number[] = [];
   #count = 0;
 
   constructor(hunt: RealHunt, capabilities: Capabilities, knowledge: Knowledge) {
@@ -129,6 +132,7 @@ export class Search {
 
   /** @param nowMs the time since the start of the hunt. */
   learn(run: PlannedRun, observation: Observation, nowMs: number): void {
+    this.#restartsMs.push(...observation.restartsMs);
     for (const atMs of learnFrom(this.#knowledge, run, observation))
       this.curve.push({
         atMs: Math.max(
@@ -180,10 +184,13 @@ export class Search {
       return { chained: timed, phases: [{ ...whole, pattern: "scenarios", choices }] };
     }
     const phases: Phase[] = [];
-    for (let fromMs = 0; fromMs < runMs; ) {
+    for (let fromMs = 0; fromMs === 0 || fromMs + PHASE_MS / 2 < runMs; ) {
       const phase = this.#phaseAt(base, phases.length);
-      const untilMs =
-        runMs - fromMs - phase.lengthMs < PHASE_MS / 2 ? runMs : fromMs + phase.lengthMs;
+      // A phase that is cut short is wasted, so the last one may overrun, unless the user has set the time.
+      const untilMs = Math.min(
+        fromMs + phase.lengthMs,
+        this.#hunt.runTimeMs ?? Math.round(1.25 * runMs),
+      );
       phases.push({ ...phase, fromMs, untilMs, workloads: [] });
       fromMs = untilMs;
     }
@@ -192,7 +199,8 @@ export class Search {
       chains.some(({ steps }) => steps.some(({ fault }) => fault === it)),
     );
     const { optionalFaults: _, ...rest } = timed;
-    return { chained: { ...rest, chains, faults }, phases };
+    const endMs = (phases.at(-1)?.untilMs ?? 0) + RECOVERY_MS;
+    return { chained: { ...rest, chains, faults, timeLimitMs: endMs }, phases };
   }
 
   #phaseAt(plan: Plan, position: number) {
@@ -219,9 +227,9 @@ export class Search {
     const steps = pattern
       .steps(at)
       .map((it) => ({ ...it, durationMs: Math.min(it.durationMs, toleratedOutageMs) }));
-    const stepsMs = steps.reduce((sum, it) => sum + it.delayMs + it.durationMs, 0);
-    const recoveryMs = steps.length > 0 && length > 1 ? failoverMs / 4 + rejoinMs : 0;
-    const lengthMs = Math.round(Math.max(PHASE_MS, stepsMs + PHASE_MS / 3) + recoveryMs);
+    const restartMs = median(this.#restartsMs) ?? failoverMs / 2;
+    const roundMs = steps.reduce((sum, it) => sum + stepMsOf(it, restartMs, failoverMs), 0);
+    const lengthMs = Math.round(Math.max(PHASE_MS, roundMs + RECOVERY_MS + rejoinMs));
     return {
       pattern: pattern.name,
       needsBurst: pattern.needsBurst === true,
@@ -267,4 +275,12 @@ function withLoad(plan: Plan, load: GroupLoad | undefined): Plan {
   if (load === undefined || plan.overload) return plan;
   const { concurrency, keyCount, rate } = load;
   return { ...plan, concurrency, keyCount, rate };
+}
+
+/** An estimate, so that a phase fits its faults on a slow machine too. */
+function stepMsOf(step: ChainStep, restartMs: number, failoverMs: number): number {
+  const { awaitsFailover, delayMs, durationMs, fault, options } = step;
+  const isRestarted = hasTrait(fault, "isCrash") || fault === "disk-error" || fault === "disk-full";
+  const restarts = Number(isRestarted) + (options?.during ? 1.5 : 0);
+  return delayMs + Math.max(durationMs, awaitsFailover ? failoverMs / 2 : 0) + restarts * restartMs;
 }

@@ -1,0 +1,210 @@
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { SYSTEMS } from "../../../systems-under-test/registry.ts";
+import { SAME_NODE } from "../../core/faults/chains.ts";
+import { planSchema } from "../../core/plans/plan.ts";
+import { checkAim } from "../../nemesis/aim/aim.ts";
+import { faultNamed } from "../../nemesis/faults/registry.ts";
+import { HUNT_OPTIONS } from "../../options/hunt-options.ts";
+import { parseOptions } from "../../options/parse-options.ts";
+import { ALL_CAPABILITIES } from "../../run/plan/plan.ts";
+import { defineSystem } from "../../system/define-system.ts";
+import { NOTHING_OBSERVED } from "./observe.ts";
+import { PATTERNS } from "./patterns.ts";
+import { realHuntOf } from "./real-request.ts";
+import { Search } from "./search.ts";
+import { noKnowledge, openStore } from "./store.ts";
+
+class Client {
+  async read() {}
+  async write() {}
+  async cas() {}
+  async add() {}
+  async readReplica() {}
+}
+const plain = defineSystem({ name: "store", command: ["./store"], count: 3, client: Client });
+const varied = plain.with({
+  nodeCounts: [1, 3],
+  isLeader: async () => true,
+  settings: {
+    segment: { default: 1_000, stress: [10] },
+    mode: { default: "a", values: ["a", "b"] },
+  },
+  workloads: ["register", "set", "queue"],
+});
+const calls = { firstStart: 0, restart: 1, running: 1 };
+const SITE = { call: "rename", file: "state", nodes: ["n1"], calls, crashes: 0 };
+
+const requestOf = (system, options) =>
+  realHuntOf(parseOptions(HUNT_OPTIONS, options), { system }, () => {});
+
+/** Plans runs, and answers each as a cluster in which every fault takes effect. */
+async function runsOf(
+  system,
+  options = {},
+  { count = 12, knowledge = noKnowledge(), observe } = {},
+) {
+  const search = new Search(
+    await requestOf(system, { on: "local", ...options }),
+    ALL_CAPABILITIES,
+    knowledge,
+  );
+  return Array.from({ length: count }, () => {
+    const run = search.next({ leftMs: 600_000, overheadMs: 5_000 });
+    const faults = run.phases.flatMap((it) =>
+      it.steps.map(({ fault }) => ({ fault, atMs: it.fromMs })),
+    );
+    search.learn(run, { ...NOTHING_OBSERVED, faults, sites: [SITE], ...observe?.(run, faults) }, 0);
+    return run;
+  });
+}
+const stepsOf = (runs) => runs.flatMap(({ phases }) => phases.flatMap(({ steps }) => steps));
+const distinct = (runs, of) => [...new Set(runs.flatMap(({ plan }) => of(plan)))].sort();
+const workloadsIn = (plan) => plan.groups.map((it) => it.workload);
+
+describe("the search on real nodes", () => {
+  it("covers the patterns, workloads, sizes and stress values within a dozen runs", async () => {
+    const runs = await runsOf(varied);
+    const used = runs.flatMap(({ phases }) => phases.map((it) => it.pattern));
+    expect(PATTERNS.map((it) => it.name).filter((it) => !used.includes(it))).toEqual([
+      "a fault during an admin operation",
+    ]);
+    expect(distinct(runs, workloadsIn)).toEqual(["queue", "register", "set", "write-once"]);
+    expect(distinct(runs, (it) => it.nodes.length)).toEqual([1, 3]);
+    expect(distinct(runs, (it) => JSON.stringify(it.settings))).toEqual(['{"segment":"10"}', "{}"]);
+  });
+
+  it("varies no size, and guesses no second workload, unless the definition lists them", async () => {
+    const runs = await runsOf(plain);
+    expect(distinct(runs, (it) => it.nodes.length)).toEqual([3]);
+    expect(distinct(runs, workloadsIn)).toEqual(["register", "write-once"]);
+  });
+
+  it("keeps what the user gave", async () => {
+    const given = {
+      workload: "set",
+      nodeCount: 5,
+      rate: 7,
+      settings: { segment: 99 },
+      faults: "pause",
+    };
+    const factsOf = ({ groups, nodes, settings }) =>
+      groups.map((it) =>
+        [it.workload, nodes.length, it.rate, settings.segment, groups.length].join(),
+      );
+    const runs = await runsOf(varied, given);
+    expect(distinct(runs, factsOf)).toEqual(["set,5,7,99,1"]);
+    expect(distinct(runs, (it) => it.faults)).toEqual(["pause"]);
+    const [{ plan }] = await runsOf(varied, { faults: "kill:target=leader" }, { count: 1 });
+    expect([plan.chains, plan.aimedFaults]).toEqual([
+      undefined,
+      [{ fault: "kill", target: "leader" }],
+    ]);
+  });
+
+  it("stays within the claim, also with the phases that an earlier hunt kept", async () => {
+    const knowledge = noKnowledge();
+    const observe = ({ plan }) => ({ behaviors: [{ kind: "log", text: `${plan.seed}`, atMs: 1 }] });
+    await runsOf(varied, {}, { knowledge, observe });
+    const modest = varied.with({ tolerates: ["partition"] });
+    const steps = stepsOf(await runsOf(modest, {}, { knowledge }));
+    expect([...new Set(steps.map((it) => it.fault))]).toEqual(["partition"]);
+  });
+
+  it.each([true, false])(
+    "aims at I/O sites and rare log lines only with feedback (%s)",
+    async (feedback) => {
+      const line = { kind: "log", text: "* sending a snapshot to *" };
+      const observe = ({ plan }, [first]) => ({
+        behaviors: plan.seed === 1 ? [{ ...line, ...first }] : [],
+      });
+      const steps = stepsOf(await runsOf(varied, { feedback }, { observe }));
+      expect(steps.some((it) => it.options?.file === "state")).toBe(feedback);
+      expect(steps.some((it) => it.after === "/sending a snapshot to/")).toBe(feedback);
+    },
+  );
+
+  it("tries a fault again sooner if it did not take effect", async () => {
+    const observe = (_, faults) => ({ faults: faults.filter((it) => it.fault !== "late-request") });
+    const countIn = (runs) => stepsOf(runs).filter((it) => it.fault === "late-request").length;
+    expect(countIn(await runsOf(varied, {}, { observe }))).toBeGreaterThan(
+      countIn(await runsOf(varied)),
+    );
+  });
+
+  it.each(["raft-kv", "two-phase-commit", "quorum-kv", "etcd", "redis", "kafka"])(
+    "makes plans for %s that can be stored and injected",
+    async (name) => {
+      const system = SYSTEMS.find((it) => it.name === name);
+      for (const run of await runsOf(system, {}, { count: 8 })) {
+        expect(planSchema.parse(JSON.parse(JSON.stringify(run.plan)))).toEqual(run.plan);
+        for (const { fault, options, target } of stepsOf([run]))
+          if (target !== SAME_NODE)
+            checkAim(
+              faultNamed(fault),
+              { options, target },
+              { ...run.plan, hasLeaders: system.hasLeaders },
+            );
+      }
+    },
+  );
+});
+
+describe("the store", () => {
+  const subject = { bugs: [], driver: "local", settings: {}, serverVersion: "1.0" };
+  async function saved() {
+    const folder = mkdtempSync(join(tmpdir(), "store-"));
+    const store = openStore(folder, subject, () => {});
+    await runsOf(varied, {}, { ...store, count: 3 });
+    store.save();
+    return { folder, file: join(folder, readdirSync(folder)[0]) };
+  }
+
+  it("lets two hunts choose what one long hunt would", async () => {
+    const { knowledge } = openStore((await saved()).folder, subject, () => {});
+    const choicesIn = (runs) => runs.map(({ plan }) => [plan.seed, plan.chains, plan.groups]);
+    const second = await runsOf(varied, {}, { knowledge, count: 3 });
+    expect(choicesIn(second)).toEqual(choicesIn(await runsOf(varied, {}, { count: 6 })).slice(3));
+  });
+
+  it.each([
+    ["damaged: it is not a JSON object", (text) => text.slice(0, 50)],
+    ["damaged: runs is invalid", (text) => text.replace('"runs": 3', '"runs": "3"')],
+    ["outdated: it is for version 0.9, not 1.0", (text) => text.replace('"1.0"', '"0.9"')],
+  ])("is set aside if it is %s", async (why, change) => {
+    const { file, folder } = await saved();
+    const text = change(readFileSync(file, "utf8"));
+    writeFileSync(file, text);
+    const messages = [];
+    expect(openStore(folder, subject, (it) => messages.push(it)).knowledge.runs).toBe(0);
+    expect(messages).toEqual([expect.stringContaining(`${file} is ${why}`)]);
+    expect(readFileSync(`${file}.old`, "utf8")).toBe(text);
+  });
+});
+
+describe("the driver of a hunt", () => {
+  it.each(["raft-kv", "postgresql", "redis"])("is the simulator for %s", async (name) => {
+    expect(
+      await requestOf(
+        SYSTEMS.find((it) => it.name === name),
+        {},
+      ),
+    ).toBeNull();
+  });
+
+  it("is never real for a user's system without --on", async () => {
+    const system = defineSystem({ name: "store", image: "store:1", port: 80, client: Client });
+    await expect(requestOf(system, {})).rejects.toMatchObject({
+      hint: expect.stringContaining("can call real services"),
+    });
+  });
+
+  it("gives real nodes ten minutes and one cluster", async () => {
+    expect(await requestOf(plain, { on: "local" })).toMatchObject({
+      timeLimitMs: 600_000,
+      jobs: 1,
+    });
+  });
+});
