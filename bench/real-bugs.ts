@@ -17,11 +17,13 @@ import { treeCpuMs } from "./support/tree-cpu.ts";
 interface Bug {
   readonly name: string;
   readonly isHeldBack: boolean;
+  /** Whether the case was committed before its first hunt. */
+  readonly isBlind?: boolean;
   /** A pattern for the message of the hunt's finding. */
   readonly finding: string;
   /** A pattern for the service's log in that run, which tells the reported bug from others with the same message. */
   readonly log?: string;
-  /** Null if no release fixes the bug. */
+  /** Null if no release is known to fix the bug. */
   readonly fixed: string | null;
 }
 
@@ -63,7 +65,11 @@ for (const bug of chosen) {
 }
 const shareOf = (all: readonly Bug[]) =>
   `${all.filter((bug) => found.includes(bug)).length} of ${all.length}`;
-print({ found: shareOf(chosen), heldBack: shareOf(chosen.filter((bug) => bug.isHeldBack)) });
+print({
+  found: shareOf(chosen),
+  heldBack: shareOf(chosen.filter((bug) => bug.isHeldBack)),
+  blind: shareOf(chosen.filter((bug) => bug.isBlind)),
+});
 
 /** Hunts until the reported bug is found or the CPU time is used up. Other failures do not end the hunt. */
 async function huntFor(bug: Bug, out: string) {
