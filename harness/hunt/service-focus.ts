@@ -19,19 +19,17 @@ interface Hunt {
 type Focus = (plan: Plan, hunt: Hunt, stream: Random) => Partial<Plan> | null;
 
 const FOCUS_EVERY = 8;
-/** By the seed's remainder. Long outages have 3 and 7. */
+/** By the seed's remainder. Long outages have 3 and 7, and lagging restarts have 4. */
 const FOCUSES: Readonly<Record<number, Focus>> = {
   0: sparedCallers,
-  4: expiredLease,
   5: brokenMessages,
   6: backgroundWork,
 };
 
 const STOPS: readonly FaultName[] = ["kill", "terminate", "power-loss"];
-/** Each outlasts a common timer or lease: 10, 30 or 60 seconds. */
+/** Each outlasts a common timer: 10, 30 or 60 seconds. */
 const LONG_MS = [15_000, 15_000, 35_000, 70_000] as const;
 const LONG_RUN_OPERATIONS = 60;
-const LEASE_EVENTS = 30_000;
 
 /** Gives some seeds of a service one kind of bug to look for, which a mix of faults would hide or never reach. */
 export function withFocus(plan: Plan, hunt: Hunt): Plan {
@@ -63,18 +61,6 @@ function sparedCallers(plan: Plan, { base, system }: Hunt, stream: Random): Retu
   const stops = STOPS.filter((it) => base.faults.includes(it));
   const targets = Object.fromEntries(stops.map((fault) => [fault, [role]]));
   return { faultTargets: { ...plan.faultTargets, ...targets } };
-}
-
-/** Pauses one of several equal programs in the middle of a request, for longer than its locks last. */
-function expiredLease(plan: Plan, hunt: Hunt, stream: Random): ReturnType<Focus> {
-  const groups = Object.values(plan.roles ?? {});
-  const durationMs = stream.pick(LONG_MS);
-  const search = onlyAtIo("leases", hunt);
-  if (!search || hunt.isTimed || groups.length < 2 || groups.every(({ length }) => length < 2))
-    return null;
-  if (durationMs > (hunt.system.toleratedOutageMs ?? durationMs)) return null;
-  const longOutage = { fault: "pause", durationMs, maxEvents: LEASE_EVENTS } as const;
-  return { ...search, longOutage, rate: 20, timeLimitMs: plan.recoveryMs };
 }
 
 /** Breaks connections when only a part of a request or a response has arrived. */

@@ -227,9 +227,9 @@ export const planSchema = z
     ioFaults: z.boolean().exactOptional(),
     /**
      * Where those faults fall: around any write, inside a message between nodes, or around the rare writes of a long
-     * run. `leases` pauses a program instead. Default: around any write, but not if the fault has a target.
+     * run. Default: around any write, but not if the fault has a target.
      */
-    ioSearch: z.enum(["writes", "messages", "timers", "leases"]).exactOptional(),
+    ioSearch: z.enum(["writes", "messages", "timers"]).exactOptional(),
     /**
      * Whether a schedule's faults start without first asking the nodes who leads, which takes time, and whether its
      * last operations run even if the clients are behind. Default: false.

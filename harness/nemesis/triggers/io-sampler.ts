@@ -17,7 +17,7 @@ export interface Victims {
 }
 
 /** The average wait for a site, if all sites are common. */
-const MEAN_WAIT_MS = { writes: 200, messages: 200, timers: 4_000, leases: 400 };
+const MEAN_WAIT_MS = { writes: 200, messages: 200, timers: 4_000 };
 
 /** Chooses the I/O events at which a fault is injected, and its nodes. */
 export class IoSampler {
@@ -70,6 +70,6 @@ export class IoSampler {
     if (!nodes.includes(node) || (isFromServer && !isInside)) return [];
     if (peer !== null && peer !== node && nodes.includes(peer))
       return this.#search === "writes" || this.#fault === "reset" ? [node, peer] : [node];
-    return isInside || this.#fault === "reset" || this.#fault === "pause" ? [] : [node];
+    return isInside || this.#fault === "reset" ? [] : [node];
   }
 }

@@ -17,7 +17,6 @@ export const IO_FAULTS: Readonly<Record<IoSearch, readonly FaultName[]>> = {
   // After a kill, the kernel still sends the rest of a message.
   messages: ["reset", "power-loss"],
   timers: ["kill", "power-loss"],
-  leases: ["pause"],
 };
 
 /** Less than the timeout of a nemesis operation. */
