@@ -55,7 +55,10 @@ export function programs(): Checker {
 export function programsCompleted(): Checker {
   return {
     name: "completion",
-    async check({ operations }) {
+    async check(history) {
+      const { operations } = history;
+      const problem = harnessNotes(history).find((it) => it.note === "problem");
+      if (problem) return { valid: "unknown", reason: problem.message };
       const late = operations.find(
         ({ completion, invoke: { f } }) =>
           completion?.type === "info" && !isDriver(f) && programKindOf(f) !== "anytime",

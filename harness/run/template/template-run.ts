@@ -1,7 +1,7 @@
 import type { Workload } from "../../../workloads/registry.ts";
 import type { ClusterSetup, RunConnections } from "../../cluster/driver.ts";
 import { isDriver, type ProgramKind } from "../../core/history/programs.ts";
-import { RECOVERY_WAIT_MS, recoveryStatus } from "../../core/history/recovery-status.ts";
+import { heals, RECOVERY_WAIT_MS, recoveryStatus } from "../../core/history/recovery-status.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { type Random, random } from "../../core/random.ts";
@@ -98,9 +98,10 @@ class TemplateRun implements ProgramPhases {
       );
     const repeats = plan.rate > 0 && this.#ofKind("parallel_driver", "serial_driver").length > 0;
     onPhase("final");
-    if (repeats) await this.#until(hasRecovered, leftMs());
+    const hasHealed = heals(journal().history()).length > 0;
+    if (repeats && hasHealed) await this.#until(hasRecovered, leftMs());
     this.#stopped.abort();
-    if (!repeats || this.#ofKind("finally").length > 0)
+    if (!hasRecovered() || this.#ofKind("finally").length > 0)
       await this.#until(() => this.#drivers().length === 0, leftMs());
     await this.#until(() => this.#executions.running.length === 0, GRACE_MS);
     await this.#executions.killAll();

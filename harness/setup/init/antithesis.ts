@@ -3,6 +3,7 @@ import { join, resolve } from "node:path";
 import { execaSync } from "execa";
 import { stringify } from "yaml";
 import { sdkVariables } from "../../cluster/common/sdk-output.ts";
+import { messageOf } from "../../core/errors.ts";
 import { shellWord } from "../../options/command-line.ts";
 import { isMapping, type Mapping } from "./compose-files.ts";
 import { composeProjectIn, type Shell } from "./compose-project.ts";
@@ -34,7 +35,7 @@ export function antithesisProjectIn(
   shell: Shell,
 ): AntithesisProject | null {
   for (const inner of [".", ...FOLDERS]) {
-    const found = inner === "." ? own : composeProjectIn(join(folder, inner), shell);
+    const found = inner === "." ? own : readableProjectIn(join(folder, inner), shell);
     const services = Object.entries(found?.services ?? {});
     const texts = new Map(services.map(([name, it]) => [name, descriptionOf(it, shell)]));
     if (!found || !(inner.includes("antithesis") || SIGNS.test([...texts.values()].join())))
@@ -61,6 +62,16 @@ export function antithesisProjectIn(
     };
   }
   return null;
+}
+
+/** The folder is only a guess, so its errors must not stop `init`. */
+function readableProjectIn(folder: string, shell: Shell): ReturnType<typeof composeProjectIn> {
+  try {
+    return shell.env.COMPOSE_FILE ? null : composeProjectIn(folder, shell);
+  } catch (thrown) {
+    shell.warn(`${folder} is skipped: ${messageOf(thrown)}`);
+    return null;
+  }
 }
 
 /** The service's options, and its Dockerfile or the steps that built its image. */
