@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { History } from "../../core/history/history.ts";
-import { harnessNotes } from "../../core/history/notes.ts";
+import { harnessNotes, notedLines } from "../../core/history/notes.ts";
 import type { Trace } from "../../core/history/trace.ts";
 import { oneLine } from "../../core/text/visible.ts";
 import { tryParseJson } from "../../core/values/json.ts";
@@ -24,7 +24,10 @@ export interface PageLogs {
  * `aroundUs`, or else the last ones.
  */
 export function pageLogs(data: RunData, aroundUs: number | null): PageLogs {
-  const { history, logLines = [], messages, nodeLogs } = data;
+  const { history, messages, nodeLogs } = data;
+  const logLines = [...(data.logLines ?? []), ...failedAssertions(history)].sort(
+    (a, b) => a.time - b.time,
+  );
   const kindOf = kindsIn(history);
   const trace = messages?.isOfServices ? messages : data.trace;
   if (trace !== null)
@@ -54,10 +57,20 @@ export function pageLogs(data: RunData, aroundUs: number | null): PageLogs {
   };
 }
 
+/** They appear among the log lines of their node or program. */
+function failedAssertions(history: History): readonly TimedLogLine[] {
+  return notedLines(history).flatMap(({ note, op: { time } }) =>
+    note.note === "invariant" && note.sdk ? { node: note.node, text: note.message, time } : [],
+  );
+}
+
 type KindOf = (node: string, text: string) => "output" | "match";
 
 function kindsIn(history: History): KindOf {
-  const matches = harnessNotes(history).filter((it) => it.note === "log");
+  const matches = [
+    ...harnessNotes(history).filter((it) => it.note === "log"),
+    ...failedAssertions(history).map(({ node, text }) => ({ node, line: text })),
+  ];
   return (node, text) =>
     matches.some(
       (it) => it.node === node && it.line.slice(0, LINE_CHARS) === text.slice(0, LINE_CHARS),
