@@ -36,9 +36,25 @@ export function tuning(summary: string, ...stress: readonly string[]): SettingTy
   return { summary, stress, read, initial: DEFAULT, expected: `a value such as ${stress[0]}` };
 }
 
-/** Those of the `tuning` options that have a value, as `name=value`. */
-export function tunedOptions(options: object, settings: Settings): readonly string[] {
-  return Object.keys(options).flatMap((name) =>
-    (settings[name] ?? DEFAULT) === DEFAULT ? [] : `${name}=${settings[name]}`,
-  );
+/** Those of the `tuning` options that have a value. In their names, the server's own separator replaces each dash. */
+export function tunedValues(
+  options: object,
+  settings: Settings,
+  separator = "-",
+): Readonly<Record<string, string | number>> {
+  const entries = Object.keys(options).flatMap((name) => {
+    const text = settings[name] ?? DEFAULT;
+    const value = /^\d{1,15}$/.test(text) ? Number(text) : text;
+    return text === DEFAULT ? [] : [[name.replaceAll("-", separator), value]];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** The {@link tunedValues} as `name=value`. */
+export function tunedOptions(
+  options: object,
+  settings: Settings,
+  separator = "-",
+): readonly string[] {
+  return Object.entries(tunedValues(options, settings, separator)).map((entry) => entry.join("="));
 }

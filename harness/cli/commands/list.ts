@@ -22,6 +22,8 @@ interface Entry {
   readonly experimental?: string | undefined;
   /** The default value of a setting. */
   readonly initial?: string;
+  /** The values of a setting that hunts on real nodes try. */
+  readonly stress?: readonly string[] | undefined;
   /** The request types that a workload sends. */
   readonly requests?: readonly string[];
 }
@@ -127,9 +129,10 @@ function titleOf(kind: string, { group, system }: Entry): string {
 }
 
 function lineOf(entry: Entry, width: number): string {
-  const { experimental, initial, name, requests = [], summary } = entry;
+  const { experimental, initial, name, requests = [], stress, summary } = entry;
   const warning = experimental === undefined ? "" : ` (experimental: ${experimental})`;
   const unset = initial === undefined ? "" : ` [${initial}]`;
+  const stressed = stress === undefined ? "" : ` (stress: ${stress.join(", ")})`;
   const sends = requests.length === 0 ? "" : ` (requests: ${requests.join(", ")})`;
-  return `  ${displayFaultName(name).padEnd(width)}  ${summary}${warning}${unset}${sends}`;
+  return `  ${displayFaultName(name).padEnd(width)}  ${summary}${warning}${unset}${stressed}${sends}`;
 }

@@ -6,6 +6,7 @@ import {
 } from "../../../harness/cluster/server/server.ts";
 import { messageOf } from "../../../harness/core/errors.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
+import { paddedJson } from "../load-shapes.ts";
 import { connectTo } from "./connection.ts";
 import { SETTINGS } from "./settings.ts";
 
@@ -45,12 +46,15 @@ export class CassandraClient implements ServerClient {
   }
 
   async write(key: string, value: Json): Promise<void> {
-    await this.#execute(this.#isConditional ? OVERWRITE : WRITE, [JSON.stringify(value), key]);
+    await this.#execute(this.#isConditional ? OVERWRITE : WRITE, [
+      paddedJson(value, this.#endpoint),
+      key,
+    ]);
   }
 
   async cas(key: string, from: Json, to: Json, createIfMissing: boolean): Promise<boolean> {
-    const text = JSON.stringify(to);
-    const result = await this.#execute(REPLACE, [text, key, JSON.stringify(from)]);
+    const text = paddedJson(to, this.#endpoint);
+    const result = await this.#execute(REPLACE, [text, key, paddedJson(from, this.#endpoint)]);
     if (result.wasApplied()) return true;
     if (!createIfMissing || valueIn(result) !== null) return false;
     return (await this.#execute(REPLACE, [text, key, null])).wasApplied();
@@ -73,7 +77,7 @@ export class CassandraClient implements ServerClient {
     for (let tries = 1; tries <= MAX_TRIES; tries++) {
       const list = [...JSON.parse(found ?? "[]"), element];
       if (!this.#isConditional) return this.write(key, list);
-      const result = await this.#execute(REPLACE, [JSON.stringify(list), key, found]);
+      const result = await this.#execute(REPLACE, [paddedJson(list, this.#endpoint), key, found]);
       if (result.wasApplied()) return;
       found = valueIn(result);
     }

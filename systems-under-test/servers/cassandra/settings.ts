@@ -1,5 +1,14 @@
 import { choice } from "../../../harness/system/settings.ts";
-import { defineServerSettings, VERSION_SETTINGS } from "../server-settings.ts";
+import { defineServerSettings, tuning, VERSION_SETTINGS } from "../server-settings.ts";
+
+export const TUNING = {
+  "memtable-heap-space": tuning(
+    "the memory for writes that are not yet flushed to SSTables",
+    "2MiB",
+  ),
+  "commitlog-total-space": tuning("the size of the commit log that forces a flush", "16MiB"),
+  "hints-flush-period": tuning("the time between two flushes of hints to disk", "1s"),
+};
 
 export const SETTINGS = defineServerSettings("cassandra", {
   operations: choice(
@@ -19,4 +28,5 @@ export const SETTINGS = defineServerSettings("cassandra", {
   ),
   "paxos-variant": choice(["v1", "v2"], "v2", "the protocol of lightweight transactions"),
   ...VERSION_SETTINGS,
+  ...TUNING,
 });

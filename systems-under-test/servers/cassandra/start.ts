@@ -1,6 +1,7 @@
 import { pathToFileURL } from "node:url";
 import type { ServerNode } from "../../../harness/cluster/server/server.ts";
-import { SETTINGS } from "./settings.ts";
+import { tunedValues } from "../server-settings.ts";
+import { SETTINGS, TUNING } from "./settings.ts";
 
 /** A run is short and restarts its nodes often, so the JVM is tuned for a quick start. Cassandra ships with `-ea`. */
 const JVM_FLAGS = [
@@ -100,5 +101,6 @@ function optionsOf({ host, name, nodes, ports, settings }: ServerNode): object {
     concurrent_reads: 4,
     concurrent_writes: 4,
     concurrent_counter_writes: 4,
+    ...tunedValues(TUNING, settings, "_"),
   };
 }

@@ -19,6 +19,7 @@ export const cassandra: DefinedSystem = defineSystem({
   name: "cassandra",
   summary: "Cassandra: a replicated wide-column store",
   count: 3,
+  nodeCounts: [1, 3],
   mavenArtifacts: ["org.apache.cassandra:cassandra-all:5.0.9"],
   clientPackages: ["cassandra-driver"],
   command: commandOf,
@@ -36,6 +37,7 @@ export const cassandra: DefinedSystem = defineSystem({
   // There is no leader. Within this time, peers mark a failed node as down.
   failoverTime: 8,
   runDefaults: { faultInterval: 10, rate: 50, timeLimit: 50 },
+  loadShapes: ["valueSize"],
   settings: SETTINGS.list,
   checkSettings: SETTINGS.read,
   workloads: ["register", "set", "queue", "sessions", "counter"],

@@ -5,6 +5,7 @@ import {
 } from "../../../harness/cluster/server/server.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
 import { rethrowFetchError } from "../fetch-error.ts";
+import { paddedJson } from "../load-shapes.ts";
 import { SETTINGS } from "./settings.ts";
 
 /** Maximum number of attempts when concurrent writes conflict. */
@@ -21,12 +22,12 @@ interface Found {
 
 /** Stores values as JSON. A conditional update succeeds only if the key still has the index that was read. */
 export class ConsulClient implements ServerClient {
-  readonly #url: string;
+  readonly #endpoint: ServerEndpoint;
   readonly #reads: string;
 
-  constructor({ settings, url }: ServerEndpoint) {
-    this.#url = url;
-    this.#reads = SETTINGS.read(settings).reads;
+  constructor(endpoint: ServerEndpoint) {
+    this.#endpoint = endpoint;
+    this.#reads = SETTINGS.read(endpoint.settings).reads;
   }
 
   async read(key: string): Promise<Json> {
@@ -40,7 +41,7 @@ export class ConsulClient implements ServerClient {
 
   async cas(key: string, from: Json, to: Json, createIfMissing: boolean): Promise<boolean> {
     const found = await this.#find(key);
-    const isFrom = found ? found.text === JSON.stringify(from) : createIfMissing;
+    const isFrom = found ? found.text === paddedJson(from, this.#endpoint) : createIfMissing;
     if (!isFrom) return false;
     if (await this.#put(key, to, found?.index ?? ABSENT)) return true;
     throw new DefiniteFailure("conflict with a concurrent write");
@@ -56,7 +57,9 @@ export class ConsulClient implements ServerClient {
   }
 
   async #find(key: string, reads = "consistent"): Promise<Found | null> {
-    const response = await fetch(`${this.#url}/v1/kv/${key}?${reads}`).catch(rethrowFetchError);
+    const response = await fetch(`${this.#endpoint.url}/v1/kv/${key}?${reads}`).catch(
+      rethrowFetchError,
+    );
     if (response.status === 404) return null;
     const [entry] = JSON.parse(await textOf(response));
     return { text: Buffer.from(entry.Value, "base64").toString(), index: entry.ModifyIndex };
@@ -65,8 +68,8 @@ export class ConsulClient implements ServerClient {
   /** Returns false if the key's index has changed. */
   async #put(key: string, value: Json, index?: number): Promise<boolean> {
     const condition = index === undefined ? "" : `?cas=${index}`;
-    const request = { method: "PUT", body: JSON.stringify(value) };
-    const response = await fetch(`${this.#url}/v1/kv/${key}${condition}`, request).catch(
+    const request = { method: "PUT", body: paddedJson(value, this.#endpoint) };
+    const response = await fetch(`${this.#endpoint.url}/v1/kv/${key}${condition}`, request).catch(
       rethrowFetchError,
     );
     return JSON.parse(await textOf(response));

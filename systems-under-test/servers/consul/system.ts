@@ -2,8 +2,9 @@ import type { ServerEndpoint, ServerNode } from "../../../harness/cluster/server
 import { type DefinedSystem, defineSystem } from "../../../harness/system/define-system.ts";
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";
+import { tunedValues } from "../server-settings.ts";
 import { ConsulClient } from "./client.ts";
-import { SETTINGS } from "./settings.ts";
+import { SETTINGS, TUNING } from "./settings.ts";
 
 const WORKLOADS = ["register", "set", "queue", "sessions"];
 
@@ -12,6 +13,7 @@ export const consul: DefinedSystem = defineSystem({
   name: "consul",
   summary: "Consul: a Raft-based key-value store (conda-forge; public image not run yet)",
   count: 3,
+  nodeCounts: [1, 3, 5],
   image: "hashicorp/consul:1.20",
   commandInImage: true,
   program: "consul",
@@ -29,13 +31,14 @@ export const consul: DefinedSystem = defineSystem({
   },
   client: ConsulClient,
   versionCommand: ["consul", "version"],
+  loadShapes: ["valueSize"],
   settings: SETTINGS.list,
   checkSettings: SETTINGS.read,
   workloads: (given) => (isSafe(given) ? WORKLOADS : ["sessions"]),
   claims,
 });
 
-function configurationOf({ dataFolder, host, name, nodes, ports }: ServerNode): object {
+function configurationOf({ dataFolder, host, name, nodes, ports, settings }: ServerNode): object {
   return {
     server: true,
     node_name: name,
@@ -52,6 +55,7 @@ function configurationOf({ dataFolder, host, name, nodes, ports }: ServerNode): 
     autopilot: { cleanup_dead_servers: false },
     // The update check would contact HashiCorp.
     disable_update_check: true,
+    ...tunedValues(TUNING, settings, "_"),
   };
 }
 

@@ -1,7 +1,8 @@
 import type { ServerNode } from "../../../harness/cluster/server/server.ts";
 import { snapshotOptionsOf } from "../mariadb/settings.ts";
 import { MAKE_DATABASE } from "../mariadb/start.ts";
-import { SETTINGS } from "./settings.ts";
+import { tunedOptions } from "../server-settings.ts";
+import { SETTINGS, TUNING } from "./settings.ts";
 
 /** Speeds up failure detection. By default, a node is suspected after 5 seconds and evicted after 15. */
 const PROVIDER_OPTIONS = [
@@ -10,7 +11,6 @@ const PROVIDER_OPTIONS = [
   "evs.suspect_timeout=PT1.5S",
   "evs.inactive_timeout=PT4S",
   "evs.install_timeout=PT4S",
-  "gcache.size=32M",
 ];
 
 /**
@@ -46,9 +46,10 @@ export function filesOf(node: ServerNode): Readonly<Record<string, string>> {
 }
 
 function configurationOf({ dataFolder, host, name, nodes, ports, settings }: ServerNode): string {
-  const { innodbFlushLogAtTrxCommit, reads } = SETTINGS.read(settings);
+  const { gcacheSize, innodbFlushLogAtTrxCommit, reads } = SETTINGS.read(settings);
   const options = [
     ...PROVIDER_OPTIONS,
+    `gcache.size=${gcacheSize}`,
     `gmcast.listen_addr=tcp://${host}:${ports.group}`,
     `ist.recv_addr=${host}:${ports.changes}`,
   ];
@@ -75,6 +76,7 @@ function configurationOf({ dataFolder, host, name, nodes, ports, settings }: Ser
     `wsrep-node-address=${host}:${ports.group}`,
     `wsrep-sst-receive-address=${host}:${ports.copies}`,
     `wsrep-sync-wait=${reads === "synced" ? 15 : 0}`,
+    ...tunedOptions(TUNING, settings),
   ];
   return `[mysqld]\n${lines.join("\n")}\n`;
 }

@@ -1,7 +1,12 @@
 import { choice } from "../../../harness/system/settings.ts";
-import { SNAPSHOT_ISOLATION } from "../mariadb/settings.ts";
-import { defineServerSettings } from "../server-settings.ts";
+import { TUNING as INNODB_TUNING, SNAPSHOT_ISOLATION } from "../mariadb/settings.ts";
+import { defineServerSettings, tuning } from "../server-settings.ts";
 import { TABLES_SETTING } from "../sql/tables.ts";
+
+export const TUNING = {
+  ...INNODB_TUNING,
+  "wsrep-slave-threads": tuning("the threads that apply replicated transactions", "4"),
+};
 
 /** Settings use the name of the server variable, where one exists. */
 export const SETTINGS = defineServerSettings("galera", {
@@ -17,4 +22,9 @@ export const SETTINGS = defineServerSettings("galera", {
   ),
   "innodb-snapshot-isolation": SNAPSHOT_ISOLATION,
   ...TABLES_SETTING,
+  "gcache-size": {
+    ...tuning("how far a node can be behind and still catch up without a snapshot", "1M"),
+    initial: "32M",
+  },
+  ...TUNING,
 });

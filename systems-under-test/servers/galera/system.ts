@@ -22,6 +22,7 @@ export const galera: DefinedSystem = defineSystem({
   name: "galera",
   summary: "MariaDB with Galera: a multi-primary SQL cluster",
   count: 3,
+  nodeCounts: [1, 3],
   packages: ["mariadb-server", "galera-4"],
   program: "/usr/lib/galera/libgalera_smm.so",
   clientPackages: ["mysql2"],

@@ -1,5 +1,6 @@
 import type { ServerClient, ServerEndpoint } from "../../../harness/cluster/server/server.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
+import { paddedJson } from "../load-shapes.ts";
 import { BrokerError, Brokers, notSent } from "./brokers.ts";
 import { fetchAll, fetchFrom } from "./fetch.ts";
 import { Group, type Heartbeat, type Offsets } from "./group.ts";
@@ -11,6 +12,7 @@ type Produce = Send & { readonly producer: string; readonly transaction: string 
 
 /** Serves the workloads `set`, `messages`, `kafka`, `consumer-group` and `log-transactions`, in that order. */
 export class KafkaClient implements ServerClient {
+  readonly #endpoint: ServerEndpoint;
   readonly #brokers: Brokers;
   readonly #group: Group;
   readonly #producer: Producer;
@@ -21,6 +23,7 @@ export class KafkaClient implements ServerClient {
   constructor(endpoint: ServerEndpoint) {
     const { acks, idempotence, transactionProtocol } = SETTINGS.read(endpoint.settings);
     const isIdempotent = idempotence && acks === "all";
+    this.#endpoint = endpoint;
     this.#bumpsEpoch = transactionProtocol === "2";
     this.#brokers = new Brokers(endpoint);
     this.#group = new Group(this.#brokers, endpoint.workload ?? "faultline");
@@ -28,7 +31,7 @@ export class KafkaClient implements ServerClient {
   }
 
   add(key: string, element: Json) {
-    return this.#producer.append(key, element);
+    return this.#producer.append(key, paddedJson(element, this.#endpoint));
   }
 
   async read(key: string) {
@@ -46,7 +49,7 @@ export class KafkaClient implements ServerClient {
   }
 
   enqueue(key: string, element: Json) {
-    return this.#producer.append(key, element);
+    return this.#producer.append(key, paddedJson(element, this.#endpoint));
   }
 
   /** All clients share one committed offset, so concurrent dequeues can return the same message. */
@@ -63,7 +66,7 @@ export class KafkaClient implements ServerClient {
   }
 
   async send({ key, msg }: Send) {
-    return { offset: await this.#producer.append(key, msg) };
+    return { offset: await this.#producer.append(key, paddedJson(msg, this.#endpoint)) };
   }
 
   async poll({ offsets }: { readonly offsets: Offsets }) {
@@ -92,7 +95,11 @@ export class KafkaClient implements ServerClient {
 
   async produce({ key, msg, producer: transactionalId, transaction }: Produce) {
     if (transaction === null)
-      return { offset: await this.#producer.append(key, msg, { mayDuplicate: true }) };
+      return {
+        offset: await this.#producer.append(key, paddedJson(msg, this.#endpoint), {
+          mayDuplicate: true,
+        }),
+      };
     // If the last transaction's end never reached this client, a new producer aborts that transaction.
     const isAbandoned = ![null, transaction].includes(this.#openTransaction);
     const options = { acks: "all", isIdempotent: true, transactionalId } as const;
@@ -102,7 +109,7 @@ export class KafkaClient implements ServerClient {
         bumpsEpoch: this.#bumpsEpoch,
       });
     this.#openTransaction = transaction;
-    return { offset: await this.#transactional.append(key, msg) };
+    return { offset: await this.#transactional.append(key, paddedJson(msg, this.#endpoint)) };
   }
 
   async end_transaction(request: { readonly transaction: string; readonly commit: boolean }) {

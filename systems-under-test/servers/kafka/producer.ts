@@ -1,6 +1,5 @@
 import type * as Library from "@platformatic/kafka";
 import { assert } from "../../../harness/core/assert.ts";
-import type { Json } from "../../../harness/core/values/json.ts";
 import { type Brokers, notSent, type Target, topicOf } from "./brokers.ts";
 
 const ACKS = { all: -1, "1": 1 };
@@ -40,7 +39,7 @@ export class Producer {
    * @param mayDuplicate retry even without idempotence.
    * @returns the message's offset.
    */
-  async append(key: string, message: Json, { mayDuplicate = false } = {}): Promise<number> {
+  async append(key: string, json: string, { mayDuplicate = false } = {}): Promise<number> {
     const { acks, bumpsEpoch, isIdempotent, transactionalId } = this.#options;
     const identity = isIdempotent ? (this.#identity ?? (await this.#initialize())) : null;
     this.#identity = null;
@@ -48,7 +47,7 @@ export class Producer {
       await this.#addToTransaction(transactionalId, identity, key);
     const sequence = identity?.sequences.get(key) ?? 0;
     const topic = topicOf(key);
-    const records = [{ topic, value: Buffer.from(JSON.stringify(message)) }];
+    const records = [{ topic, value: Buffer.from(json) }];
     const send = isIdempotent || mayDuplicate ? "sendWithRetries" : "send";
     const response = await this.#brokers[send](["leader", key], (kafka, connection) =>
       (bumpsEpoch ? produceV12(kafka) : kafka.produceV9.api).async(

@@ -2,7 +2,21 @@ import { UsageError } from "../../../harness/core/errors.ts";
 import { isAtLeast } from "../../../harness/core/values/version-order.ts";
 import { choice, flag, integer } from "../../../harness/system/settings.ts";
 import type { Settings } from "../../../harness/system/system.ts";
-import { defineServerSettings, VERSION_SETTINGS } from "../server-settings.ts";
+import { defineServerSettings, tuning, VERSION_SETTINGS } from "../server-settings.ts";
+
+/** Retention is not among them, because it deletes acknowledged messages. */
+export const TUNING = {
+  "log-roll-ms": tuning("the age at which a log segment is closed", "2000"),
+  "log-cleaner-backoff-ms": tuning("the time between two searches for logs to compact", "500"),
+  "replica-fetch-max-bytes": tuning(
+    "the bytes of a partition that a follower fetches at once",
+    "4096",
+  ),
+  "metadata-log-max-record-bytes-between-snapshots": tuning(
+    "the bytes of metadata between two snapshots",
+    "2048",
+  ),
+};
 
 export const SETTINGS = defineServerSettings("kafka", {
   acks: choice(
@@ -21,6 +35,7 @@ export const SETTINGS = defineServerSettings("kafka", {
     "the clients' transaction protocol; 2 gives each transaction a new epoch, and needs Kafka 4",
   ),
   ...VERSION_SETTINGS,
+  ...TUNING,
 });
 
 export function checkSettings(given: Settings, version?: string): void {

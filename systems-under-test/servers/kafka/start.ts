@@ -1,5 +1,6 @@
 import type { ServerNode } from "../../../harness/cluster/server/server.ts";
-import { SETTINGS } from "./settings.ts";
+import { tunedValues } from "../server-settings.ts";
+import { SETTINGS, TUNING } from "./settings.ts";
 
 export const REPLICATION_FACTOR = 3;
 
@@ -90,5 +91,6 @@ function propertiesOf(node: ServerNode): object {
     "num.network.threads": 1,
     "num.io.threads": 2,
     "background.threads": 2,
+    ...tunedValues(TUNING, settings, "."),
   };
 }

@@ -20,6 +20,7 @@ export const kafka: DefinedSystem = defineSystem({
   name: "kafka",
   summary: "Kafka: a replicated log, without ZooKeeper",
   count: 3,
+  nodeCounts: [1, 3],
   mavenArtifacts: [
     "org.apache.kafka:kafka_2.13:4.4.0",
     "org.slf4j:slf4j-api:2.0.20",
@@ -44,6 +45,7 @@ export const kafka: DefinedSystem = defineSystem({
   failoverTime: 8,
   rejoinTime: 3,
   runDefaults: { faultInterval: 10, rate: 50, timeLimit: 45 },
+  loadShapes: ["valueSize"],
   settings: SETTINGS.list,
   checkSettings,
   workloads: ["messages", "kafka", ...RETRYING_WORKLOADS, "set"],

@@ -1,3 +1,4 @@
+import { randomBytes } from "node:crypto";
 import type { ClientSession, Collection, MongoClient } from "mongodb";
 import {
   DefiniteFailure,
@@ -7,6 +8,7 @@ import {
 } from "../../../harness/cluster/server/server.ts";
 import { messageOf } from "../../../harness/core/errors.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
+import { pauseAfterStatement } from "../load-shapes.ts";
 import { COLLECTION, connectToPrimary, DATABASE, TIMEOUT_MS, withClient } from "./connection.ts";
 import { SETTINGS } from "./settings.ts";
 import { inTransaction } from "./transaction.ts";
@@ -18,6 +20,7 @@ interface Entry {
   readonly revision?: number;
   /** The result of the last compare-and-set. */
   readonly isSwapped?: boolean;
+  readonly padding?: Buffer;
 }
 
 /** Error codes of definite failures: the node is not the primary, or another client created the key. */
@@ -59,7 +62,11 @@ export class MongodbClient implements ServerClient {
 
   async write(key: string, value: Json): Promise<void> {
     await this.#request((entries) =>
-      entries.updateOne({ _id: key }, { $set: { value }, $inc: { revision: 1 } }, { upsert: true }),
+      entries.updateOne(
+        { _id: key },
+        { $set: { value, ...paddingFor(this.#endpoint) }, $inc: { revision: 1 } },
+        { upsert: true },
+      ),
     );
   }
 
@@ -68,6 +75,7 @@ export class MongodbClient implements ServerClient {
     const isMissing = { $eq: [{ $type: "$value" }, "missing"] };
     const matches = createIfMissing ? { $or: [isFrom, isMissing] } : isFrom;
     const update = {
+      ...paddingFor(this.#endpoint),
       isSwapped: matches,
       value: { $cond: [matches, { $literal: to }, "$value"] },
       revision: { $add: [{ $ifNull: ["$revision", 0] }, 1] },
@@ -98,8 +106,10 @@ export class MongodbClient implements ServerClient {
     return this.#request((entries, client) =>
       inTransaction(client, concerns, async (session) => {
         const results: MicroOperation[] = [];
-        for (const operation of operations)
-          results.push(await execute(entries, session, operation));
+        for (const operation of operations) {
+          results.push(await execute(entries, session, operation, this.#endpoint));
+          await pauseAfterStatement(this.#endpoint);
+        }
         return results;
       }),
     );
@@ -134,6 +144,11 @@ export class MongodbClient implements ServerClient {
   }
 }
 
+/** The padding is random, because the oplog omits a field that has not changed. */
+function paddingFor({ load }: ServerEndpoint): Pick<Entry, "padding"> {
+  return load?.valueSize ? { padding: randomBytes(load.valueSize) } : {};
+}
+
 function writeConcernOf(w: "majority" | "1") {
   return { w: w === "1" ? 1 : w, wtimeoutMS: TIMEOUT_MS };
 }
@@ -142,11 +157,13 @@ async function execute(
   entries: Collection<Entry>,
   session: ClientSession,
   [f, key, value]: MicroOperation,
+  endpoint: ServerEndpoint,
 ): Promise<MicroOperation> {
   const filter = { _id: String(key) };
   if (f === "r") return [f, key, (await entries.findOne(filter, { session }))?.value ?? null];
   if (f !== "w" && f !== "append") throw new Error(`the micro-operation '${f}' is not supported`);
-  const update = { [f === "w" ? "$set" : "$push"]: { value }, $inc: { revision: 1 } };
+  const fields = { value, ...(f === "w" && paddingFor(endpoint)) };
+  const update = { [f === "w" ? "$set" : "$push"]: fields, $inc: { revision: 1 } };
   await entries.updateOne(filter, update, { session, upsert: true });
   return [f, key, value];
 }

@@ -1,5 +1,11 @@
 import { choice, integer } from "../../../harness/system/settings.ts";
-import { defineServerSettings, VERSION_SETTINGS } from "../server-settings.ts";
+import { defineServerSettings, tuning, VERSION_SETTINGS } from "../server-settings.ts";
+
+/** A small oplog is not among them, because a secondary that falls behind its start needs an operator. */
+export const TUNING = {
+  syncdelay: tuning("the seconds between two checkpoints", "1"),
+  replBatchLimitOperations: tuning("the oplog entries that a secondary applies at once", "10"),
+};
 
 export const SETTINGS = defineServerSettings("mongodb", {
   writes: choice(["majority", "1"], "majority", "write concern: majority or 1"),
@@ -23,4 +29,5 @@ export const SETTINGS = defineServerSettings("mongodb", {
     most: 8,
   }),
   ...VERSION_SETTINGS,
+  ...TUNING,
 });

@@ -24,6 +24,7 @@ export const mongodb: DefinedSystem = defineSystem({
   name: "mongodb",
   summary: "MongoDB: a replicated document store (conda-forge; public image not run yet)",
   count: nodeCountOf,
+  nodeCounts: [1, 3],
   image: "mongo:7.0",
   commandInImage: true,
   program: "mongod",
@@ -42,6 +43,7 @@ export const mongodb: DefinedSystem = defineSystem({
   versionCommand: ["mongod", "--version"],
   runningVersion: (node) =>
     withClient(node, async (client) => (await client.db().admin().buildInfo()).version),
+  loadShapes: ["statementPause", "valueSize"],
   settings: SETTINGS.list,
   checkSettings,
   workloads: ["register", "set", "queue", "sessions", ...TRANSACTION_WORKLOADS],

@@ -1,7 +1,8 @@
 import type { ServerNode } from "../../../harness/cluster/server/server.ts";
 import { UsageError } from "../../../harness/core/errors.ts";
 import type { Settings } from "../../../harness/system/system.ts";
-import { SETTINGS } from "./settings.ts";
+import { tunedOptions } from "../server-settings.ts";
+import { SETTINGS, TUNING } from "./settings.ts";
 
 export interface ReplicaSet<Node> {
   readonly name: string;
@@ -63,5 +64,6 @@ export function commandOf(node: ServerNode): readonly string[] {
     ...listen,
     `--dbpath=${node.dataFolder}`,
     "--wiredTigerCacheSizeGB=0.25",
+    ...tunedOptions(TUNING, node.settings).map((option) => `--setParameter=${option}`),
   ];
 }

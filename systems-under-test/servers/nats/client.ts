@@ -5,6 +5,7 @@ import {
   type ServerEndpoint,
 } from "../../../harness/cluster/server/server.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
+import { paddedJson } from "../load-shapes.ts";
 import { BUCKET, connectTo, openBucket, replicasFor, TIMEOUT_MS } from "./connection.ts";
 import { Queues } from "./queues.ts";
 import { bucketOn } from "./replica.ts";
@@ -60,14 +61,14 @@ export class NatsClient implements ServerClient {
 
   async write(key: string, value: Json): Promise<void> {
     const { bucket } = await this.#open();
-    await bucket.put(key, JSON.stringify(value)).catch(failed);
+    await bucket.put(key, paddedJson(value, this.#endpoint)).catch(failed);
   }
 
   async cas(key: string, from: Json, to: Json, createIfMissing: boolean): Promise<boolean> {
     const { bucket } = await this.#open();
     const found = await this.#get(key).catch(notWritten);
-    const isFrom = found ? found.string() === JSON.stringify(from) : createIfMissing;
-    if (isFrom) await replace(bucket, key, found, to);
+    const isFrom = found ? found.string() === paddedJson(from, this.#endpoint) : createIfMissing;
+    if (isFrom) await replace(bucket, key, found, paddedJson(to, this.#endpoint));
     return isFrom;
   }
 
@@ -77,7 +78,12 @@ export class NatsClient implements ServerClient {
       const found = await this.#get(key).catch(notWritten);
       const elements = (valueIn(found) ?? []) as readonly Json[];
       try {
-        return await replace(bucket, key, found, [...elements, element]);
+        return await replace(
+          bucket,
+          key,
+          found,
+          paddedJson([...elements, element], this.#endpoint),
+        );
       } catch (thrown) {
         if (!(thrown instanceof DefiniteFailure) || tries === MAX_TRIES) throw thrown;
       }
@@ -86,7 +92,7 @@ export class NatsClient implements ServerClient {
 
   async enqueue(key: string, element: Json): Promise<void> {
     const { queues } = await this.#open();
-    await queues.put(key, element);
+    await queues.put(key, paddedJson(element, this.#endpoint));
   }
 
   async dequeue(key: string): Promise<Json> {
@@ -125,8 +131,7 @@ async function open(endpoint: ServerEndpoint): Promise<Opened> {
 }
 
 /** Writes the value only if the key has not changed since it was read. */
-async function replace(bucket: KV, key: string, found: Entry | null, value: Json): Promise<void> {
-  const text = JSON.stringify(value);
+async function replace(bucket: KV, key: string, found: Entry | null, text: string): Promise<void> {
   await (found ? bucket.update(key, text, found.revision) : bucket.create(key, text)).catch(failed);
 }
 

@@ -20,10 +20,10 @@ export class Queues {
   }
 
   /** Resolves once the stream has acknowledged the element. */
-  async put(key: string, element: Json): Promise<void> {
+  async put(key: string, json: string): Promise<void> {
     const stream = await this.#streamOf(key);
     const jetstream = this.#connection.jetstream({ timeout: TIMEOUT_MS });
-    await jetstream.publish(stream, JSON.stringify(element));
+    await jetstream.publish(stream, json);
   }
 
   async take(key: string): Promise<Json> {

@@ -1,5 +1,12 @@
 import { choice, countOrAll } from "../../../harness/system/settings.ts";
-import { defineServerSettings, VERSION_SETTINGS } from "../server-settings.ts";
+import { defineServerSettings, tuning, VERSION_SETTINGS } from "../server-settings.ts";
+
+export const TUNING = {
+  "max-outstanding-catchup": tuning(
+    "the bytes in flight to replicas that are catching up",
+    "32768",
+  ),
+};
 
 export const SETTINGS = defineServerSettings("nats", {
   reads: choice(
@@ -9,4 +16,5 @@ export const SETTINGS = defineServerSettings("nats", {
   ),
   replicas: countOrAll("number of nodes that store the bucket"),
   ...VERSION_SETTINGS,
+  ...TUNING,
 });

@@ -4,9 +4,10 @@ import { type DefinedSystem, defineSystem } from "../../../harness/system/define
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";
 import { firstResponse } from "../first-response.ts";
+import { tunedValues } from "../server-settings.ts";
 import { NatsClient } from "./client.ts";
 import { connectTo, openBucket } from "./connection.ts";
-import { SETTINGS } from "./settings.ts";
+import { SETTINGS, TUNING } from "./settings.ts";
 
 const WORKLOADS = ["set", "register", "queue", "sessions", "messages"];
 
@@ -15,23 +16,29 @@ export const nats: DefinedSystem = defineSystem({
   name: "nats",
   summary: "NATS JetStream: a replicated key-value bucket and message streams",
   count: 3,
+  nodeCounts: [3, 5],
   packages: ["nats-server"],
   goModule: "github.com/nats-io/nats-server/v2",
   clientPackages: ["nats"],
   command: ({ dataFolder }) => ["nats-server", "--config", `${dataFolder}/nats.conf`],
-  files: ({ dataFolder, host, name, nodes, ports }) => {
+  files: ({ dataFolder, host, name, nodes, ports, settings }) => {
     const routes = nodes.map((node) => `nats://${node.host}:${node.ports.cluster}`);
     const config = {
       server_name: name,
       host,
       port: ports.client,
-      jetstream: { store_dir: `${dataFolder}/jetstream`, max_file_store: 33_554_432 },
+      jetstream: {
+        store_dir: `${dataFolder}/jetstream`,
+        max_file_store: 134_217_728,
+        ...tunedValues(TUNING, settings, "_"),
+      },
       cluster: { name: "faultline", host, port: ports.cluster, routes },
     };
     return { "nats.conf": JSON.stringify(config) };
   },
   ports: { client: 4222, cluster: 6222 },
   dataFolder: "/data",
+  diskMegabytes: 256,
   ready,
   readyTimeout: 30,
   isLeader,
@@ -42,6 +49,7 @@ export const nats: DefinedSystem = defineSystem({
   runDefaults: { timeLimit: 40 },
   versionCommand: ["nats-server", "--version"],
   runningVersion: async (node) => /"version":"(.*?)"/.exec(await firstResponse(node, ""))?.[1],
+  loadShapes: ["valueSize"],
   settings: SETTINGS.list,
   checkSettings: SETTINGS.read,
   workloads: (given) => (isStale(given) ? ["sessions"] : WORKLOADS),

@@ -1,5 +1,7 @@
 import type { ServerAddress, ServerNode } from "../../../harness/cluster/server/server.ts";
+import { TUNING } from "../postgresql/settings.ts";
 import { AS_POSTGRES } from "../postgresql/start.ts";
+import { tunedValues } from "../server-settings.ts";
 import { SETTINGS } from "./settings.ts";
 
 /** Each node also runs an etcd member, which stops together with the node. */
@@ -60,6 +62,7 @@ function configurationOf({ dataFolder, host, name, nodes, ports, settings }: Ser
         unix_socket_directories: "",
         max_wal_size: "64MB",
         recovery_init_sync_method: "syncfs",
+        ...tunedValues(TUNING, settings, "_"),
       },
     },
   };

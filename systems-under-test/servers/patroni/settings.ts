@@ -1,4 +1,5 @@
 import { choice } from "../../../harness/system/settings.ts";
+import { TUNING } from "../postgresql/settings.ts";
 import { defineServerSettings } from "../server-settings.ts";
 import { TABLES_SETTING } from "../sql/tables.ts";
 
@@ -9,4 +10,5 @@ export const SETTINGS = defineServerSettings("patroni", {
     "synchronous: a commit waits for a replica, and only that replica can be promoted; asynchronous: commits do not wait",
   ),
   ...TABLES_SETTING,
+  ...TUNING,
 });

@@ -5,6 +5,7 @@ import {
   type ServerEndpoint,
 } from "../../../harness/cluster/server/server.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
+import { paddedJson } from "../load-shapes.ts";
 import { SETTINGS } from "./settings.ts";
 
 /** Shorter than the client's request timeout. */
@@ -29,7 +30,9 @@ export class RabbitmqClient implements ServerClient {
   async enqueue(key: string, element: Json): Promise<void> {
     const { channel, queue } = await this.#declare(key);
     try {
-      channel.sendToQueue(queue, Buffer.from(JSON.stringify(element)), { persistent: true });
+      channel.sendToQueue(queue, Buffer.from(paddedJson(element, this.#endpoint)), {
+        persistent: true,
+      });
       await channel.waitForConfirms();
     } catch (thrown) {
       this.close();

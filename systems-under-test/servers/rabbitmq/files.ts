@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import type { ServerNode } from "../../../harness/cluster/server/server.ts";
-import { SETTINGS } from "./settings.ts";
+import { tunedOptions } from "../server-settings.ts";
+import { SETTINGS, TUNING } from "./settings.ts";
 
 /** The Erlang cookie with which the nodes authenticate each other. */
 const COOKIE = "faultline";
@@ -55,6 +56,7 @@ function configurationOf({ dataFolder, name: own, nodes, ports, settings }: Serv
     "disk_free_limit.absolute = 1MB",
     // The other strategies look up the process by its PID, which is different inside the namespace.
     "vm_memory_calculation_strategy = erlang",
+    ...tunedOptions(TUNING, settings, "_").map((option) => `raft.${option}`),
   ];
   return `${lines.join("\n")}\n`;
 }

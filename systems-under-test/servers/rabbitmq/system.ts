@@ -13,6 +13,7 @@ export const rabbitmq: DefinedSystem = defineSystem({
   name: "rabbitmq",
   summary: "RabbitMQ: a message broker with quorum (Raft) or mirrored queues",
   count: 3,
+  nodeCounts: [1, 3],
   packages: ["rabbitmq-server"],
   program: "/usr/lib/rabbitmq/bin/rabbitmq-server",
   clientPackages: ["amqplib"],
@@ -43,6 +44,7 @@ export const rabbitmq: DefinedSystem = defineSystem({
   // A node on the minority side of a partition stops itself, and has to restart.
   rejoinTime: 5,
   versionCommand: ["ls", "/usr/lib/rabbitmq/lib"],
+  loadShapes: ["valueSize"],
   settings: SETTINGS.list,
   checkSettings,
   workloads: ["messages"],

@@ -6,6 +6,7 @@ import {
   type ServerEndpoint,
 } from "../../../harness/cluster/server/server.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
+import { paddedJson } from "../load-shapes.ts";
 import { elementText, valueOfText } from "../text-values.ts";
 import { connectToPrimary, type Role } from "./role.ts";
 import { SETTINGS } from "./settings.ts";
@@ -41,13 +42,20 @@ export class RedisClient implements ServerClient {
   }
 
   async write(key: string, value: Json): Promise<void> {
-    await this.#request((all) => all.set(key, JSON.stringify(value)));
+    await this.#request((all) => all.set(key, paddedJson(value, this.#endpoint)));
     await this.#waitForReplicas();
   }
 
   async cas(key: string, from: Json, to: Json, createIfMissing: boolean): Promise<boolean> {
     const [isSet] = await this.#request((all) =>
-      all.eval(SWAP, 1, key, JSON.stringify(from), JSON.stringify(to), String(createIfMissing)),
+      all.eval(
+        SWAP,
+        1,
+        key,
+        paddedJson(from, this.#endpoint),
+        paddedJson(to, this.#endpoint),
+        String(createIfMissing),
+      ),
     );
     if (Number(isSet) === 0) return false;
     await this.#waitForReplicas();
@@ -59,7 +67,9 @@ export class RedisClient implements ServerClient {
   }
 
   async txn(operations: readonly MicroOperation[]): Promise<readonly MicroOperation[]> {
-    const found = await this.#request((all) => operations.reduce(queued, all));
+    const found = await this.#request((all) =>
+      operations.reduce((earlier, next) => queued(earlier, next, this.#endpoint), all),
+    );
     if (operations.some(([f]) => f !== "r")) await this.#waitForReplicas();
     return operations.map(([f, key, value], at) => [
       f,
@@ -111,10 +121,14 @@ export class RedisClient implements ServerClient {
   }
 }
 
-function queued(all: ChainableCommander, [f, key, value]: MicroOperation): ChainableCommander {
+function queued(
+  all: ChainableCommander,
+  [f, key, value]: MicroOperation,
+  endpoint: ServerEndpoint,
+): ChainableCommander {
   const name = String(key);
   if (f === "r") return all.get(name);
   return f === "append"
     ? all.append(name, elementText(value))
-    : all.set(name, JSON.stringify(value));
+    : all.set(name, paddedJson(value, endpoint));
 }

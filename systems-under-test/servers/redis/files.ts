@@ -1,5 +1,6 @@
 import type { ServerNode } from "../../../harness/cluster/server/server.ts";
-import { SETTINGS } from "./settings.ts";
+import { tunedValues } from "../server-settings.ts";
+import { SETTINGS, TUNING } from "./settings.ts";
 
 /**
  * A server and its Sentinel form one node and stop together. Sentinels wait four publish periods before they demote an
@@ -37,6 +38,7 @@ function serverLines({ host, name, nodes, port, settings }: ServerNode): readonl
     `appendfsync ${appendfsync}`,
     `min-replicas-to-write ${minReplicasToWrite}`,
     "min-replicas-max-lag 1",
+    ...Object.entries(tunedValues(TUNING, settings)).map((entry) => entry.join(" ")),
     ...(first && first.name !== name ? [`replicaof ${first.host} ${first.port}`] : []),
   ];
 }

@@ -1,5 +1,13 @@
 import { choice, integer } from "../../../harness/system/settings.ts";
-import { defineServerSettings, VERSION_SETTINGS } from "../server-settings.ts";
+import { defineServerSettings, tuning, VERSION_SETTINGS } from "../server-settings.ts";
+
+export const TUNING = {
+  "repl-backlog-size": tuning(
+    "how far a replica can be behind and still catch up without a snapshot",
+    "16kb",
+  ),
+  "auto-aof-rewrite-min-size": tuning("the smallest append-only file that is rewritten", "16kb"),
+};
 
 /** Settings that come from `redis.conf` have the same names and defaults. */
 export const SETTINGS = defineServerSettings("redis", {
@@ -20,4 +28,5 @@ export const SETTINGS = defineServerSettings("redis", {
     "the server that the simulator runs; auto is Redis if it is installed, and otherwise Valkey",
   ),
   ...VERSION_SETTINGS,
+  ...TUNING,
 });

@@ -6,15 +6,19 @@ import {
 } from "../../../harness/cluster/server/server.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
 import { rethrowFetchError } from "../fetch-error.ts";
+import { paddedJson } from "../load-shapes.ts";
 import { SETTINGS } from "./settings.ts";
 
 export const BUCKET = "faultline";
 
 /** Stores each key as an S3 object with a JSON body. Compare-and-set is a conditional `PUT`. */
 export class SeaweedfsClient implements ServerClient {
+  readonly #endpoint: ServerEndpoint;
   readonly #bucketUrl: string;
 
-  constructor({ nodes, settings, url }: ServerEndpoint) {
+  constructor(endpoint: ServerEndpoint) {
+    const { nodes, settings, url } = endpoint;
+    this.#endpoint = endpoint;
     const gateway = SETTINGS.read(settings).gateway === "first" ? nodes[0]?.url : url;
     this.#bucketUrl = `${gateway}/${BUCKET}`;
   }
@@ -25,16 +29,16 @@ export class SeaweedfsClient implements ServerClient {
   }
 
   async write(key: string, value: Json): Promise<void> {
-    await this.#request(key, { method: "PUT", body: JSON.stringify(value) }, []);
+    await this.#request(key, { method: "PUT", body: paddedJson(value, this.#endpoint) }, []);
   }
 
   async cas(key: string, from: Json, to: Json, createIfMissing: boolean): Promise<boolean> {
     const putIf = async (headers: Readonly<Record<string, string>>): Promise<boolean> => {
-      const put = { method: "PUT", body: JSON.stringify(to), headers };
+      const put = { method: "PUT", body: paddedJson(to, this.#endpoint), headers };
       return (await this.#request(key, put, ["PreconditionFailed", "NoSuchKey"])).error === null;
     };
     // The ETag of an object that was uploaded in one part is the MD5 digest of its body.
-    const digest = createHash("md5").update(JSON.stringify(from)).digest("hex");
+    const digest = createHash("md5").update(paddedJson(from, this.#endpoint)).digest("hex");
     if (await putIf({ "If-Match": `"${digest}"` })) return true;
     return createIfMissing && putIf({ "If-None-Match": "*" });
   }

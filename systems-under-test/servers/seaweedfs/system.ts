@@ -31,6 +31,7 @@ export const seaweedfs: DefinedSystem = defineSystem({
   name: "seaweedfs",
   summary: "SeaweedFS: an S3-compatible object store with conditional writes",
   count: 3,
+  nodeCounts: [1, 3],
   condaPackage: "seaweedfs=4.18",
   program: "weed",
   command: commandOf,
@@ -53,6 +54,7 @@ export const seaweedfs: DefinedSystem = defineSystem({
   rejoinTime: 30,
   // Each of the three default faults is followed by the time to rejoin.
   runDefaults: { concurrency: "4n", faultInterval: 30, timeLimit: 120 },
+  loadShapes: ["valueSize"],
   settings: SETTINGS.list,
   checkSettings: SETTINGS.read,
   workloads: ["register", "queue", "sessions"],

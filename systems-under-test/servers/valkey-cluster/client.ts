@@ -6,6 +6,7 @@ import {
   type ServerEndpoint,
 } from "../../../harness/cluster/server/server.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
+import { paddedJson } from "../load-shapes.ts";
 import { connect } from "../redis/connection.ts";
 
 /** During a failover, two nodes can redirect to each other. */
@@ -37,13 +38,15 @@ export class ValkeyClusterClient implements ServerClient {
   }
 
   async write(key: string, value: Json): Promise<void> {
-    await this.#send("SET", key, JSON.stringify(value));
+    await this.#send("SET", key, paddedJson(value, this.#endpoint));
   }
 
   async cas(key: string, from: Json, to: Json, createIfMissing: boolean): Promise<boolean> {
     const setIf = async (...condition: readonly string[]): Promise<boolean> =>
-      (await this.#send("SET", key, JSON.stringify(to), ...condition)) === "OK";
-    return (await setIf("IFEQ", JSON.stringify(from))) || (createIfMissing && setIf("NX"));
+      (await this.#send("SET", key, paddedJson(to, this.#endpoint), ...condition)) === "OK";
+    return (
+      (await setIf("IFEQ", paddedJson(from, this.#endpoint))) || (createIfMissing && setIf("NX"))
+    );
   }
 
   close(): void {

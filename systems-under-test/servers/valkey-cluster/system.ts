@@ -1,7 +1,8 @@
 import { type DefinedSystem, defineSystem } from "../../../harness/system/define-system.ts";
 import { choice, integer } from "../../../harness/system/settings.ts";
 import { command } from "../redis/connection.ts";
-import { defineServerSettings, VERSION_SETTINGS } from "../server-settings.ts";
+import { TUNING } from "../redis/settings.ts";
+import { defineServerSettings, tunedValues, VERSION_SETTINGS } from "../server-settings.ts";
 import { ValkeyClusterClient } from "./client.ts";
 import { formCluster } from "./setup.ts";
 
@@ -13,6 +14,7 @@ const SETTINGS = defineServerSettings("valkey-cluster", {
     "when the append-only file is synced: before each reply, every second, or by the operating system",
   ),
   ...VERSION_SETTINGS,
+  ...TUNING,
 });
 
 /** Uses the conda-forge build, with Valkey's default node timeout. */
@@ -35,12 +37,14 @@ export const valkeyCluster: DefinedSystem = defineSystem({
       appendonly: "yes",
       appendfsync,
       "repl-diskless-sync-delay": 0,
+      ...tunedValues(TUNING, settings),
     };
     const flags = Object.entries(options).flatMap(([name, value]) => [`--${name}`, `${value}`]);
     return ["valkey-server", ...flags];
   },
   ports: { client: 6379, bus: 16379 },
   dataFolder: "/data",
+  diskMegabytes: 256,
   ready: (node) => command(node, "PING"),
   readyTimeout: 20,
   setup: formCluster,
@@ -49,6 +53,7 @@ export const valkeyCluster: DefinedSystem = defineSystem({
   client: ValkeyClusterClient,
   // Detection takes up to 1.5 node timeouts, and the election another second.
   failoverTime: 25,
+  loadShapes: ["valueSize"],
   settings: SETTINGS.list,
   checkSettings: SETTINGS.read,
   workloads: ["set", "register", "sessions"],
