@@ -88,7 +88,9 @@ const fieldsSchema = strictOptions({
   toleratedOutage: secondsSchema.optional(),
   recoveryTimeout: msSchema.optional(),
   needsOperator: z.boolean().optional(),
-  nodeCounts: z.array(z.int().min(1).max(MOST.nodes)).min(1).optional(),
+  nodeCounts: valueOrFunction<readonly number[], (settings: Settings) => readonly number[]>(
+    z.array(z.int().min(1).max(MOST.nodes)).min(1),
+  ).optional(),
   loadShapes: z.array(z.enum(LOAD_SHAPES)).optional(),
   repairsOnRequest: z.boolean().optional(),
   callTimeout: secondsSchema.optional(),

@@ -249,7 +249,7 @@ export interface SystemDefinition<
   /** The system may stay down until an operator helps, so that is UNKNOWN and not INVALID. Default: whether it has a `recover` hook. */
   readonly needsOperator?: boolean;
   /** The numbers of nodes that a hunt on real nodes may choose. Default: only `count`. */
-  readonly nodeCounts?: readonly number[];
+  readonly nodeCounts?: readonly number[] | ((settings: Settings) => readonly number[]);
   /** The parts of `endpoint.load` that your client honors. Default: none. */
   readonly loadShapes?: readonly ("statementPause" | "valueSize")[];
   /** A replica may lack writes until an operator starts a repair, so the audit requires only that some replica has each write. Default: false. */

@@ -19,6 +19,9 @@ export function withOptions(
     ...merged(own, options),
     ...(settings && { settings }),
     ...(roles && { roles }),
+    // These describe the original's cluster and client.
+    ...(typeof options.count === "number" && { nodeCounts: options.nodeCounts ?? [options.count] }),
+    ...(options.client && { loadShapes: options.loadShapes ?? [] }),
     ...(own.asRole && { asRole: options.asRole ?? { ...own.asRole, ...probesIn(options) } }),
     // The system's own check does not know the added settings.
     ...(checkSettings &&
@@ -68,7 +71,7 @@ function mergedSettings(
 function settingsByName(settings: SystemDefinition["settings"] = {}): SettingsByName {
   if (!Array.isArray(settings)) return settings as SettingsByName;
   return Object.fromEntries(
-    settings.map(({ initial, name, summary }) => [name, { default: initial, summary }]),
+    settings.map(({ initial, name, ...others }) => [name, { default: initial, ...others }]),
   );
 }
 

@@ -30,7 +30,7 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
   } = definition;
   const defaults = Object.fromEntries(declared?.map((it) => [it.name, it.initial]) ?? []);
   const nodes = serverOf(definition, defaults);
-  const { overload, recoveryTimeout, toleratedOutage } = definition;
+  const { nodeCounts, overload, recoveryTimeout, toleratedOutage } = definition;
   const { needsOperator = [nodes, ...rolesOf(nodes)].some(({ recover }) => recover) } = definition;
   const longestMs = (field: "failoverTime" | "rejoinTime"): number =>
     1_000 *
@@ -65,7 +65,10 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
     workloads:
       listed?.map((it) => (typeof it === "string" ? it : it.name)) ?? suitableWorkloads(nodes),
     guessesWorkloads: workloads === undefined,
-    nodeCounts: definition.nodeCounts,
+    nodeCounts:
+      nodeCounts &&
+      ((given) =>
+        typeof nodeCounts === "function" ? nodeCounts({ ...defaults, ...given }) : nodeCounts),
     loadShapes: definition.loadShapes,
     ownWorkloads: listed?.filter((it) => typeof it !== "string") ?? [],
     ...(typeof workloads === "function" && {

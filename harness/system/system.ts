@@ -180,7 +180,7 @@ export interface System {
   /** The default number of nodes. Default: 5. */
   readonly nodeCount?: number;
   /** The numbers of nodes that a hunt on real nodes may choose. Default: only the usual one. */
-  readonly nodeCounts?: readonly number[] | undefined;
+  readonly nodeCounts?: ((settings: Settings) => readonly number[]) | undefined;
   /** The parts of `endpoint.load` that the system's client honors. Default: none. */
   readonly loadShapes?: readonly LoadShape[] | undefined;
   /** Defaults for the run flags. For example, a system with slow failure detection needs long faults. */

@@ -55,7 +55,7 @@ export function chooseCluster(
   choices: Choices,
 ): Partial<RunFlags> {
   if (traitsOf(system).server?.existing) return {};
-  const { nodeCounts } = system;
+  const nodeCounts = system.nodeCounts?.(run.settings);
   const nodeCount =
     run.nodeCount ??
     (nodeCounts && choices.pick("nodes", nodeCounts, (it) => (it === system.nodeCount ? 4 : 1)));

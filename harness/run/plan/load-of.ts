@@ -1,3 +1,4 @@
+import type { Workload } from "../../../workloads/registry.ts";
 import { UsageError } from "../../core/errors.ts";
 import { LOAD_SHAPES } from "../../core/plans/load.ts";
 import type { Plan, TransactionShape } from "../../core/plans/plan.ts";
@@ -6,10 +7,11 @@ import { RUN_FLAGS } from "../../options/run-options.ts";
 import type { System } from "../../system/system.ts";
 import type { RunFlags } from "./run-request.ts";
 
-/** The shape of a run's load. @throws UsageError for a shape that the system's client would ignore. */
+/** The shape of a run's load. @throws UsageError for a shape that the client or the workload would ignore. */
 export function loadOf(
   flags: RunFlags,
   { loadShapes = [], name }: System,
+  workload: Workload,
 ): Pick<Plan, "load" | "transactions"> {
   const ignored = LOAD_SHAPES.find((it) => flags[it] !== undefined && !loadShapes.includes(it));
   if (ignored !== undefined)
@@ -19,6 +21,7 @@ export function loadOf(
         hint: `Remove the flag. In your own system, read endpoint.load in the client, and add "${ignored}" to loadShapes.`,
       },
     );
+  checkWorkload(flags, workload);
   const { burst, statementPause, valueSize } = flags;
   const load = {
     ...(statementPause && { statementPauseMs: statementPause }),
@@ -26,6 +29,29 @@ export function loadOf(
     ...(burst && { burstMs: Math.round(1_000 * burst) }),
   };
   return { transactions: transactionShapeOf(flags), ...(Object.keys(load).length > 0 && { load }) };
+}
+
+/** A request that is not listed here may be a user's own, which can have statements and values. */
+function checkWorkload(
+  { statementPause, valueSize }: RunFlags,
+  { name, requests }: Workload,
+): void {
+  const sendsOnly = (...types: string[]) => requests.every((it) => types.includes(it));
+  if (
+    statementPause &&
+    sendsOnly("read", "readReplica", "write", "cas", "add", "enqueue", "dequeue")
+  )
+    throw new UsageError(
+      `--statement-pause ${statementPause}: the workload ${name} has no transactions`,
+      {
+        hint: "Remove the flag, or choose another --workload, such as list-append.",
+      },
+    );
+  // Each read returns all elements, so padded elements would soon make reads time out.
+  if (valueSize && (name === "list-append" || sendsOnly("read", "add")))
+    throw new UsageError(`--value-size ${valueSize}: the workload ${name} writes no whole values`, {
+      hint: "Remove the flag, or choose another --workload, such as register or messages.",
+    });
 }
 
 function transactionShapeOf(flags: RunFlags): TransactionShape {

@@ -87,7 +87,7 @@ export function planOf(
     ...(system.ownWorkloads?.some(({ name }) => name === workload) && { hasOwnWorkload: true }),
     keyCount: flags.keyCount,
     valueCount: flags.valueCount ?? null,
-    ...loadOf(flags, system),
+    ...loadOf(flags, system, chosen),
     ...(flags.availability === undefined ? {} : { availability: flags.availability }),
     ...thresholdsOf(flags),
     ...(!flags.invariants && { ignoresInvariants: true }),

@@ -13,7 +13,11 @@ export const redis: DefinedSystem = defineSystem({
   name: "redis",
   summary: "Redis: a primary and replicas, with Sentinel failover",
   count: 3,
-  nodeCounts: [3, 5],
+  // Sentinel needs three nodes, and writes that wait for replicas need those replicas.
+  nodeCounts(given) {
+    const { failover, minReplicasToWrite, wait } = SETTINGS.read(given);
+    return failover === "no" && minReplicasToWrite + wait === 0 ? [1, 3] : [3, 5];
+  },
   packages: ["redis-server"],
   program: "redis-server",
   condaPackage: "redis-server",

@@ -1,0 +1,66 @@
+import { afterEach, expect, test, vi } from "vitest";
+import { parseRunFlags } from "../../harness/cli/run-flags.ts";
+import { loadOf } from "../../harness/run/plan/load-of.ts";
+import { listAppend } from "../../workloads/list-append/list-append.ts";
+import { sessions } from "../../workloads/sessions/sessions.ts";
+import { DIALECT } from "./postgresql/client.ts";
+import { sqlClient } from "./sql/client.ts";
+import { forEachTable } from "./sql/tables.ts";
+import { valueOfText } from "./text-values.ts";
+
+afterEach(() => {
+  vi.useRealTimers();
+  vi.restoreAllMocks();
+});
+
+function recordingClient(endpoint) {
+  const statements = [];
+  const query = async (text, values) => {
+    statements.push({ text, values });
+    return { rows: [], changed: 1 };
+  };
+  const Client = sqlClient({ ...DIALECT, begin: () => [], connect: async () => ({ query }) });
+  return { client: new Client({ settings: {}, ...endpoint }), statements };
+}
+
+test("a padded value reads back unchanged, and a compare-and-set expects the same padding", async () => {
+  const { client, statements } = recordingClient({ load: { valueSize: 100 } });
+  await client.write("x", 1);
+  await client.cas("x", 1, 2, false);
+  const [[, written], [, , expected]] = statements.map((it) => it.values).filter(Boolean);
+  expect(written).toHaveLength(100);
+  expect(valueOfText(written)).toBe(1);
+  expect(expected).toBe(written);
+});
+
+test("a transaction stays open during a pause", async () => {
+  vi.useFakeTimers();
+  vi.spyOn(Math, "random").mockReturnValue(0.1);
+  const { client, statements } = recordingClient({ load: { statementPauseMs: 100 } });
+  const done = client.txn([["r", 1, null]]);
+  await vi.advanceTimersByTimeAsync(9);
+  expect(statements).toHaveLength(1);
+  await vi.advanceTimersByTimeAsync(1);
+  await done;
+  expect(statements[1].text).toBe("COMMIT");
+});
+
+test("keys use exactly the tables that the setup creates", async () => {
+  const settings = { tables: "4" };
+  const { client, statements } = recordingClient({ settings });
+  await client.txn(Array.from({ length: 50 }, (_, key) => ["r", key, null]));
+  expect(new Set(statements.map((it) => it.text))).toEqual(
+    new Set([...forEachTable(DIALECT.read, settings), "COMMIT"]),
+  );
+});
+
+test("a shape that the client or the workload would ignore is refused", () => {
+  const plan = (flags, workload, loadShapes = ["statementPause", "valueSize"]) =>
+    loadOf(parseRunFlags({ system: "db", ...flags }), { name: "db", loadShapes }, workload);
+  expect(plan({}, sessions).load).toBeUndefined();
+  expect(plan({ valueSize: 9, burst: 2 }, sessions).load).toEqual({ valueSize: 9, burstMs: 2_000 });
+  expect(plan({ statementPause: 9 }, listAppend).load).toEqual({ statementPauseMs: 9 });
+  expect(() => plan({ valueSize: 9 }, sessions, [])).toThrow("does not support --value-size 9");
+  expect(() => plan({ statementPause: 9 }, sessions)).toThrow("sessions has no transactions");
+  expect(() => plan({ valueSize: 9 }, listAppend)).toThrow("list-append writes no whole values");
+});

@@ -1,0 +1,50 @@
+import { expect, test } from "vitest";
+import { chooseCluster } from "../../harness/hunt/real/search-space.ts";
+import { defineSystem } from "../../harness/system/define-system.ts";
+import { CATALOGUE } from "../registry.ts";
+import { mongodb } from "./mongodb/system.ts";
+import { tunedValues, tuning } from "./server-settings.ts";
+
+test.each(CATALOGUE["servers that people run"])(
+  "$name accepts its stress values, with the same claim",
+  (system) => {
+    for (const { name, stress = [] } of system.settings)
+      for (const value of stress) {
+        system.checkSettings({ [name]: value });
+        expect(system.claimOf({ [name]: value })).toEqual(system.claimOf({}));
+      }
+  },
+);
+
+test("a server receives only the options that have a value, in its own spelling", () => {
+  const option = tuning("", "1");
+  const options = { "log-size": option, "max-log-age": option, cache: option, buffer: option };
+  const settings = { "log-size": "100", "max-log-age": "1s", cache: "default", reads: "local" };
+  expect(tunedValues(options, settings, "_")).toEqual({ log_size: 100, max_log_age: "1s" });
+});
+
+test("a user's stress values must be valid values of their setting", () => {
+  const define = (stress) =>
+    defineSystem({
+      name: "kv",
+      command: ["kv"],
+      settings: { entries: { default: 500, range: [10, 999], stress } },
+    });
+  expect(define([100]).settings[0].stress).toEqual(["100"]);
+  expect(() => define([1])).toThrow("settings.entries");
+});
+
+test("a hunt keeps the node count that shards need", () => {
+  const choices = { pick: (_, values) => values[0], share: () => true };
+  const countWith = (settings) =>
+    chooseCluster({ run: { settings }, subject: { system: mongodb } }, choices).nodeCount;
+  expect(countWith({})).toBe(1);
+  expect(countWith({ shards: "1" })).toBe(3);
+  expect(countWith({ shards: "2" })).toBe(4);
+});
+
+test("a copy of a server keeps its stress values, and the node count that the user chose", () => {
+  const copy = mongodb.with({ name: "mine", count: 5, settings: { writes: "1" } });
+  expect(copy.settings.find((it) => it.name === "syncdelay").stress).toEqual(["1"]);
+  expect(copy.nodeCounts({})).toEqual([5]);
+});
