@@ -6,6 +6,7 @@ import { NS_PER_MS } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { asJson } from "../../core/text/as-json.ts";
 import { countOf } from "../../core/text/numbers.ts";
+import { clip } from "../../core/text/visible.ts";
 import { faultsIn, withFaults } from "../../hunt/live/live-plans.ts";
 import {
   injectedIn,
@@ -112,7 +113,9 @@ function textOf(result: ShrinkResult): string {
     `  search  ${countOf(runs, "run")} in ${seconds(tookMs)}; ${ENDS[end]}`,
     ...others,
     `  reason  ${kept.verdict.reason}`,
-    ...storyLines(serverStoryOf(kept, runner.fingerprint ?? "")),
+    ...storyLines(serverStoryOf(kept, runner.fingerprint ?? "")).map((it) =>
+      clip(it, (process.stdout.columns || 120) - 1),
+    ),
     `  report  ${kept.runFolder}/report.html`,
     `  replay  ${smallest.failure?.plan.reproduce}`,
   ]);

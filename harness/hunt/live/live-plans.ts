@@ -5,6 +5,7 @@ import type { ScheduledFault } from "../../core/faults/schedule.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Op } from "../../core/history/op.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
+import { type ClientGroup, withGroups } from "../../core/plans/client-groups.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import type { Json } from "../../core/values/json.ts";
 import type { FaultOptions } from "../../nemesis/fault-options.ts";
@@ -28,7 +29,18 @@ export function withFaults(plan: Plan, faults: readonly ScheduledFault[]): Plan 
   const timeLimitMs = Math.max(plan.timeLimitMs, Math.ceil(lastEndMs(faults) + plan.recoveryMs));
   const schedule = { operations: [], faults, generatesOperations: true };
   const { aimedFaults: _, ...rest } = plan;
-  return normalizePlan({ ...rest, timeLimitMs, schedule });
+  return normalizePlan(keepingGroups({ ...rest, timeLimitMs, schedule }, plan.groups));
+}
+
+/** The plan with these groups, if there are any. Those that end last work to the end, so that they see the recovery. */
+export function keepingGroups(plan: Plan, groups: readonly ClientGroup[] = []): Plan {
+  if (groups.length === 0) return plan;
+  const lastMs = Math.max(...groups.map(({ untilMs }) => untilMs));
+  const untilMs = plan.timeLimitMs;
+  return withGroups(
+    plan,
+    groups.map((it) => (it.untilMs === lastMs ? { ...it, untilMs } : it)),
+  );
 }
 
 /**

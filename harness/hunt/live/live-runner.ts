@@ -15,7 +15,7 @@ import { createRunFolder, type RunFolder } from "../../run/folder/run-folder.ts"
 import { fingerprintOf } from "../fingerprint.ts";
 import { commandToReplay } from "../replay/command-to-replay.ts";
 import { caseFor, type Subject } from "../subject.ts";
-import { momentsOf } from "./suspects.ts";
+import { failingGroup, momentsOf } from "./suspects.ts";
 import type { Failure, Outcome } from "./trials.ts";
 
 /** A failed run on real nodes, whose folder is temporary. */
@@ -79,7 +79,8 @@ export class LiveRunner {
         const injected = faultWindows(history).length;
         if (outcome === "failed") {
           const momentsMs = momentsOf(verdict, this.fingerprint ?? "", history);
-          return { outcome: { plan, folder, execution, momentsMs }, text, injected };
+          const group = failingGroup(verdict, this.fingerprint ?? "", history, plan);
+          return { outcome: { plan, folder, execution, group, momentsMs }, text, injected };
         }
         run = { outcome, text, injected };
       }

@@ -1,6 +1,6 @@
 import type { Plan } from "../../core/plans/plan.ts";
 import { ddmin } from "../shrink/ddmin.ts";
-import { faultsIn, withFaults, withoutIdleTime } from "./live-plans.ts";
+import { faultsIn, keepingGroups, withFaults, withoutIdleTime } from "./live-plans.ts";
 import { nearest, suspects } from "./suspects.ts";
 import {
   type Candidate,
@@ -88,9 +88,13 @@ export async function shrinkLive<F extends Failure>(
   await keepFaultsNearViolation(search);
   await removeFaults(search);
   await removeTime(search);
-  if (options.usesKeys) await reduce(search, "keyCount", 1);
-  // Each node keeps a client, because many violations show only between the clients of different nodes.
-  await reduce(search, "concurrency", search.plan.nodes.length);
+  const group = search.smallest.failure?.group;
+  if (group) await search.try(keepingGroups(search.plan, [group]));
+  if (search.plan.groups === undefined) {
+    if (options.usesKeys) await reduce(search, "keyCount", 1);
+    // Each node keeps a client, because many violations show only between the clients of different nodes.
+    await reduce(search, "concurrency", search.plan.nodes.length);
+  }
   const end = search.isComplete ? "complete" : trials.isSpent ? "budget" : "unknown";
   const measured = await search.measure();
   // If few runs fit in the budget, a larger plan has hardly more evidence than a single fault that was rejected.

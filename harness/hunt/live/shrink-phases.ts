@@ -1,5 +1,6 @@
 import type { Chain } from "../../core/faults/chains.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { keepingGroups } from "./live-plans.ts";
 import type { LiveShrinkOptions, LiveShrunk } from "./shrink-live.ts";
 import { type Candidate, type Failure, Trials } from "./trials.ts";
 
@@ -17,72 +18,80 @@ export async function shrinkPhases<F extends Failure>(
 ): Promise<LiveShrunk<F>> {
   const trials = new Trials(options);
   const original = trials.of(plan);
-  const near = trials.of(around(plan, options.momentsMs[0], 0));
-  const wider = trials.of(around(plan, options.momentsMs[0], 1));
-  let isDecided = true;
-  const firstFailing = async (candidates: readonly Candidate<F>[], reserveMs: number) => {
-    for (const candidate of candidates) {
-      await trials.run(candidate, reserveMs);
-      if (candidate.failures > 0) return candidate;
-      if (candidate.runs === 0) isDecided = false;
-    }
-    return null;
+  const [atMs] = options.momentsMs;
+  const guess = (neighbors: number, stretch: number): Candidate<F> => {
+    const cut = atMs === undefined ? plan : around(plan, atMs, neighbors, stretch);
+    return cut.timeLimitMs < plan.timeLimitMs ? trials.of(cut) : original;
   };
+  // In a longer phase the chain repeats more often, and each round is a chance to hit the bug.
+  const [near, longer, wider] = [guess(0, 1), guess(0, 2), guess(1, 1)];
   let smallest: Candidate<F> | null = null;
-  let next = await firstFailing([near, near, wider, near, original, wider, near, original], 0);
-  const tried = new Set<unknown>();
-  while (next !== null) {
-    smallest = next;
+  for (const candidate of [near, longer, wider, longer, original, wider, longer, original]) {
+    await trials.run(candidate);
+    if (candidate.failures === 0) continue;
+    smallest = candidate;
     options.onSmallest?.(smallest);
-    next = null;
-    for (const [part, smaller] of removals(smallest.plan)) {
-      if (tried.has(part)) continue;
-      tried.add(part);
-      const candidate = trials.of(smaller);
-      if (candidate.runs > 0) continue;
-      next = await firstFailing([candidate], RESERVED_RUNS * trials.costMs(smallest));
-      if (next !== null) break;
-    }
+    break;
+  }
+  if (smallest === null) return { original, smallest, runs: trials.runs, end: "budget" };
+  let isDecided = true;
+  for (const remove of removalsFrom(smallest)) {
+    const candidate = trials.of(remove(smallest.plan));
+    if (candidate.runs > 0) continue;
+    await trials.run(candidate, RESERVED_RUNS * trials.costMs(smallest));
+    isDecided &&= candidate.runs > 0;
+    if (candidate.failures === 0) continue;
+    smallest = candidate;
+    options.onSmallest?.(smallest);
   }
   const end = trials.isSpent ? "budget" : isDecided ? "complete" : "unknown";
-  while (smallest && smallest.runs < FINAL_RUNS) if (!(await trials.run(smallest))) break;
+  while (smallest.runs < FINAL_RUNS) if (!(await trials.run(smallest))) break;
   return { original, smallest, runs: trials.runs, end };
 }
 
-/** Only the phase of a moment, and `neighbors` phases on each side, moved to the start of the run. */
-function around(plan: Plan, atMs: number | undefined, neighbors: number): Plan {
-  const { chains = [] } = plan;
-  const lastMs = plan.timeLimitMs - plan.recoveryMs;
-  const inner = chains.map(({ untilMs }) => untilMs).filter((it) => it < lastMs);
-  const ends = [...new Set(inner)].sort((a, b) => a - b);
-  if (atMs === undefined) return plan;
-  const at = ends.filter((it) => it <= atMs).length;
-  const [fromMs, untilMs] = [ends[at - neighbors - 1] ?? 0, ends[at + neighbors] ?? lastMs];
+/** Only the phase of a moment and `neighbors` phases on each side, moved to the start and made `stretch` times as long. */
+function around(plan: Plan, atMs: number, neighbors: number, stretch: number): Plan {
+  const { chains = [], groups = [], recoveryMs } = plan;
+  const at = Math.max(
+    0,
+    chains.findLastIndex(({ fromMs }) => fromMs <= atMs),
+  );
+  const kept = chains.slice(Math.max(0, at - neighbors), at + neighbors + 1);
+  const [fromMs, untilMs] = [kept[0]?.fromMs ?? 0, kept.at(-1)?.untilMs ?? plan.timeLimitMs];
+  const timeLimitMs = Math.ceil(stretch * (untilMs - fromMs) + recoveryMs);
+  const movedMs = (ms: number) => Math.min(timeLimitMs, Math.max(0, stretch * (ms - fromMs)));
   const moved = <T extends Pick<Chain, "fromMs" | "untilMs">>(windows: readonly T[]) =>
     windows
       .filter((it) => it.fromMs < untilMs && it.untilMs > fromMs)
-      .map((it) => ({
-        ...it,
-        fromMs: Math.max(0, it.fromMs - fromMs),
-        untilMs: Math.min(it.untilMs, untilMs) - fromMs,
-      }));
-  const timeLimitMs = Math.ceil(untilMs - fromMs + plan.recoveryMs);
-  return withChains({ ...plan, timeLimitMs }, moved(chains));
+      .map((it) => ({ ...it, fromMs: movedMs(it.fromMs), untilMs: movedMs(it.untilMs) }));
+  return keepingGroups(withChains({ ...plan, timeLimitMs }, moved(kept)), moved(groups));
 }
 
-/** Each part that could be unnecessary, with the plan that lacks it. The largest parts come first. */
-function removals(plan: Plan): readonly (readonly [part: unknown, smaller: Plan])[] {
-  const { chains = [] } = plan;
-  const without = (removed: Chain["steps"]): Plan =>
+/** Each function removes a part that could be unnecessary. The largest parts come first. */
+function removalsFrom({ failure, plan: { chains = [], groups = [] } }: Candidate<Failure>) {
+  const withoutSteps = (removed: Chain["steps"]) => (plan: Plan) =>
     withChains(
       plan,
-      chains.map((it) => ({ ...it, steps: it.steps.filter((step) => !removed.includes(step)) })),
+      (plan.chains ?? []).map((it) => ({
+        ...it,
+        steps: it.steps.filter((step) => !removed.includes(step)),
+      })),
     );
+  const withoutGroups = (firstKeys: readonly number[]) => (plan: Plan) =>
+    keepingGroups(
+      plan,
+      plan.groups?.filter((it) => !firstKeys.includes(it.firstKey)),
+    );
+  // A crash names no client, so any group may do.
+  const needed = failure?.group ?? groups[0];
+  const others = groups.map((it) => it.firstKey).filter((it) => it !== needed?.firstKey);
   const steps = chains.flatMap((it) => it.steps);
   return [
-    ["faults", without(steps)],
-    ...chains.map((it) => [it.fromMs, without(it.steps)] as const),
-    ...steps.toReversed().map((step) => [step, without([step])] as const),
+    withoutGroups(others),
+    withoutSteps(steps),
+    ...chains.map((it) => withoutSteps(it.steps)),
+    ...steps.toReversed().map((it) => withoutSteps([it])),
+    ...others.map((it) => withoutGroups([it])),
   ];
 }
 

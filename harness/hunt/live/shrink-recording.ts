@@ -106,7 +106,8 @@ function sizeText(plan: Plan, usesKeys: boolean, injected?: number): string {
     isAsPlanned
       ? countOf(injected ?? planned, "fault")
       : `${countOf(injected, "fault")} (${planned} planned)`,
-    ...(usesKeys ? [countOf(plan.keyCount, "key")] : []),
+    ...(plan.groups ? [countOf(plan.groups.length, "workload")] : []),
+    ...(usesKeys && !plan.groups ? [countOf(plan.keyCount, "key")] : []),
     countOf(plan.concurrency, "client"),
     seconds(plan.timeLimitMs, 1),
   ].join(", ");

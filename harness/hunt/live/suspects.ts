@@ -3,6 +3,8 @@ import type { ScheduledFault } from "../../core/faults/schedule.ts";
 import type { History } from "../../core/history/history.ts";
 import { notedLines } from "../../core/history/notes.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
+import { groupOfProcess } from "../../core/plans/client-groups.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { resultsNamed } from "../../core/verdicts/named-failure.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import { endMs } from "./live-plans.ts";
@@ -29,6 +31,19 @@ export function momentsOf(
     return (ops.find((op) => faultRecord(op)?.phase === "start") ?? ops.at(-1))?.time ?? [];
   });
   return times.map((ns) => ns / NS_PER_MS).sort((a, b) => a - b);
+}
+
+/** The group of the first client that a finding of the violation names. */
+export function failingGroup(
+  { checkers }: VerdictDocument,
+  fingerprint: string,
+  history: History,
+  plan: Plan,
+) {
+  const [result] = Object.values(resultsNamed(checkers, fingerprint));
+  const processes = result?.findings?.[0]?.ops.map((it) => history.opWithIndex(it)?.process);
+  const client = processes?.find((it) => typeof it === "number");
+  return client === undefined ? undefined : groupOfProcess(plan, client);
 }
 
 /** The faults, starting with those that the most moments point to. Without moments, they keep their order. */

@@ -1,9 +1,12 @@
+import type { ClientGroup } from "../../core/plans/client-groups.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 
 /** A run of a plan that showed the violation. */
 export interface Failure {
   /** The moments that its findings point to, in milliseconds since the start of the run, earliest first. */
   readonly momentsMs: readonly number[];
+  /** The clients that saw the violation, if the plan has groups. */
+  readonly group?: ClientGroup | undefined;
 }
 
 /** A run is `unknown` if it could not have shown the violation. It is no evidence for or against its plan. */
@@ -67,13 +70,8 @@ export class Trials<F extends Failure> {
 
   /** Equal plans share their results. */
   of(plan: Plan): Candidate<F> {
-    const key = JSON.stringify([
-      plan.schedule,
-      plan.timeLimitMs,
-      plan.concurrency,
-      plan.keyCount,
-      plan.chains,
-    ]);
+    const { chains, concurrency, groups, keyCount, schedule, timeLimitMs } = plan;
+    const key = JSON.stringify([schedule, timeLimitMs, concurrency, keyCount, chains, groups]);
     const known = this.#candidates.get(key);
     const candidate = known ?? {
       plan,

@@ -38,10 +38,11 @@ export function replayable(
   if (isExact)
     return { plan: { ...plan, leftOutFaults: [] }, remarks: versionChanges(recorded, plan) };
   // Chains aim at roles and follow the system's pace, so they repeat a failure more often than recorded nodes and times.
-  if (plan.chains && plan.schedule === null && driver === plan.driver) {
+  const isPossible = driver !== "sim" && plan.faults.every((it) => capabilities[it] === null);
+  if (plan.chains && plan.schedule === null && isPossible) {
     const remark =
       "Repeating the hunt's workloads and chains of faults. The timing differs, so the verdict may differ too.";
-    return { plan: { ...plan, leftOutFaults: [] }, remarks: [remark] };
+    return { plan: { ...plan, driver, leftOutFaults: [] }, remarks: [remark] };
   }
   const remarks: string[] = [];
   if (plan.schedule === null && history === null)
