@@ -1,5 +1,5 @@
 import { hostname } from "node:os";
-import { dirname } from "node:path";
+import { dirname, posix } from "node:path";
 import type { Session } from "../../client/client.ts";
 import { PERFECT_LINKS } from "../../cluster/cluster.ts";
 import type { ByzantineNodes } from "../../cluster/common/byzantine-nodes.ts";
@@ -22,7 +22,7 @@ import type { DockerClusterOptions } from "./options.ts";
 import type { Pod } from "./pod.ts";
 import type { RunResources } from "./run-resources.ts";
 import { dataFolderOf, roleInImage, serverContainer } from "./server-container.ts";
-import { DATA_FOLDER } from "./storage/node-disk.ts";
+import { DATA_FOLDER, type NodeDisk } from "./storage/node-disk.ts";
 import { withIoAgent } from "./syscalls/io-agent.ts";
 import { IoWatch } from "./syscalls/io-watch.ts";
 import { ServerDisk } from "./syscalls/server-disk.ts";
@@ -55,8 +55,8 @@ export function createMember(options: DockerClusterOptions, spec: MemberSpec): D
     disk,
     async containerSpec(incarnation) {
       await programClock?.beforeStart();
-      const next = containerSpec(options, spec, member.isUpgraded, programClock, incarnation);
-      return io ? withIoAgent(next) : next;
+      const next = await containerSpec(options, spec, member.isUpgraded, programClock, incarnation);
+      return io ? withIoAgent(next, resources.disks.shared) : next;
     },
     onStarted: async (container, incarnation) => io?.onStarted(container, incarnation),
     async onReady() {
@@ -111,13 +111,13 @@ function programClockOf({ control, id, resources }: MemberSpec): FaultyClock | n
 }
 
 /** The image, files and settings of the node's next start. */
-function containerSpec(
+async function containerSpec(
   options: DockerClusterOptions,
   { id, name, pod, resources, settingsOf }: MemberSpec,
   isUpgraded: boolean,
   clock: FaultyClock | null,
   incarnation: number,
-): NodeContainerSpec {
+): Promise<NodeContainerSpec> {
   const { daemon, image, entry, server, upgraded } = options;
   const { disks, labels } = resources;
   const { addresses } = resources.network;
@@ -137,7 +137,8 @@ function containerSpec(
     writeNodeCommand(dirname(common.stderrFile), { command: made.command, image: made.image });
     // After the first start, the files belong to the server and must not be overwritten.
     const files = incarnation === 1 ? made.files : [];
-    const spec = { ...common, ...made, files, onFiles: () => disks.of(id).sync() };
+    const dataFolder = dataFolderOf(roleInImage(server, id));
+    const spec = { ...common, ...made, files: await writeToDisk(files, disks.of(id), dataFolder) };
     return withSdkOutput(spec, daemon.isLocal && daemon.hostname === hostname());
   }
   const tcp = {
@@ -155,6 +156,17 @@ function containerSpec(
     mounts: [mount, ...(clock ? [clock.mount] : [])],
     env: clock?.env ?? [],
   };
+}
+
+/** Docker starts a process for each copy into a container. @returns the files that lie outside the data folder. */
+async function writeToDisk(files: NodeContainerSpec["files"], disk: NodeDisk, dataFolder?: string) {
+  if (dataFolder === undefined || files.length === 0) return files;
+  const nameOf = (path: string) => posix.relative(dataFolder, `/${path}`);
+  const onDisk = files.filter(({ path }) => !nameOf(path).startsWith("../"));
+  await disk.write(
+    Object.fromEntries(onDisk.map((it) => [nameOf(it.path), it.content.toString("base64")])),
+  );
+  return files.filter((file) => !onDisk.includes(file));
 }
 
 const SDK_FOLDER = "/faultline-assertions";

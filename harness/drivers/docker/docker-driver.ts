@@ -1,5 +1,5 @@
 import type { Driver } from "../../cluster/driver.ts";
-import { capabilitiesOf, NO_CLIENT_PROXY } from "../../cluster/fault-table.ts";
+import { capabilitiesOf, NO_CLIENT_PROXY, type UnmetNeeds } from "../../cluster/fault-table.ts";
 import { assert } from "../../core/assert.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { plural } from "../../core/values/plural.ts";
@@ -9,7 +9,7 @@ import { probeDocker } from "./capabilities.ts";
 import { whyNoServerClocks } from "./clock/server-clock.ts";
 import { connectDaemon, type Daemon } from "./daemon.ts";
 import { createDockerCluster } from "./docker-cluster.ts";
-import { DOCKER_FAULTS } from "./docker-faults.ts";
+import { DOCKER_FAULTS, type DockerNeed } from "./docker-faults.ts";
 import { ensureImages, type ImageNames } from "./images/images.ts";
 import { inImages } from "./in-images.ts";
 import type { ServerInImage } from "./options.ts";
@@ -17,7 +17,17 @@ import { dataFolderOf } from "./server-container.ts";
 import { sweepDeadRuns } from "./sweep.ts";
 import { whyNoIoAgent } from "./syscalls/io-agent.ts";
 import { whyNoStrace } from "./syscalls/strace.ts";
-import { inTrialRun } from "./trial-run.ts";
+import { inTrialRun, trialCache } from "./trial-run.ts";
+
+/** For clocks, strace and the I/O agent: why it cannot work here, or null. */
+type ServerProbes = readonly [string | null, string | null, string | null];
+
+const probedOnce = trialCache<UnmetNeeds<DockerNeed>>(
+  (it) => !it.powerLoss && !it.diskFull && !it.filter,
+);
+const probedOnceForServers = trialCache<ServerProbes>((reasons) =>
+  reasons.every((it) => it === null),
+);
 
 /**
  * Opens the driver that runs nodes as containers on a private network. Cleans up after crashed runs, builds missing
@@ -35,11 +45,11 @@ export async function openDockerDriver(
     nodes.kind === "server"
       ? await inImages({ base, daemon, onProgress: printStatus, system: name }, nodes, settings)
       : null;
-  const [unmet, clock, strace, noIoAgent] = await Promise.all([
-    probeDocker(daemon, image),
-    servers && inTrialRun((runId) => whyNoServerClocks(daemon, image, runId)),
-    servers && inTrialRun((runId) => whyNoStrace(daemon, image, runId)),
-    servers && inTrialRun((runId) => whyNoIoAgent(daemon, image, runId)),
+  const [unmet, [clock, strace, noIoAgent]] = await Promise.all([
+    probedOnce(daemon, image, () => probeDocker(daemon, image)),
+    servers
+      ? probedOnceForServers(daemon, image, () => probeServerFaults(daemon, image))
+      : ([null, null, null] as const),
   ]);
   const ofNodes = servers
     ? { clock, strace, dataFolder: whyNoDisk(servers.server) }
@@ -75,6 +85,18 @@ export async function prepareDaemon(
   if (swept.runs.length > 0)
     printStatus(`Cleaned up after ${plural(swept.runs.length, "crashed run")}.`);
   return { daemon, ...(await ensureImages({ daemon, onProgress: printStatus })) };
+}
+
+function probeServerFaults(daemon: Daemon, image: string): Promise<ServerProbes> {
+  return inTrialRun(async (runId) => {
+    const probes = [
+      whyNoServerClocks(daemon, image, runId),
+      whyNoStrace(daemon, image, runId),
+      whyNoIoAgent(daemon, image, runId),
+    ] as const;
+    await Promise.allSettled(probes);
+    return Promise.all(probes);
+  });
 }
 
 function entryOf(nodes: System["nodes"]): string {

@@ -21,6 +21,12 @@ export const PTRACE_PRIVILEGES: Dockerode.HostConfig = {
   ReadonlyRootfs: true,
 };
 
+/** For such a helper of a running node. It needs no network, but joining one is much faster than creating an empty one. */
+export function sharingProcessesOf(containerId: string): Dockerode.HostConfig {
+  const node = `container:${containerId}`;
+  return { ...PTRACE_PRIVILEGES, PidMode: node, NetworkMode: node };
+}
+
 /**
  * @param command a program path relative to the compiled root, and its arguments.
  * @throws HarnessError if Docker fails to start the container, which is then removed.

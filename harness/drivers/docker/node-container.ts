@@ -29,8 +29,8 @@ export interface NodeContainerSpec {
   readonly program: BuiltInProgram | null;
   /** The server's command, or null to use the image's default. */
   readonly command: readonly string[] | null;
-  /** A program that replaces the image's entry point, and a tar archive that contains it. Default: none. */
-  readonly wrapper?: { readonly entryPoint: readonly string[]; readonly archive: Buffer };
+  /** Runs as PID 1. Default: the image's. */
+  readonly entryPoint?: readonly string[];
   /** Default: the image's. */
   readonly workingFolder?: string;
   /** The absolute paths of log files to copy next to `stderrFile`. */
@@ -39,8 +39,6 @@ export interface NodeContainerSpec {
   readonly output?: { readonly file: string; readonly copyTo: string };
   /** Files to copy into the container before it starts. */
   readonly files: readonly ContextFile[];
-  /** Called after the files have been copied. */
-  readonly onFiles?: () => Promise<void>;
   readonly labels: Labels;
   /** The container whose network namespace this container joins. */
   readonly netContainerId: string;
@@ -86,14 +84,9 @@ export class NodeContainer {
 
   /** @throws HarnessError if Docker fails to start the container. */
   static async start(spec: NodeContainerSpec): Promise<NodeContainer> {
-    const { docker, files, name, program, stderrFile, wrapper } = spec;
+    const { docker, files, name, program, stderrFile } = spec;
     const request = docker.createContainer(creationOf(spec));
     const container = await dockerRequest(`create container ${name}`, request);
-    if (wrapper)
-      await dockerRequest(
-        `write the entry point of ${name}`,
-        container.putArchive(wrapper.archive, { path: "/" }),
-      );
     if (spec.output) {
       const empty = await tarOf(
         [{ path: spec.output.file.slice(1), content: Buffer.alloc(0) }],
@@ -101,13 +94,11 @@ export class NodeContainer {
       );
       await dockerRequest(`write files of ${name}`, container.putArchive(empty, { path: "/" }));
     }
-    if (files.length > 0) {
+    if (files.length > 0)
       await dockerRequest(
         `write files of ${name}`,
         container.putArchive(await tarOf(files), { path: "/" }),
       );
-      await spec.onFiles?.();
-    }
     const logs = await NodeLogs.follow(container, stderrFile, program === null);
     try {
       await dockerRequest(`start container ${name}`, container.start());
@@ -255,13 +246,13 @@ function creationOf(spec: NodeContainerSpec): Dockerode.ContainerCreateOptions {
     Env: [...env],
     Labels: labels,
     ...(spec.workingFolder && { WorkingDir: spec.workingFolder }),
-    ...(spec.wrapper && { Entrypoint: [...spec.wrapper.entryPoint] }),
+    ...(spec.entryPoint && { Entrypoint: [...spec.entryPoint] }),
     ...rest,
     HostConfig: {
       NetworkMode: `container:${netContainerId}`,
       Mounts: [...mounts],
       LogConfig: { Type: "json-file", Config: MAX_LOG_FILES },
-      ...(spec.wrapper && { Init: false }),
+      ...(spec.entryPoint && { Init: false }),
       ...HostConfig,
     },
   };

@@ -17,7 +17,7 @@ export interface RunResources {
   readonly network: PrivateNetwork;
   readonly disks: Disks;
   readonly pods: ReadonlyMap<NodeId, Pod>;
-  /** The library's path in the image, or null if it is missing. */
+  /** The library's path in the image, or null if it is missing. Null for servers, which do not use it. */
   readonly libfaketime: string | null;
 }
 
@@ -43,7 +43,7 @@ export async function createResources(
   ] as const);
   const [disks, { network, pods }] = made;
   const [first] = pods.values();
-  const libfaketime = first ? (await first.agent.capabilities()).libfaketime : null;
+  const libfaketime = first && !server ? (await first.agent.capabilities()).libfaketime : null;
   return { labels, network, disks, pods, libfaketime };
 }
 

@@ -4,7 +4,7 @@ import { z } from "zod";
 import type { Verification } from "../../../cluster/cluster.ts";
 import { HarnessError } from "../../../core/errors.ts";
 import { type ClockSkew, NO_SKEW, skewAfter } from "../../../node/skewed-clock.ts";
-import { PTRACE_PRIVILEGES, startHelper } from "../helper-container.ts";
+import { PTRACE_PRIVILEGES, sharingProcessesOf, startHelper } from "../helper-container.ts";
 import { type Labels, labelsOf } from "../labels.ts";
 import type { ClockFault, SkewableClock } from "./faulty-clock.ts";
 
@@ -90,10 +90,7 @@ async function output(
     Image: image,
     Labels: labels,
     User: "0:0",
-    HostConfig: {
-      ...(containerId !== undefined && { PidMode: `container:${containerId}` }),
-      ...PTRACE_PRIVILEGES,
-    },
+    HostConfig: containerId === undefined ? PTRACE_PRIVILEGES : sharingProcessesOf(containerId),
   });
   try {
     const [stdout, stderr] = await Promise.all([text(streams.output), text(streams.errors)]);

@@ -4,13 +4,15 @@ import { buffer, text } from "node:stream/consumers";
 import { versionIn } from "../../../core/values/version-order.ts";
 import { startAttached } from "../helper-container.ts";
 import { labelsOf } from "../labels.ts";
-import { inTrialRun } from "../trial-run.ts";
+import { inTrialRun, trialCache } from "../trial-run.ts";
 import { hashOf } from "./build-context.ts";
 import { buildImage, type ImageOptions, imageId } from "./build-image.ts";
 
 const SERVER = "faultline-server";
 const VERSION_TIMEOUT_MS = 30_000;
 const LABEL = "LABEL faultline.image=server";
+
+const askedOnce = trialCache<string | undefined>((version) => version !== undefined);
 
 /**
  * Returns an image with these Debian packages. It is built if missing and kept for later runs.
@@ -60,6 +62,12 @@ export async function versionInImage(
   command: readonly string[] | undefined,
 ): Promise<string | undefined> {
   if (command === undefined) return undefined;
+  // The user can move a tag to another image.
+  const subject = JSON.stringify([await imageId(daemon.docker, image), command]);
+  return askedOnce(daemon, subject, () => askVersion(daemon, image, command));
+}
+
+function askVersion(daemon: ImageOptions["daemon"], image: string, command: readonly string[]) {
   return inTrialRun(async (runId) => {
     const { container, remove, streams } = await startAttached(
       daemon.docker,

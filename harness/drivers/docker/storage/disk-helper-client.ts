@@ -21,7 +21,7 @@ export interface DiskHelperClient {
   setFlushOnRename(node: string, isOn: boolean): Promise<void>;
   snapshot(node: string): Promise<void>;
   markInitialData(node: string): Promise<void>;
-  sync(node: string): Promise<void>;
+  write(node: string, files: Readonly<Record<string, string>>): Promise<void>;
   fill(node: string): Promise<Space>;
   free(node: string): Promise<Space>;
   canCorrupt(node: string, corruption: DiskCorruption): Promise<boolean>;
@@ -47,7 +47,7 @@ export function connectDiskHelper(streams: HelperStreams): DiskHelperClient {
     snapshot: async (node) => void (await line.ask(doneSchema, { op: "snapshot", node })),
     markInitialData: async (node) =>
       void (await line.ask(doneSchema, { op: "mark-initial-data", node })),
-    sync: async (node) => void (await line.ask(doneSchema, { op: "sync", node })),
+    write: async (node, files) => void (await line.ask(doneSchema, { op: "write", node, files })),
     fill: (node) => line.ask(spaceSchema, { op: "fill", node }),
     free: (node) => line.ask(spaceSchema, { op: "free", node }),
     canCorrupt: async (node, corruption) =>

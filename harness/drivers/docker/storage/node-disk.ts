@@ -29,8 +29,8 @@ export interface NodeDisk {
   snapshot(): Promise<void>;
   /** Remembers which blocks exist now, so that corruption can favor those that are written later. */
   markInitialData(): Promise<void>;
-  /** Syncs the disk, so that its current contents survive a power loss. */
-  sync(): Promise<void>;
+  /** Writes files and syncs them. @param files contents in Base64, by relative path. */
+  write(files: Readonly<Record<string, string>>): Promise<void>;
   /** Whether the disk has any data that this kind of corruption applies to. */
   canCorrupt(corruption: DiskCorruption): Promise<boolean>;
   /** Corrupts the data of a node that is down. */
@@ -51,6 +51,8 @@ export interface StorageCapabilities {
 /** The disks and clock files of all nodes of a run, and the helper container that manages them. */
 export interface Disks {
   readonly capabilities: StorageCapabilities;
+  /** The read-only volume with the clock files and the I/O agent. */
+  readonly shared: Dockerode.MountSettings;
   of(node: string): NodeDisk;
   clockOf(node: string): ClockFile;
   /** Removes everything. Call it after the nodes' containers are gone. Never throws; a sweep finds any leftovers. */
@@ -131,11 +133,13 @@ async function createVolume(spec: DisksSpec, node: string, device: string | null
 }
 
 function disksOf(spec: DisksSpec, helper: DiskHelper, capabilities: StorageCapabilities): Disks {
+  const shared = volumeMount(clocksOf(spec), CLOCKS_FOLDER, { readOnly: true });
   return {
     capabilities,
+    shared,
     of: (node) => nodeDisk(volumeOf(spec, node), node, helper, capabilities),
     clockOf: (node) => ({
-      mount: volumeMount(clocksOf(spec), CLOCKS_FOLDER, { readOnly: true }),
+      mount: shared,
       path: `${CLOCKS_FOLDER}/${node}`,
       write: (line) => helper.setClock(node, line),
     }),
@@ -163,7 +167,7 @@ function nodeDisk(
     setFlushOnRename: (isOn) => helper.setFlushOnRename(node, isOn),
     snapshot: () => helper.snapshot(node),
     markInitialData: () => helper.markInitialData(node),
-    sync: () => helper.sync(node),
+    write: (files) => helper.write(node, files),
     canCorrupt: (corruption) => helper.canCorrupt(node, corruption),
     corrupt: (corruption) => helper.corrupt(node, corruption),
     async fill() {

@@ -1,14 +1,17 @@
-import { buffer, text } from "node:stream/consumers";
+import { text } from "node:stream/consumers";
 import type Dockerode from "dockerode";
 import { eachLine } from "../../../node/line-splitter.ts";
 import { dockerRequest } from "../docker-request.ts";
-import { type HelperContainer, PTRACE_PRIVILEGES, startAttached } from "../helper-container.ts";
+import {
+  type HelperContainer,
+  PTRACE_PRIVILEGES,
+  sharingProcessesOf,
+  startAttached,
+} from "../helper-container.ts";
 import { labelsOf } from "../labels.ts";
 import type { NodeContainerSpec } from "../node-container.ts";
+import { IO_PROGRAM } from "../storage/disk-helper/protocol.ts";
 import type { StraceSpec } from "./strace.ts";
-
-/** Built from io-agent.c, which describes the protocol. */
-const PROGRAM = "faultline-io";
 
 export interface IoCall {
   /** Empty unless the call is held. */
@@ -20,7 +23,7 @@ export interface IoCall {
 
 type Mode = "watch" | "hold";
 
-/** The helper that sees the syncs and renames of one container, and exits with it. */
+/** The helper that sees the syncs and renames of one container, and exits with it. io-agent.c describes the protocol. */
 export class IoAgent {
   /** Resolves to the helper's error output when it has exited. */
   readonly ended: Promise<string>;
@@ -36,13 +39,12 @@ export class IoAgent {
     onCall: (call: IoCall, agent: IoAgent) => void,
   ): Promise<IoAgent> {
     const helper = await startAttached(docker, name, {
-      Cmd: [PROGRAM, mode],
+      Cmd: [IO_PROGRAM, mode],
       Image: image,
       Labels: labels,
       User: "0:0",
       HostConfig: {
-        ...PTRACE_PRIVILEGES,
-        PidMode: `container:${containerId}`,
+        ...sharingProcessesOf(containerId),
         LogConfig: { Type: "none", Config: {} },
       },
     });
@@ -74,21 +76,21 @@ export class IoAgent {
   }
 }
 
-/** Puts the agent in front of the image's entry point. The program is copied from the node's network container. */
-export async function withIoAgent(spec: NodeContainerSpec): Promise<NodeContainerSpec> {
-  const { command, docker, image, netContainerId } = spec;
-  const copy = docker
-    .getContainer(netContainerId)
-    .getArchive({ path: `/usr/local/bin/${PROGRAM}` });
-  const [archive, { Config }] = await Promise.all([
-    dockerRequest(`copy ${PROGRAM}`, copy.then(buffer)),
-    dockerRequest(`inspect image ${image}`, docker.getImage(image).inspect()),
-  ]);
-  const entryPoint = [`/${PROGRAM}`, "run", ...[Config.Entrypoint ?? []].flat()];
+/** Puts the agent in front of the image's entry point. @param shared the volume that has the program. */
+export async function withIoAgent(
+  spec: NodeContainerSpec,
+  shared: Dockerode.MountSettings,
+): Promise<NodeContainerSpec> {
+  const { command, docker, image, mounts } = spec;
+  const { Config } = await dockerRequest(
+    `inspect image ${image}`,
+    docker.getImage(image).inspect(),
+  );
   return {
     ...spec,
     command: command?.length ? command : Config.Cmd,
-    wrapper: { archive, entryPoint },
+    entryPoint: [`${shared.Target}/${IO_PROGRAM}`, "run", ...[Config.Entrypoint ?? []].flat()],
+    mounts: [...mounts, shared],
   };
 }
 
@@ -99,7 +101,7 @@ export async function whyNoIoAgent(
   runId: string,
 ): Promise<string | null> {
   const { remove, streams } = await startAttached(docker, `faultline-${runId}-io`, {
-    Cmd: [PROGRAM, "run"],
+    Cmd: [IO_PROGRAM, "run"],
     Image: image,
     Labels: labelsOf(runId),
     HostConfig: { ...PTRACE_PRIVILEGES, Init: false },

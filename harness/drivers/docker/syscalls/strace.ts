@@ -3,7 +3,12 @@ import type Dockerode from "dockerode";
 import { HarnessError } from "../../../core/errors.ts";
 import { eachLine } from "../../../node/line-splitter.ts";
 import { within } from "../../common/within.ts";
-import { type HelperContainer, PTRACE_PRIVILEGES, startAttached } from "../helper-container.ts";
+import {
+  type HelperContainer,
+  PTRACE_PRIVILEGES,
+  sharingProcessesOf,
+  startAttached,
+} from "../helper-container.ts";
 import { type Labels, labelsOf } from "../labels.ts";
 
 export interface StraceSpec {
@@ -109,9 +114,8 @@ export class Strace {
       Labels: labels,
       User: "0:0",
       HostConfig: {
-        ...PTRACE_PRIVILEGES,
+        ...sharingProcessesOf(containerId),
         CapAdd: [...PTRACE_PRIVILEGES.CapAdd, "KILL"],
-        PidMode: `container:${containerId}`,
       },
     });
     const strace = new Strace(helper, skip);

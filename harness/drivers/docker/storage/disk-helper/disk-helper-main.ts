@@ -1,4 +1,4 @@
-import { mkdirSync, renameSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { assert, assertNever } from "../../../../core/assert.ts";
 import type { Json } from "../../../../core/values/json.ts";
@@ -12,7 +12,13 @@ import {
 } from "../../../common/server-corruption.ts";
 import { run } from "./commands.ts";
 import { Disk } from "./disk.ts";
-import { CLOCKS_FOLDER, DISKS_FOLDER, type DiskHelperRequest, requestSchema } from "./protocol.ts";
+import {
+  CLOCKS_FOLDER,
+  DISKS_FOLDER,
+  type DiskHelperRequest,
+  IO_PROGRAM,
+  requestSchema,
+} from "./protocol.ts";
 import { Snapshot } from "./snapshot.ts";
 
 /** The disk helper manages the disks and clock files of one run. It exits when the controller closes its input. */
@@ -21,6 +27,7 @@ const disks = new Map<string, Disk>();
 const snapshots = new Map<string, Snapshot>();
 const initialData = new Map<string, ReadonlySet<string>>();
 
+copyFileSync(`/usr/local/bin/${IO_PROGRAM}`, path.join(CLOCKS_FOLDER, IO_PROGRAM));
 serveRequests({
   requestSchema,
   laneOf: ({ node }) => node,
@@ -51,7 +58,12 @@ async function perform(request: DiskHelperRequest): Promise<Json> {
     case "mark-initial-data":
       initialData.set(node, blockHashesIn(disk.folder));
       return {};
-    case "sync":
+    case "write":
+      for (const [name, content] of Object.entries(request.files)) {
+        const file = path.join(disk.folder, name);
+        mkdirSync(path.dirname(file), { recursive: true });
+        writeFileSync(file, content, "base64");
+      }
       await run("sync", "-f", disk.folder);
       return {};
     case "fill":

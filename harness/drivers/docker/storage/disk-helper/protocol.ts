@@ -15,6 +15,8 @@ import { id, json } from "../../../common/requests/reply.ts";
 export const DISKS_FOLDER = "/faultline-disks";
 /** Where the disk helper and the nodes mount the libfaketime files, one file per node. */
 export const CLOCKS_FOLDER = "/faultline-clocks";
+/** The disk helper copies this program into that folder, from which servers in any image can run it. */
+export const IO_PROGRAM = "faultline-io";
 
 const count = z.int().nonnegative();
 /** Node names are used as file names. */
@@ -43,8 +45,8 @@ export const requestSchema = z.discriminatedUnion("op", [
   /** Remembers the contents of all files, for `stale` damage. */
   z.strictObject({ id, op: z.literal("snapshot"), node }),
   z.strictObject({ id, op: z.literal("mark-initial-data"), node }),
-  /** Syncs the disk, so that its current contents survive a power loss. */
-  z.strictObject({ id, op: z.literal("sync"), node }),
+  /** Writes files, whose contents are in Base64, and syncs the disk. */
+  z.strictObject({ id, op: z.literal("write"), node, files: z.record(z.string(), z.string()) }),
   z.strictObject({ id, op: z.literal("fill"), node }),
   z.strictObject({ id, op: z.literal("free"), node }),
   /** Asks whether the disk has any data that this kind of corruption applies to. */
