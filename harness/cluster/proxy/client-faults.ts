@@ -12,7 +12,13 @@ import type { Body } from "../../node/message.ts";
 import type { ClientRoutes, Cluster, Verification } from "../cluster.ts";
 import { type FaultHandler, NOTHING_TO_HEAL } from "../fault-table.ts";
 import type { PlacedEndpoint } from "../server/server.ts";
-import { closeProxy, type ProxyState, proxyFor, proxyStateSchema } from "./client-proxy.ts";
+import {
+  closeProxy,
+  existingProxy,
+  type ProxyState,
+  proxyFor,
+  proxyStateSchema,
+} from "./client-proxy.ts";
 
 export const PROXY_REQUEST = "faultline.proxy";
 const RESPONSE_TIMEOUT_MS = 2_000;
@@ -78,8 +84,10 @@ export class ClientFaults {
     const fault = this.#replace(node, kind, []);
     if (fault === undefined) return NOTHING_TO_HEAL;
     const delayMs = fault.kind === "late-request" ? fault.delayMs : 0;
+    // No node passes the request on while all are down or paused.
+    const here = (await (await existingProxy(this.#state))?.heal(node, kind)) ?? 0;
     const counts = await this.#broadcast({ type: PROXY_REQUEST, heal: { node, kind } }, delayMs);
-    return { holds: true, evidence: { affectedRequests: counts.reduce((a, b) => a + b, 0) } };
+    return { holds: true, evidence: { affectedRequests: counts.reduce((a, b) => a + b, here) } };
   }
 
   close(): Promise<void> {

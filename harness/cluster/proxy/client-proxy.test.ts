@@ -4,6 +4,7 @@ import { connect, createServer, Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
 import { addressOf, reachedAt } from "../server/server.ts";
+import { ClientFaults } from "./client-faults.ts";
 import { closeProxy, proxyFor } from "./client-proxy.ts";
 
 /** The node advertises a loopback port on which nothing listens. */
@@ -74,6 +75,16 @@ test.each([
   expect(await heal()).toBe(1);
   expect(await response).toBe("ECONNRESET");
   expect(received).toEqual(order);
+});
+
+test("a heal counts the lost responses although no node is running", async () => {
+  const { node } = await setUp(null);
+  const faults = new ClientFaults({ nodes: [], openSession: () => ({ close() {} }) }, 1);
+  onTestFinished(() => faults.close());
+  await faults.inject("n1", { kind: "lost-response", connection: "reset", percent: 100 });
+  const proxy = await faults.ownProxy([node]);
+  expect(await responseOf(proxy.intercept(() => connect(ADVERTISED)).end("a"))).not.toBe("a");
+  expect((await faults.heal("n1", "lost-response")).evidence).toEqual({ affectedRequests: 1 });
 });
 
 test("an old state does not bring a healed fault back", async () => {

@@ -29,6 +29,11 @@ export async function proxyFor(state: ProxyState, nodes: readonly ReachedNode[])
   return (await opening).update(state);
 }
 
+/** Undefined if no client of the cluster has run in this process. */
+export async function existingProxy(state: ProxyState) {
+  return (await proxies.get(state.cluster))?.update(state);
+}
+
 export async function closeProxy({ cluster }: ProxyState): Promise<void> {
   const proxy = await proxies.get(cluster)?.catch(() => null);
   proxies.delete(cluster);
