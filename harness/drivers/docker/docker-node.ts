@@ -64,16 +64,20 @@ export class DockerNode extends ContainerNode<NodeContainer, DockerNodeOptions> 
     const incarnation = this.current;
     const killed = this.end(incarnation, "SIGKILL");
     const crashed = this.queue.take(() =>
-      by === "kill" ? killed : this.#losePower(incarnation, keepsMetadata),
+      by === "kill" ? killed : this.#losePower(incarnation, keepsMetadata, killed),
     );
     return (await Promise.all([killed, crashed]))[1];
   }
 
-  async #losePower(incarnation: Incarnation<NodeContainer> | null, keepsMetadata: boolean) {
+  async #losePower(
+    incarnation: Incarnation<NodeContainer> | null,
+    keepsMetadata: boolean,
+    killed?: Promise<Verification>,
+  ) {
     if (!incarnation) return this.end(null, "SIGKILL");
     let end: Verification = NOT_KILLED;
     const lost = await this.options.disk.losePower(async () => {
-      end = await this.end(incarnation, "SIGKILL");
+      end = await (killed ?? this.end(incarnation, "SIGKILL"));
       // Copying a file mounts the disk.
       await this.saveLogs();
     }, keepsMetadata);

@@ -1,6 +1,7 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { createRealClock } from "../../../core/time/real-clock.ts";
 import { createDockerCluster } from "../docker-cluster.ts";
@@ -111,6 +112,23 @@ it.each([
     expect(siteOf("fsync", file).calls.running).toBeGreaterThanOrEqual(3);
   },
 );
+
+it("holds the syncs of a slow disk until the heal, also after a restart", async () => {
+  const { nodeFaults, processes } = cluster;
+  let slow: unknown;
+  void nodeFaults.inject("n1", { kind: "disk-slow", delayMs: 3_600_000 }).then((it) => {
+    slow = it;
+  });
+  await expect
+    .poll(() => ask("append/broken/slow").then(() => slow), { timeout: 20_000 })
+    .toMatchObject({ holds: true });
+  await processes.kill("n1");
+  await processes.restart("n1");
+  const synced = ask("append/correct/slow");
+  expect(await Promise.race([synced, sleep(300, "waiting")])).toBe("waiting");
+  expect((await nodeFaults.heal("n1", "disk-slow")).holds).toBe(true);
+  expect(await synced).toBe("");
+});
 
 it("leaves a server running that does not reach the site, and open to other faults", async () => {
   const { nodeFaults, processes } = cluster;

@@ -4,6 +4,7 @@ import { filePatternOf, type IoSite, matchesFile } from "../../../core/faults/io
 import type { DockerNode } from "../docker-node.ts";
 import type { NodeContainer } from "../node-container.ts";
 import { IoAgent, type IoCall } from "./io-agent.ts";
+import { SlowSyncs } from "./slow-syncs.ts";
 import type { StraceSpec } from "./strace.ts";
 
 /** Further files count as one site. A server may name its files after keys. */
@@ -40,6 +41,7 @@ export class IoWatch {
   readonly #spec: IoWatchSpec;
   #agent: IoAgent | null = null;
   #trap: Trap | null = null;
+  #slow: SlowSyncs | null = null;
   /** The calls are handled in order, because one that reaches a point can still fail. */
   #handled: Promise<unknown> = Promise.resolve();
 
@@ -50,6 +52,7 @@ export class IoWatch {
   async onStarted(container: NodeContainer, incarnation: number): Promise<void> {
     const { name, node, onLost } = this.#spec;
     const helper = { ...this.#spec, name: `${name}-${incarnation}` };
+    this.#slow = null;
     const mode = this.#trap ? "hold" : "watch";
     let phase: keyof IoSite["calls"] = incarnation === 1 ? "firstStart" : "restart";
     this.#agent = await IoAgent.start(helper, container.container.id, mode, (call, agent) => {
@@ -82,9 +85,20 @@ export class IoWatch {
     return found[0] ?? null;
   }
 
+  /** Delays the syncs of the current incarnation. */
+  async slowDown(delayMs: number): Promise<SlowSyncs> {
+    const slow = new SlowSyncs(delayMs, async () => {
+      this.#slow = null;
+      if (!this.#trap) await this.#agent?.send("watch");
+    });
+    this.#slow = slow;
+    await this.#agent?.send("hold");
+    return slow;
+  }
+
   #disarm(): void {
     this.#trap = null;
-    void this.#agent?.send("watch");
+    if (!this.#slow) void this.#agent?.send("watch");
   }
 
   async #onHeld(call: IoCall, agent: IoAgent): Promise<void> {
@@ -96,15 +110,15 @@ export class IoWatch {
     // A stalled disk completes no sync. A checkpoint could otherwise save the data of a stalled log.
     if (trap?.reached && (site.call === "fsync" || isAt(trap.reached))) return;
     const [point, remaining = 0] = [...(trap?.remaining ?? [])].find(([it]) => isAt(it)) ?? [];
-    if (!trap || trap.reached || !point) return void agent.send(`pass ${call.id}`);
+    if (!trap || trap.reached || !point) return void this.#pass(call, agent);
     trap.remaining.set(point, remaining - 1);
     const isReached =
       remaining <= 1 && (point.at.startsWith("before") || (await agent.send(`perform ${call.id}`)));
-    if (!isReached) return void agent.send(`pass ${call.id}`);
+    if (!isReached) return void this.#pass(call, agent);
     trap.reached = point;
     trap.onReached({
       point,
-      call: `${call.name}(${call.paths.map((path) => JSON.stringify(path)).join(", ")})`,
+      call: textOf(call),
       site: { call: site.call, file: site.file },
       stopNode: async () => {
         const isStopped = await agent.send("stop");
@@ -114,6 +128,11 @@ export class IoWatch {
         return isStopped;
       },
     });
+  }
+
+  async #pass(call: IoCall, agent: IoAgent): Promise<void> {
+    if (this.#slow && call.name !== "rename") await this.#slow.delay(textOf(call));
+    await agent.send(`pass ${call.id}`);
   }
 
   /** Relative to the data folder, unless the file is outside of it. */
@@ -135,4 +154,8 @@ export class IoWatch {
   #store(site: IoSite): void {
     this.#spec.sites.set(`${site.call} ${site.file}`, site);
   }
+}
+
+function textOf({ name, paths }: IoCall): string {
+  return `${name}(${paths.map((path) => JSON.stringify(path)).join(", ")})`;
 }

@@ -8,7 +8,7 @@ import { SerialQueue } from "../../common/serial-queue.ts";
 import type { DockerNode } from "../docker-node.ts";
 import type { NodeDisk } from "../storage/node-disk.ts";
 import type { IoWatch } from "./io-watch.ts";
-import { STOP, Strace, type StraceSpec, type Tampering } from "./strace.ts";
+import { type Interceptor, STOP, Strace, type StraceSpec, type Tampering } from "./strace.ts";
 
 export type TracedNodeFault = Extract<NodeFault, { kind: "disk-error" | "disk-slow" }>;
 type Crash = InjectionOf<"crash-point">;
@@ -38,7 +38,7 @@ export class ServerDisk {
   /** A process can have only one tracer. */
   readonly #queue = new SerialQueue();
   #active: TracedNodeFault | null = null;
-  #strace: Strace | null = null;
+  #interceptor: Interceptor | null = null;
   /** The calls that the active node fault hit in earlier incarnations. */
   #earlierCalls = 0;
 
@@ -58,7 +58,7 @@ export class ServerDisk {
 
   /** Whether the active node fault has failed a call of the current incarnation. */
   get hasFailedCalls(): boolean {
-    return this.#active?.kind === "disk-error" && (this.#strace?.count ?? 0) > 0;
+    return this.#active?.kind === "disk-error" && (this.#interceptor?.count ?? 0) > 0;
   }
 
   /** Stops the first process that reaches one of the points, and cuts the power. The evidence names the call. */
@@ -138,14 +138,14 @@ export class ServerDisk {
     return this.#queue.take(async () => {
       if (this.#active?.kind === nodeFault.kind) await this.#detach();
       this.#assertUntraced();
-      const strace = await this.#attach(this.#tamperingOf(nodeFault));
+      const interceptor = await this.#intercept(nodeFault);
       this.#active = nodeFault;
-      this.#strace = strace;
+      this.#interceptor = interceptor;
       const isSlow = nodeFault.kind === "disk-slow";
-      await strace?.untilTampered(CALL_TIMEOUT_MS + (isSlow ? nodeFault.delayMs : 0));
+      await interceptor?.untilTampered(CALL_TIMEOUT_MS + (isSlow ? nodeFault.delayMs : 0));
       // A call that fails while strace detaches can still crash the node, so it counts.
-      if (strace?.first === null) await strace.detach();
-      if (strace?.first) return { holds: true, evidence: { call: strace.first } };
+      if (interceptor?.first === null) await interceptor.detach();
+      if (interceptor?.first) return { holds: true, evidence: { call: interceptor.first } };
       await this.#detach();
       const call = isSlow ? "fsync" : nodeFault.call;
       return this.#notReached(`made no ${call} call`, CALL_TIMEOUT_MS);
@@ -160,8 +160,8 @@ export class ServerDisk {
     const node = this.#node;
     const { isSuspect, ...healed } = await this.#queue.take(async () => {
       if (this.#active?.kind !== kind) return { holds: true, evidence: { calls: 0 } };
-      const holds = (await this.#strace?.detach()) ?? true;
-      const calls = this.#earlierCalls + (this.#strace?.count ?? 0);
+      const holds = (await this.#interceptor?.detach()) ?? true;
+      const calls = this.#earlierCalls + (this.#interceptor?.count ?? 0);
       const { container } = node;
       const hasFailed = this.hasFailedCalls;
       if (hasFailed) await container?.endWithin(AFTER_ERROR_MS);
@@ -181,18 +181,24 @@ export class ServerDisk {
   onReady(): Promise<void> {
     return this.#queue.take(async () => {
       if (this.#active === null) return;
-      await this.#strace?.detach();
-      this.#earlierCalls += this.#strace?.count ?? 0;
-      this.#strace = null;
-      this.#strace = await this.#attach(this.#tamperingOf(this.#active));
+      await this.#interceptor?.detach();
+      this.#earlierCalls += this.#interceptor?.count ?? 0;
+      this.#interceptor = null;
+      this.#interceptor = await this.#intercept(this.#active);
     });
   }
 
   async #detach(): Promise<void> {
-    await this.#strace?.detach();
+    await this.#interceptor?.detach();
     this.#active = null;
-    this.#strace = null;
+    this.#interceptor = null;
     this.#earlierCalls = 0;
+  }
+
+  #intercept(nodeFault: TracedNodeFault): Promise<Interceptor | null> {
+    return this.#io && this.#node.container && nodeFault.kind === "disk-slow"
+      ? this.#io.slowDown(nodeFault.delayMs)
+      : this.#attach(this.#tamperingOf(nodeFault));
   }
 
   /** Null if the node is down, or goes down in the meantime. */

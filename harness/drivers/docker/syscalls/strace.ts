@@ -72,6 +72,9 @@ export const STOP = "signal=SIGSTOP:delay_exit=1us";
 const ATTACH_TIMEOUT_MS = 10_000;
 const DETACH_TIMEOUT_MS = 10_000;
 
+/** What an active disk fault needs from its mechanism. */
+export type Interceptor = Pick<Strace, "count" | "detach" | "first" | "untilTampered">;
+
 /** strace in a helper container, attached to all processes of one container. */
 export class Strace {
   /** The first call that was tampered with, as strace prints it. Null if there was none. */

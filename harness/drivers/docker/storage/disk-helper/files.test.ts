@@ -26,6 +26,14 @@ it("lists added, removed and modified files", () => {
   ]);
 });
 
-function write(file: string, content: string): void {
+it.each([0, 1_500_000, 4 << 20])("sees a change at byte %i of a preallocated file", (at) => {
+  const log = Buffer.alloc(5 << 20).fill("a", 0, 100);
+  write("log", log);
+  const before = contentsOf(folder);
+  write("log", log.fill("b", at, at + 1));
+  expect(changesBetween(before, contentsOf(folder))).toMatchObject([{ file: "log" }]);
+});
+
+function write(file: string, content: string | Buffer): void {
   writeFileSync(path.join(folder, file), content);
 }

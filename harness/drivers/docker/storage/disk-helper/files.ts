@@ -1,19 +1,42 @@
 import { createHash } from "node:crypto";
-import { readdirSync, readFileSync } from "node:fs";
+import { closeSync, fstatSync, openSync, readdirSync, readSync } from "node:fs";
 import path from "node:path";
 import type { ChangedFile } from "./protocol.ts";
 
 /** A snapshot of the size and hash of each file in a folder. */
 export type Contents = ReadonlyMap<string, { readonly bytes: number; readonly hash: string }>;
 
+const CHUNK_BYTES = 1 << 20;
+const ZEROS = Buffer.alloc(CHUNK_BYTES);
+const SAMPLE_BYTES = 4_096;
+const buffer = Buffer.alloc(CHUNK_BYTES);
+
 export function contentsOf(folder: string): Contents {
-  return new Map(
-    filesBelow(folder).map((file) => {
-      const data = readFileSync(path.join(folder, file));
-      const hash = createHash("sha1").update(data).digest("hex");
-      return [file, { bytes: data.length, hash }];
-    }),
-  );
+  return new Map(filesBelow(folder).map((file) => [file, summaryOf(path.join(folder, file))]));
+}
+
+/**
+ * Servers preallocate hundreds of megabytes for their logs. After a chunk of zeros, this reads only the start of each
+ * chunk until it finds data again. It can miss a change there, which only shortens the list in a power loss's evidence.
+ */
+function summaryOf(file: string) {
+  const fd = openSync(file, "r");
+  const read = (at: number, length: number) =>
+    buffer.subarray(0, readSync(fd, buffer, 0, length, at));
+  const isZero = (data: Buffer) => data.equals(ZEROS.subarray(0, data.length));
+  try {
+    const bytes = fstatSync(fd).size;
+    const hash = createHash("sha1").update(`${bytes}`);
+    for (let at = 0, isUnused = false; at < bytes; at += CHUNK_BYTES) {
+      if (isUnused && isZero(read(at, SAMPLE_BYTES))) continue;
+      const chunk = read(at, CHUNK_BYTES);
+      isUnused = isZero(chunk);
+      if (!isUnused) hash.update(` ${at} `).update(chunk);
+    }
+    return { bytes, hash: hash.digest("hex") };
+  } finally {
+    closeSync(fd);
+  }
 }
 
 /** The files that were added, removed or modified. */
