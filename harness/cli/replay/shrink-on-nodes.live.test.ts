@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { execa } from "execa";
 import { expect, test } from "vitest";
+import { storyIn } from "../../hunt/live/finding.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 
 /** A Maelstrom node whose every echo is wrong, so that each run fails. */
@@ -28,13 +29,15 @@ test("shrinks a Maelstrom program's failure, and Ctrl-C keeps the smallest run s
     shrinking.kill("SIGINT");
   }
   const { exitCode, stdout } = await shrinking;
-  const { folder, original, shrunk } = JSON.parse(stdout);
+  const { folder, original, shrunk, story } = JSON.parse(stdout);
   expect(exitCode).toBe(1);
   expect(original).toMatchObject({ clients: 4, failures: 2 });
   expect(shrunk).toMatchObject({ clients: 1, isInterrupted: true });
   expect(shrunk.failures).toBeGreaterThanOrEqual(2);
   expect(realpathSync(join(cwd, "results/latest"))).toBe(join(cwd, folder));
   expect(JSON.parse(readFileSync(join(cwd, folder, "verdict.json"), "utf8")).valid).toBe(false);
+  expect(story).toMatchObject([{ kind: "operation" }]);
+  expect(storyIn(join(cwd, folder), JSON.parse(stdout).fingerprint).steps).toHaveLength(1);
   // The original run and the result are all that is left.
   expect(readdirSync(join(cwd, "results")).filter((name) => name.startsWith("."))).toEqual([]);
   expect(readdirSync(join(cwd, folder, ".."))).toHaveLength(2);

@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { resultsNamed } from "../../core/verdicts/named-failure.ts";
 import { type DriverOptions, openDriver } from "../../drivers/drivers.ts";
 import { readHistoryFile } from "../../history/histories.ts";
 import { type Story, serverStoryOf } from "../../report/stories.ts";
@@ -41,11 +42,11 @@ export async function shrinkFinding(
   const options = { ...request, on, nodeCount: nodes.length, settings, printStatus() {} };
   const driver = await openDriver(request.subject.system, options);
   const { plan } = replayable(recording, on, driver.capabilities);
-  const result = await shrinkRecording(recording, plan, {
-    ...request,
-    driver,
-    fingerprint: failure,
-  });
+  // The group of a lost write says how soon a crash followed the write, which varies between replays of one bug.
+  const [[checker = "", named] = []] = Object.entries(resultsNamed(recording.checkers, failure));
+  const first = named?.findings?.[0];
+  const fingerprint = first?.blame ? `${checker}/${first.anomaly}` : failure;
+  const result = await shrinkRecording(recording, plan, { ...request, driver, fingerprint });
   const { end, from, kept, smallest, to, unknowns } = result;
   const { failures, runs } = smallest ?? { failures: 0, runs: result.runs - unknowns.length };
   return { end, from, kept, to, failures, runs };

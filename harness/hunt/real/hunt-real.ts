@@ -142,8 +142,9 @@ async function shrink(
     const options = { ...hunt.run, ...observers, subject: hunt.subject, budgetMs };
     const { failures, kept, runs } = await shrinkFinding(find.folder, find.group, options);
     find.repeats = { failures, runs };
-    const failure = kept && failuresOf(kept).find((it) => it.group === find.group);
-    if (failure && kept.plan && kept.runFolder)
+    const alike = kept ? failuresOf(kept).filter((it) => it.fingerprint === find.fingerprint) : [];
+    const failure = alike.find((it) => it.group === find.group) ?? alike[0];
+    if (failure && kept?.plan && kept.runFolder)
       find.shrunk = { ...failure, plan: kept.plan, folder: kept.runFolder };
   } catch (thrown) {
     observers.printStatus(`Not shrunk: ${messageOf(thrown)}`);

@@ -4,6 +4,7 @@ import { z } from "zod";
 import { UsageError } from "../../core/errors.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import type { Blame } from "../../core/verdicts/verdict.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import { readHistoryFile } from "../../history/histories.ts";
 import { readPlanFile } from "../../run/folder/plan-file.ts";
@@ -57,6 +58,7 @@ export function planFileOf(path: string): string {
 const findingSchema = z.object({
   anomaly: z.string(),
   group: z.string().exactOptional(),
+  blame: z.custom<Blame>().exactOptional(),
   message: z.string(),
   ops: z.array(z.number()),
 });

@@ -1,9 +1,10 @@
 import { faultBands } from "../../core/faults/fault-bands.ts";
 import { type FaultWindow, faultRecords } from "../../core/faults/faults.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
-import { harnessNotes } from "../../core/history/notes.ts";
+import { harnessNotes, notedLines } from "../../core/history/notes.ts";
 import { groupName } from "../../core/verdicts/failure-groups.ts";
 import { failuresIn, resultsNamed } from "../../core/verdicts/named-failure.ts";
+import type { Finding } from "../../core/verdicts/verdict.ts";
 import { type ReportFinding, reportFindingsOf } from "../facts/report-findings.ts";
 import type { RunData } from "../run-data.ts";
 import { nodeOf } from "../text/operations.ts";
@@ -32,11 +33,7 @@ export function serverStoryOf(data: RunData, failure: string): Story | null {
   const first = result?.findings?.[0];
   if (checker === undefined || first === undefined) return null;
   const { anomaly, blame } = first;
-  // The first read that missed a write says more than the final read.
-  const ops =
-    blame && anomaly === "lost-write"
-      ? [blame.acknowledged, blame.lastSeen ?? [], blame.contradicted].flat()
-      : first.ops;
+  const ops = linesOf(first, data);
   const checkers = { [checker]: { valid: false, findings: [{ ...first, ops }] } };
   const [finding] = reportFindingsOf({ ...data, verdict: { ...data.verdict, checkers } });
   if (finding === undefined) return null;
@@ -44,21 +41,23 @@ export function serverStoryOf(data: RunData, failure: string): Story | null {
   const suspects = faults.map(({ fault, fromNs }) => ({ fault, atNs: fromNs }));
   const all = historySteps(data, { ...finding, suspects }).toSorted(byTime);
   const operations = all.filter(({ kind }) => kind === "operation");
-  const isUnrecovered = anomaly === "no-recovery";
+  const isUnrecovered = anomaly === "no-recovery" || anomaly === "exit";
   // A long counterexample keeps its start and its end.
   const omitted = isUnrecovered
     ? operations
     : operations.slice(MAX_OPERATIONS / 2, -MAX_OPERATIONS / 2);
-  const missed = ops === first.ops || blame?.isCounter ? null : operations.at(-1);
+  const missed = anomaly === "lost-write" && blame && !blame.isCounter ? operations.at(-1) : null;
   const known = all
     .filter((it) => !omitted.includes(it) && (it.kind !== "fault" || faults.length > 0))
     .map((it) => (it === missed ? { ...it, text: `misses the write: ${it.text}` } : it));
   const room = Math.max(1, Math.min(MAX_LOG_LINES, MAX_ROWS - known.length));
-  // A node reports what it has lost when its fault is healed.
-  const healedUs = Math.max(endOf(finding), ...faults.map(({ toNs }) => (toNs ?? 0) / NS_PER_US));
-  const untilUs = blame ? healedUs : endOf(finding);
+  // A node reports what it has lost when its fault is healed, and the loss may be read much later.
+  const healedUs = Math.max(0, ...faults.map(({ toNs }) => (toNs ?? Infinity) / NS_PER_US));
+  const untilUs = blame?.faults.length ? healedUs + MARGIN_US : endOf(finding);
   const span = [(known[0]?.atUs ?? 0) - MARGIN_US, untilUs + MARGIN_US] as const;
-  const logs = isUnrecovered ? logEnd(data, room) : logSteps(data.logLines ?? [], span, room);
+  const logs = isUnrecovered
+    ? logEnd(data, room, known)
+    : logSteps(data.logLines ?? [], span, room);
   return { steps: [...known, ...logs].sort(byTime), race: null };
 }
 
@@ -72,6 +71,16 @@ export function serverStories(data: RunData): readonly (readonly [string, Story]
       return story?.steps.some(({ kind }) => kind !== "operation") ? [[name, story] as const] : [];
     });
   });
+}
+
+/** The history lines to tell. The first read that missed a write says more than the final read. */
+function linesOf({ anomaly, blame, ops }: Finding, { history }: RunData): readonly number[] {
+  if (anomaly === "lost-write" && blame)
+    return [blame.acknowledged, blame.lastSeen ?? [], blame.contradicted].flat();
+  const exit = notedLines(history).find(
+    ({ note }) => note.note === "incident" && note.kind === "exited" && !note.cause,
+  );
+  return anomaly === "exit" && exit ? [exit.op.index] : ops;
 }
 
 function byTime(a: Step, b: Step): number {
@@ -100,12 +109,17 @@ function faultsBefore(
 }
 
 /** The last lines of the node that exited, or else did not restart, or else failed the last request. */
-function logEnd({ history, nodeLogs }: RunData, count: number): readonly Step[] {
+function logEnd(
+  { history, nodeLogs }: RunData,
+  count: number,
+  told: readonly Step[],
+): readonly Step[] {
   const failed = history.operations.findLast(({ completion }) => completion?.type !== "ok");
   const unhealed = faultRecords(history).findLast(
     ({ record }) => record.phase === "stop" && record.outcome === "failed",
   );
   const node =
+    told.find(({ kind }) => kind === "crash")?.who ??
     harnessNotes(history).findLast((it) => it.note === "incident")?.node ??
     unhealed?.record.nodes[0] ??
     (failed && nodeOf(failed));
