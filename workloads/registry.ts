@@ -35,6 +35,7 @@ import { siblings } from "./siblings/siblings.ts";
 import { text } from "./text/text.ts";
 import { uniqueIds } from "./unique-ids/unique-ids.ts";
 import { watch } from "./watch/watch.ts";
+import { watchStreams } from "./watch-streams/watch-streams.ts";
 import type { Workload } from "./workload.ts";
 import { writeOnce } from "./write-once/write-once.ts";
 import { writeSkew } from "./write-skew/write-skew.ts";
@@ -67,6 +68,7 @@ export const WORKLOADS: readonly Workload[] = [
   logTransactions,
   lock,
   watch,
+  watchStreams,
   listAppend,
   rwRegister,
   longFork,

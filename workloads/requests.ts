@@ -24,6 +24,7 @@ export const WORKLOAD_REQUESTS = {
   "log-transactions": ["produce", "fetch", "heartbeat", "end_transaction"],
   lock: ["acquire", "release"],
   watch: ["write", "watch"],
+  "watch-streams": ["writeBatch", "compact", "openWatchStream"],
   "list-append": ["txn"],
   "txn-list-append": ["txn"],
   "rw-register": ["txn"],

@@ -22,6 +22,7 @@ import { ISOLATION } from "./transactions/levels/isolation.ts";
 import { LIST_APPEND } from "./transactions/list-append.ts";
 import { RW_REGISTER } from "./transactions/rw-register.ts";
 import { WATCH } from "./watch/checker.ts";
+import { WATCH_STREAMS } from "./watch-streams/checker.ts";
 
 /** The checkers that only understand registers. */
 export const REGISTER_CHECKERS: readonly NamedChecker[] = [LADDER, ...MODEL_CHECKERS, STALENESS];
@@ -36,6 +37,7 @@ export const CHECKERS: readonly NamedChecker[] = [
   LOCK,
   LEADER,
   WATCH,
+  WATCH_STREAMS,
   BANK,
   LIST_APPEND,
   RW_REGISTER,

@@ -58,6 +58,7 @@ const BY_OPERATION: readonly (readonly [readonly string[], DataType])[] = [
   [["echo"], { has: "echo requests", checker: "echo" }],
   [["nack"], { has: "jobs that workers receive and acknowledge", checker: "jobs" }],
   [["watch"], { has: "watches of keys", checker: "watch" }],
+  [["poll-watches"], { has: "streams of watches", checker: "watch-streams" }],
   [["leader"], { has: "requests for the leader", checker: "leader" }],
 ];
 

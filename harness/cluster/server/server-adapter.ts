@@ -1,6 +1,7 @@
 import { correlated } from "../../client/correlation.ts";
 import { CLIENT_CLOSED } from "../../client/notify-on-close.ts";
 import { TEMPORARILY_UNAVAILABLE } from "../../client/outcomes.ts";
+import { POLL_STREAM } from "../../client/watch-stream.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { sleep } from "../../core/time/waiting.ts";
@@ -17,6 +18,7 @@ import {
 } from "./server-administration.ts";
 import { ServerClientPool, textOf } from "./server-client-pool.ts";
 import { callClient, errorReply } from "./server-requests.ts";
+import { WatchStreams } from "./watch-streams.ts";
 
 const PROBE_TIMEOUT_MS = 1_000;
 const PROBE_EVERY_MS = 50;
@@ -47,6 +49,7 @@ export class ServerAdapter {
   readonly #placed: PlacedEndpoint;
   readonly #whole: AdaptedServer;
   readonly #clients: ServerClientPool;
+  readonly #streams: WatchStreams;
   readonly #closed = new AbortController();
 
   /** @param server the whole server. The adapter selects the role of the endpoint's node. */
@@ -56,6 +59,7 @@ export class ServerAdapter {
     this.#endpoint = endpointIn(server, endpoint);
     this.#placed = endpoint;
     this.#whole = server;
+    this.#streams = new WatchStreams(clock);
     this.#clients = new ServerClientPool(this.#server.client, this.#endpoint);
   }
 
@@ -67,6 +71,7 @@ export class ServerAdapter {
 
   close(): void {
     this.#closed.abort();
+    this.#streams.close();
     this.#clients.close();
   }
 
@@ -82,6 +87,7 @@ export class ServerAdapter {
           version: (await this.#server.runningVersion?.(this.#endpoint)) ?? null,
         };
       case CLIENT_CLOSED:
+        this.#streams.dismiss(src);
         this.#clients.dismiss(src);
         return { type: `${CLIENT_CLOSED}_ok` };
       case CHANGE_MEMBERS:
@@ -96,6 +102,10 @@ export class ServerAdapter {
   }
 
   #call(src: string, body: Body, endpoint?: ServerEndpoint): Promise<Body> {
+    if (body.type === POLL_STREAM)
+      return this.#streams.poll(src, body, (open) =>
+        this.#clients.use(src, body.workload, open, endpoint),
+      );
     return correlated(body.traceparent, () =>
       this.#clients.use(src, body, (client) => callClient(client, body), endpoint),
     );

@@ -1,3 +1,4 @@
+import type { WatchListener, WatchStream } from "../../client/watch-stream.ts";
 import type { MockRequest } from "../../core/history/mock-calls.ts";
 import type { MockFault } from "../../core/history/notes.ts";
 import type { NodeId } from "../../core/ids.ts";
@@ -127,6 +128,13 @@ export interface ServerClient {
     key: string,
     after: number | null,
   ): Promise<readonly (readonly [revision: number, value: Json])[] | null>;
+  /** Writes all keys at one revision. A null value deletes. `missing` lists the keys to delete that did not exist. */
+  writeBatch?(
+    batch: readonly (readonly [key: string, value: string | null])[],
+  ): Promise<{ readonly revision: number; readonly missing: readonly string[] }>;
+  /** Discards the revisions before `revision`. */
+  compact?(revision: number): Promise<unknown>;
+  openWatchStream?(listener: WatchListener): WatchStream | Promise<WatchStream>;
   /**
    * For `--audit`: returns this node's own copy of each key, without asking another node. A value is as for `read`, or
    * false if the node is not meant to store the key.

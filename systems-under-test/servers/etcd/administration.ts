@@ -4,7 +4,7 @@ import {
   type ServerEndpoint,
 } from "../../../harness/cluster/server/server.ts";
 import type { NodeId } from "../../../harness/core/ids.ts";
-import { call } from "./call.ts";
+import { call, compact } from "./call.ts";
 import { encoded } from "./keys.ts";
 
 interface Member {
@@ -41,7 +41,7 @@ export const ETCD_ADMINISTRATION: ServerAdministration = {
       "kv/range",
       { key: encoded("now") },
     );
-    await call(url, "kv/compaction", { revision: header.revision, physical: true });
+    await compact(url, Number(header.revision));
   },
   defragmentation: ({ url }) => call(url, "maintenance/defragment", {}),
 };

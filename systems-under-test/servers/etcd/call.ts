@@ -17,6 +17,13 @@ export async function call<Answer>(
   return JSON.parse(text) as Answer;
 }
 
+/** Discards the revisions before `revision`. Also succeeds if another client has already done so. */
+export async function compact(url: string, revision: number): Promise<void> {
+  await call(url, "kv/compaction", { revision, physical: true }).catch((error: Error) => {
+    if (!error.message.endsWith("required revision has been compacted")) throw error;
+  });
+}
+
 /** The gRPC code for a request that was rejected in the current state, and therefore not applied. */
 const FAILED_PRECONDITION = 9;
 /** etcd rejects membership changes with this message, under a generic code, if a member was down in the last 5 s. */

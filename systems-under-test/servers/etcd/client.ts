@@ -1,3 +1,4 @@
+import type { WatchListener, WatchStream } from "../../../harness/client/watch-stream.ts";
 import {
   DefiniteFailure,
   type LockGrant,
@@ -6,7 +7,8 @@ import {
   type ServerEndpoint,
 } from "../../../harness/cluster/server/server.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
-import { call } from "./call.ts";
+import { call, compact } from "./call.ts";
+import type { EtcdConnection } from "./grpc.ts";
 import { decoded, encoded, type KeyValue } from "./keys.ts";
 import { EtcdLocks } from "./locks.ts";
 import { changesBetween } from "./watching.ts";
@@ -30,6 +32,7 @@ export class EtcdClient implements ServerClient {
   readonly #url: string;
   readonly #serializable: boolean;
   readonly #locks: EtcdLocks;
+  #connection: Promise<EtcdConnection> | undefined;
 
   constructor({ settings, url }: ServerEndpoint) {
     this.#url = url;
@@ -108,8 +111,27 @@ export class EtcdClient implements ServerClient {
     return revision <= after ? [] : changesBetween(this.#url, key, after + 1, revision);
   }
 
+  async writeBatch(batch: readonly (readonly [key: string, value: string | null])[]) {
+    return (await this.#grpc()).writeBatch(batch);
+  }
+
+  async compact(revision: number): Promise<void> {
+    await compact(this.#url, revision);
+  }
+
+  async openWatchStream(listener: WatchListener): Promise<WatchStream> {
+    return (await this.#grpc()).openWatchStream(listener);
+  }
+
   close(): void {
     this.#locks.close();
+    void this.#connection?.then((it) => it.close());
+  }
+
+  /** Loaded on first use, because every command loads this file. */
+  #grpc(): Promise<EtcdConnection> {
+    this.#connection ??= import("./grpc.ts").then((it) => new it.EtcdConnection(this.#url));
+    return this.#connection;
   }
 
   async #putIf(condition: object, key: string, value: Json): Promise<boolean> {

@@ -14,6 +14,12 @@ Promise.any(process.env.CLIENT_URLS.split(",").map(lines))
  */
 export const START_SCRIPT = `
 cd "$(dirname "$0")"
+for setting in $(env | grep -E '^(COMPACTION_BATCH_LIMIT|WATCH_PROGRESS_NOTIFY_INTERVAL)='); do
+  case "$(etcd --version)" in
+    "etcd Version: 3."[0-5].*) export "ETCD_EXPERIMENTAL_$setting" ;;
+    *) export "ETCD_$setting" ;;
+  esac
+done
 while :; do
   if [ -e removed ]; then
     until members=$(node -e '${LIST_MEMBERS}') &&
