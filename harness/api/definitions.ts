@@ -20,6 +20,7 @@ export {
   defineChecker,
   type Violation,
 } from "../checkers/define-checker.ts";
+export type { WatchListener, WatchResponse, WatchStream } from "../client/watch-stream.ts";
 export {
   type HttpClientOptions,
   type HttpRequest,

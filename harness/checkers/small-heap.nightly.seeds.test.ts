@@ -35,6 +35,14 @@ async function jobs() {
     ...simulated,
     await ofRun("consumer-group"),
     await ofRun("lock", "stats", "availability", "recovery", "exceptions"),
+    {
+      lines: calls(COUNT, (revision) => [
+        "write",
+        [["k", null]],
+        { revision, changes: [["k", null]] },
+      ]),
+      checkers: ["watch-streams"],
+    },
     { lines: calls(COUNT, (at) => ["echo", `a${at}`, `b${at}`]), checkers: ["echo"] },
     { lines: calls(COUNT, (at) => ["generate", null, at >> 1]), checkers: ["unique-ids"] },
     { lines: calls(COUNT, (at) => (at % 2 ? poll(at) : send(at))), checkers: ["kafka"] },

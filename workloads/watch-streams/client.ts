@@ -10,6 +10,10 @@ import type { Json } from "../../harness/core/values/json.ts";
 export const ALL_KEYS = "k";
 export const watchedKey = (n: number): string => `${ALL_KEYS}${n}.`;
 
+/** Writes to this key only lengthen the server's log. Each is repeated, which costs far less than as many operations. */
+export const UNWATCHED = "unwatched";
+const UNWATCHED_TIMES = 40;
+
 /** Values are padded, so that a reader that pauses for a second fills the buffers between itself and the server. */
 const VALUE_BYTES = 1_000;
 const MAX_WATCHES = 24;
@@ -34,12 +38,13 @@ export function openStreamClient(options: HomeOptions): Client {
 
 function writeOf(folder: string, value: Json): Exchange {
   const batch = batchSchema.parse(value);
+  const isWatched = batch[0]?.[0] !== UNWATCHED;
   const sent = batch.map(([name, text]) => [
     folder + name,
-    text?.padEnd(name.startsWith(ALL_KEYS) ? VALUE_BYTES : 0) ?? null,
+    text?.padEnd(isWatched ? VALUE_BYTES : 0) ?? null,
   ]);
   return {
-    request: { type: "writeBatch", arguments: [sent] },
+    request: { type: "writeBatch", arguments: [sent, isWatched ? 1 : UNWATCHED_TIMES] },
     changesState: true,
     result(reply) {
       const written = writtenSchema.safeParse(reply.value).data;

@@ -10,10 +10,10 @@ import {
   type ThreadId,
 } from "../../harness/generator/index.ts";
 import type { Workload, WorkloadOptions } from "../workload.ts";
-import { ALL_KEYS, openStreamClient, watchedKey } from "./client.ts";
+import { ALL_KEYS, openStreamClient, UNWATCHED, watchedKey } from "./client.ts";
 
-/** Each event goes to many watches. To keep a high rate cheap, the writes beyond this rate go to a key without watches. */
-const WATCHED_WRITES_PER_MS = 0.12;
+/** Each event goes to many watches. To keep a high rate cheap, the writes beyond this rate go to {@link UNWATCHED}. */
+const WATCHED_WRITES_PER_MS = 0.08;
 const MAX_WATCHED_BURST = 30;
 /**
  * Compacting at a recent revision ends the watches of a lagging node. Most runs therefore do so only at the start of each
@@ -77,7 +77,7 @@ function operationsOf(options: WorkloadOptions) {
       };
       return { f: "poll-watches", key, value: choice.chance(1, 3) ? { paused, open } : { paused } };
     }
-    if (known.allowance < 1) return { f: "write", key, value: [["unwatched", String(n)]] };
+    if (known.allowance < 1) return { f: "write", key, value: [[UNWATCHED, String(n)]] };
     const retained = known.recent.filter((revision) => revision > known.compacted);
     if (retained.length > 0 && choice.chance(1, 20)) {
       const isEager = n % COMPACTION_CYCLE < eagerOperations;

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { watchesSchema, watchResponsesSchema } from "../../client/watch-stream.ts";
 import { UsageError } from "../../core/errors.ts";
+import { watchHeap } from "../../core/heap.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import { type Op, positionText } from "../../core/history/op.ts";
 
@@ -34,6 +35,8 @@ export interface Recorded {
   /** The revisions at which a compaction was requested or reported. */
   readonly compactions: ReadonlySet<number>;
 }
+
+const HEAP_BYTES_PER_OPERATION = 4_000;
 
 export const idOf = (revision: number, key: string): string => `${revision} ${key}`;
 
@@ -79,6 +82,7 @@ export function recordedIn(operations: readonly Operation[], history: History): 
 }
 
 function parsedValue<Value>(op: Op, schema: z.ZodType<Value>, history: History): Value {
+  watchHeap(HEAP_BYTES_PER_OPERATION, "Checking the watches");
   const { data, error } = schema.safeParse(op.value);
   if (error === undefined) return data;
   throw new UsageError(

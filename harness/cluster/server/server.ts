@@ -128,9 +128,13 @@ export interface ServerClient {
     key: string,
     after: number | null,
   ): Promise<readonly (readonly [revision: number, value: Json])[] | null>;
-  /** Writes all keys at one revision. A null value deletes. `missing` lists the keys to delete that did not exist. */
+  /**
+   * Writes all keys at one revision. A null value deletes. `missing` lists the keys to delete that did not exist.
+   * @param times how often to send the write, concurrently. It only adds load, so a client may ignore it.
+   */
   writeBatch?(
     batch: readonly (readonly [key: string, value: string | null])[],
+    times: number,
   ): Promise<{ readonly revision: number; readonly missing: readonly string[] }>;
   /** Discards the revisions before `revision`. */
   compact?(revision: number): Promise<unknown>;

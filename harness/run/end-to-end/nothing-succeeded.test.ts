@@ -15,6 +15,7 @@ const OPERATIONS = new Map<string, Pick<Op, "f" | "value">>([
   ["unique-ids", { f: "generate", value: null }],
   ["consumer-group", { f: "send", value: 1 }],
   ["jobs", { f: "submit", value: 1 }],
+  ["watch-streams", { f: "compact", value: 1 }],
   ["kafka", { f: "send", value: 1 }],
 ]);
 /** These checkers report on availability and client errors, and need no successful operation. */

@@ -46,6 +46,12 @@ const BAD = {
   queue: serial([0, "enqueue", 1], [1, "dequeue", null, 1], [1, "dequeue", null, 1]),
   leader: serial(leads(0, "n1"), leads(1, "n2"), leads(0, "n1")),
   watch: serial([0, "write", 1], [1, "watch", null, { after: null, changes: [[4, 9]] }]),
+  "watch-streams": serial([
+    0,
+    "poll-watches",
+    null,
+    { opened: [{ id: 1, prefix: "k", from: 1 }], responses: [{ id: 1, events: [[4, "k", "9"]] }] },
+  ]),
   exceptions: serial([0, "read", null, null, { type: "info", error: "client-crashed" }]),
   "unique-ids": serial([0, "generate", null, 7], [1, "generate", null, 7]),
   "set-full": serial([0, "add", 1], [1, "read", null, [1, 2]]),

@@ -111,8 +111,14 @@ export class EtcdClient implements ServerClient {
     return revision <= after ? [] : changesBetween(this.#url, key, after + 1, revision);
   }
 
-  async writeBatch(batch: readonly (readonly [key: string, value: string | null])[]) {
-    return (await this.#grpc()).writeBatch(batch);
+  async writeBatch(
+    batch: readonly (readonly [key: string, value: string | null])[],
+    times: number,
+  ) {
+    const connection = await this.#grpc();
+    const write = () => connection.writeBatch(batch);
+    const [first] = await Promise.all([write(), ...Array.from({ length: times - 1 }, write)]);
+    return first;
   }
 
   async compact(revision: number): Promise<void> {
