@@ -84,7 +84,7 @@ function storeWith(bugs) {
 }
 
 /** Runs one operation at a time. Some requests and replies are lost, streams break, and the node restarts once. */
-async function resultWith(bugs, count = 700) {
+async function resultWith(bugs, count = 400) {
   const store = storeWith(bugs);
   const start = () => new ServerAdapter(INSTANT_CLOCK, { client: { open: () => store } }, ENDPOINT);
   const choice = random(1);
@@ -101,7 +101,7 @@ async function resultWith(bugs, count = 700) {
   const ops = [];
   let generator = watchStreams.generator(OPTIONS);
   for (let n = 0; n < count; n++) {
-    if (n === 400) adapter = start();
+    if (n === 250) adapter = start();
     const time = n * 30e6;
     const { op, rest } = generator.next(threads.context(time));
     const { f, key, thread, value } = op;

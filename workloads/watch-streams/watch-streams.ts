@@ -4,9 +4,13 @@ import { NS_PER_MS } from "../../harness/core/ids.ts";
 import { type Random, random } from "../../harness/core/random.ts";
 import {
   clients,
+  eachThread,
+  emitEach,
   emitKnowing,
   type GeneratorEvent,
+  limit,
   type OpTemplate,
+  onThreads,
   type ThreadId,
 } from "../../harness/generator/index.ts";
 import type { Workload, WorkloadOptions } from "../workload.ts";
@@ -15,11 +19,8 @@ import { ALL_KEYS, openStreamClient, UNWATCHED, watchedKey } from "./client.ts";
 /** Each event goes to many watches. To keep a high rate cheap, the writes beyond this rate go to {@link UNWATCHED}. */
 const WATCHED_WRITES_PER_MS = 0.08;
 const MAX_WATCHED_BURST = 30;
-/**
- * Compacting at a recent revision ends the watches of a lagging node. Most runs therefore do so only at the start of each
- * cycle of this many operations, and otherwise discard one revision at a time.
- */
-const COMPACTION_CYCLE = 30_000;
+/** Enough to read what a paused stream has left. Events may be delayed without limit, so a longer wait proves nothing. */
+const FINAL_POLLS = 5;
 
 export const watchStreams: Workload = {
   name: "watch-streams",
@@ -28,11 +29,21 @@ export const watchStreams: Workload = {
     "long-lived watches with slow readers, deletes and compactions: no event is lost, repeated or reordered",
   requests: ["writeBatch", "compact", "openWatchStream"],
   generator: (options) => clients(emitKnowing(AT_START, operationsOf(options), learn)),
-  // Events may be delayed without limit, so waiting for the last ones would prove nothing.
-  finalGenerator: () => null,
+  finalGenerator: (options) =>
+    clients(
+      onThreads(
+        (thread) => isWatcher(thread, options),
+        eachThread(
+          limit(
+            FINAL_POLLS,
+            emitEach(() => plainPoll(options)),
+          ),
+        ),
+      ),
+    ),
   requiredOperations: (client, options, attempt) => [
     { f: "write", key: folderOf(options), value: [[watchedKey(0), `${client}-${attempt}`]] },
-    { f: "poll-watches", key: folderOf(options), value: { paused: false } },
+    plainPoll(options),
   ],
   openClient: (session, home, { callTimeoutMs }) =>
     openStreamClient({ session, home, callTimeoutMs }),
@@ -56,20 +67,29 @@ function folderOf({ seed }: WorkloadOptions): string {
   return `streams-${seed}/`;
 }
 
+function plainPoll(options: WorkloadOptions): OpTemplate {
+  return { f: "poll-watches", key: folderOf(options), value: { paused: false } };
+}
+
+/** Watchers do not write, because a write that times out replaces its client and so closes the stream. */
+function isWatcher(thread: ThreadId, { concurrency, nodes }: WorkloadOptions): boolean {
+  return Number(thread) < Math.min(nodes.length, concurrency / 2);
+}
+
 function operationsOf(options: WorkloadOptions) {
-  const { concurrency, keyCount, nodes, seed } = options;
+  const { concurrency, keyCount, seed } = options;
   const key = folderOf(options);
   const keys = Array.from({ length: keyCount }, (_, n) => watchedKey(n));
   const style = random(seed, "watch-streams");
   const deletePercent = style.pick([20, 35, 50]);
   const pauseMs = style.pick([1_000, 2_000, 3_000]);
-  const eagerOperations = style.pick([100, 300, 300, 1_000, COMPACTION_CYCLE]);
-  // Watchers do not write, because a write that times out replaces its client and so closes the stream.
-  const watcherCount = Math.min(nodes.length, Math.floor(concurrency / 2));
+  // Compaction ends the watches of a lagging node, so it advances only at the start of each cycle, and is otherwise repeated.
+  const cycleMs = style.pick([25_000, 40_000]);
+  const compactingMs = style.pick([3_000, 4_000, 6_000]);
   return (n: number, thread: ThreadId, known: Known): OpTemplate => {
     const choice = random(seed, n);
-    if (watcherCount === 0 ? n % 4 === 0 : Number(thread) % concurrency < watcherCount) {
-      const paused = random(seed, thread, Math.floor(known.timeMs / pauseMs)).chance(1, 3);
+    if (concurrency === 1 ? n % 4 === 0 : isWatcher(thread, options)) {
+      const paused = (Number(thread) + Math.floor(known.timeMs / pauseMs)) % 3 === 2;
       const open = {
         prefix: choice.pick([ALL_KEYS, choice.pick(keys)]),
         from: startRevision(choice, known),
@@ -80,8 +100,8 @@ function operationsOf(options: WorkloadOptions) {
     if (known.allowance < 1) return { f: "write", key, value: [[UNWATCHED, String(n)]] };
     const retained = known.recent.filter((revision) => revision > known.compacted);
     if (retained.length > 0 && choice.chance(1, 20)) {
-      const isEager = n % COMPACTION_CYCLE < eagerOperations;
-      return { f: "compact", key, value: isEager ? choice.pick(retained) : known.compacted + 1 };
+      const advances = known.compacted === 0 || known.timeMs % cycleMs < compactingMs;
+      return { f: "compact", key, value: advances ? choice.pick(retained) : known.compacted };
     }
     const names = choice.shuffle(keys).slice(0, choice.pick([1, 1, 2, 3]));
     const value = names.map((name) => [name, choice.chance(deletePercent, 100) ? null : String(n)]);

@@ -87,31 +87,33 @@ function checkGaps(
 ): void {
   const [firstEvent] = received.values();
   const created = responses[0]?.created ?? Number.POSITIVE_INFINITY;
-  const start = from ?? Math.min(created + 1, firstEvent?.revision ?? created + 1);
-  let at = log.findIndex(({ revision }) => revision >= start);
+  let next = from ?? Math.min(created + 1, firstEvent?.revision ?? created + 1);
+  let at = log.findIndex(({ revision }) => revision >= next);
   for (const { events, op, progress } of responses) {
     const reached = events?.at(-1)?.[0] ?? progress ?? 0;
     const gap: Change[] = [];
     for (let it = log[at]; it && it.revision <= reached; it = log[++at])
       if (it.key.startsWith(prefix) && !received.has(idOf(it.revision, it.key))) gap.push(it);
+    const position = next;
+    next = Math.max(next, reached + 1);
     const [first] = gap;
     if (first === undefined) continue;
-    const group = kindOfGap(gap, first.revision, compactions);
+    const group = kindOfGap(gap, position, compactions);
     const more = gap.length > 1 ? ` and ${gap.length - 1} more` : "";
-    const what = text`reached revision ${reached} (${opRef(op.index)}), but skipped ${group}: ${describe(first)}${more}`;
+    const what = text`reached revision ${reached} (${opRef(op.index)}), but skipped ${describe(first)}${more}. Kind of gap: ${group}`;
     report("missed-event", what, [first.op, op], group);
   }
 }
 
-/** What was skipped, and where it lies in the compacted history. Gaps of different kinds have different causes. */
+/** What was skipped, and where the watch stood relative to compactions. Gaps of different kinds have different causes. */
 function kindOfGap(
   gap: readonly Change[],
-  first: number,
+  position: number,
   compactions: ReadonlySet<number>,
 ): string {
   const what = gap.every(({ value }) => value === null) ? "deletes" : "writes";
-  if (compactions.has(first) && gap.at(-1)?.revision === first) return `${what} at a compaction`;
-  return [...compactions].some((revision) => revision > first)
+  if (compactions.has(position) && gap.at(-1)?.revision === position) return `${what} at a compaction`;
+  return [...compactions].some((revision) => revision > position)
     ? `${what} below a compaction`
     : what;
 }
