@@ -28,6 +28,7 @@ export const watchStreams: Workload = {
   summary:
     "long-lived watches with slow readers, deletes and compactions: no event is lost, repeated or reordered",
   requests: ["writeBatch", "compact", "openWatchStream"],
+  keys: "own",
   generator: (options) => clients(emitKnowing(AT_START, operationsOf(options), learn)),
   finalGenerator: (options) =>
     clients(
@@ -84,7 +85,7 @@ function operationsOf(options: WorkloadOptions) {
   const deletePercent = style.pick([20, 35, 50]);
   const pauseMs = style.pick([1_000, 2_000, 3_000]);
   // Compaction ends the watches of a lagging node, so it advances only at the start of each cycle, and is otherwise repeated.
-  const cycleMs = style.pick([25_000, 40_000]);
+  const cycleMs = style.pick([35_000, 50_000]);
   const compactingMs = style.pick([3_000, 4_000, 6_000]);
   return (n: number, thread: ThreadId, known: Known): OpTemplate => {
     const choice = random(seed, n);

@@ -112,7 +112,8 @@ function kindOfGap(
   compactions: ReadonlySet<number>,
 ): string {
   const what = gap.every(({ value }) => value === null) ? "deletes" : "writes";
-  if (compactions.has(position) && gap.at(-1)?.revision === position) return `${what} at a compaction`;
+  if (compactions.has(position) && gap.at(-1)?.revision === position)
+    return `${what} at a compaction`;
   return [...compactions].some((revision) => revision > position)
     ? `${what} below a compaction`
     : what;

@@ -30,12 +30,14 @@ const MAX_TXN_OPERATIONS = 128;
 /** Transactions work as in Jepsen's etcd tests: read all keys at one revision, then write only if none has changed. */
 export class EtcdClient implements ServerClient {
   readonly #url: string;
+  readonly #load: ServerEndpoint["load"];
   readonly #serializable: boolean;
   readonly #locks: EtcdLocks;
   #connection: Promise<EtcdConnection> | undefined;
 
-  constructor({ settings, url }: ServerEndpoint) {
+  constructor({ load, settings, url }: ServerEndpoint) {
     this.#url = url;
+    this.#load = load;
     this.#serializable = settings.reads === "serializable";
     this.#locks = new EtcdLocks(url);
   }
@@ -56,11 +58,11 @@ export class EtcdClient implements ServerClient {
   }
 
   async write(key: string, value: Json): Promise<void> {
-    await this.#call("put", put(key, value));
+    await this.#call("put", this.#put(key, value));
   }
 
   async cas(key: string, from: Json, to: Json, createIfMissing: boolean): Promise<boolean> {
-    const isFrom = { key: encoded(key), target: "VALUE", value: encoded(from) };
+    const isFrom = { key: encoded(key), target: "VALUE", value: encoded(from, this.#load) };
     if (await this.#putIf(isFrom, key, to)) return true;
     const isMissing = { key: encoded(key), target: "CREATE", createRevision: ABSENT };
     return createIfMissing && this.#putIf(isMissing, key, to);
@@ -84,7 +86,7 @@ export class EtcdClient implements ServerClient {
         modRevision: found.get(key)?.[0]?.mod_revision ?? ABSENT,
       })),
       success: [...new Set(written)].map((key) => ({
-        requestPut: put(key, values.get(key) ?? null),
+        requestPut: this.#put(key, values.get(key) ?? null),
       })),
     });
     if (succeeded) return done;
@@ -141,7 +143,7 @@ export class EtcdClient implements ServerClient {
   }
 
   async #putIf(condition: object, key: string, value: Json): Promise<boolean> {
-    const request = { compare: [condition], success: [{ requestPut: put(key, value) }] };
+    const request = { compare: [condition], success: [{ requestPut: this.#put(key, value) }] };
     const { succeeded = false } = await this.#call<TxnResponse>("txn", request);
     return succeeded;
   }
@@ -153,6 +155,10 @@ export class EtcdClient implements ServerClient {
     const success = keys.map((key) => ({ requestRange: { key: encoded(key), serializable } }));
     const { responses = [] } = await this.#call<TxnResponse>("txn", { success });
     return new Map(keys.map((key, at) => [key, responses[at]?.response_range.kvs]));
+  }
+
+  #put(key: string, value: Json): object {
+    return { key: encoded(key), value: encoded(value, this.#load) };
   }
 
   #range(key: string): object {
@@ -171,10 +177,6 @@ function execute([f, key, value]: MicroOperation, values: Map<string, Json>): Mi
   if (f === "r") return [f, key, before];
   values.set(name, f === "append" ? [...((before ?? []) as readonly Json[]), value] : value);
   return [f, key, value];
-}
-
-function put(key: string, value: Json): object {
-  return { key: encoded(key), value: encoded(value) };
 }
 
 function valueIn(found: RangeResponse["kvs"]): Json {

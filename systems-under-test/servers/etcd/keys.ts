@@ -1,4 +1,6 @@
+import type { ServerEndpoint } from "../../../harness/cluster/server/server.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
+import { paddedJson } from "../load-shapes.ts";
 
 /** The gateway's format: 64-bit numbers are strings, and zero or empty fields are omitted. */
 export interface KeyValue {
@@ -7,8 +9,8 @@ export interface KeyValue {
 }
 
 /** Keys and values are JSON. */
-export function encoded(value: Json): string {
-  return Buffer.from(JSON.stringify(value)).toString("base64");
+export function encoded(value: Json, load?: ServerEndpoint["load"]): string {
+  return Buffer.from(paddedJson(value, load ? { load } : {})).toString("base64");
 }
 
 export function decoded(value: string): Json {

@@ -14,7 +14,8 @@ Promise.any(process.env.CLIENT_URLS.split(",").map(lines))
  */
 export const START_SCRIPT = `
 cd "$(dirname "$0")"
-for setting in $(env | grep -E '^(COMPACTION_BATCH_LIMIT|WATCH_PROGRESS_NOTIFY_INTERVAL)='); do
+for setting in $TUNING; do export "ETCD_$setting"; done
+for setting in $ONCE_EXPERIMENTAL; do
   case "$(etcd --version)" in
     "etcd Version: 3."[0-5].*) export "ETCD_EXPERIMENTAL_$setting" ;;
     *) export "ETCD_$setting" ;;

@@ -1,14 +1,35 @@
 import type { ServerEndpoint } from "../../../harness/cluster/server/server.ts";
 import { type DefinedSystem, defineSystem } from "../../../harness/system/define-system.ts";
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
-import { choice, integer } from "../../../harness/system/settings.ts";
+import { choice } from "../../../harness/system/settings.ts";
 import type { Settings } from "../../../harness/system/system.ts";
-import { defineServerSettings, VERSION_SETTINGS } from "../server-settings.ts";
+import {
+  defineServerSettings,
+  tunedOptions,
+  tuning,
+  VERSION_SETTINGS,
+} from "../server-settings.ts";
 import { ETCD_ADMINISTRATION } from "./administration.ts";
 import { EtcdClient } from "./client.ts";
 import { START_SCRIPT } from "./start.ts";
 
 const GUARANTEES = "https://etcd.io/docs/v3.5/learning/api_guarantees/";
+
+const TUNING = {
+  "snapshot-count": tuning("entries between two snapshots", "100", "1000"),
+  "snapshot-catchup-entries": tuning(
+    "entries kept for a slow follower; ignored before 3.6",
+    "10",
+    "100",
+  ),
+  "backend-batch-limit": tuning("operations between two commits of the database", "100"),
+};
+
+/** Before 3.6, these names start with `experimental`. */
+const ONCE_EXPERIMENTAL = {
+  "compaction-batch-limit": tuning("revisions that one step of a compaction deletes", "100"),
+  "watch-progress-notify-interval": tuning("time between progress notifications", "100ms", "500ms"),
+};
 
 const SETTINGS = defineServerSettings("etcd", {
   reads: choice(
@@ -16,32 +37,18 @@ const SETTINGS = defineServerSettings("etcd", {
     "linearizable",
     "linearizable: reads are confirmed with the leader; serializable: reads use the node's local state",
   ),
-  "snapshot-count": tuning("entries between two snapshots", ["10", "100"]),
-  "snapshot-catchup-entries": tuning(
-    "entries that are kept for a slow follower, in etcd 3.6 and later",
-    ["10", "100"],
-  ),
-  "compaction-batch-limit": tuning("revisions that one step of a compaction deletes", [
-    "10",
-    "100",
-  ]),
-  "backend-batch-limit": tuning("operations between two commits of the database", ["100"]),
-  "watch-progress-ms": tuning("milliseconds between progress notifications to an idle watch", [
-    "100",
-    "500",
-  ]),
+  ...TUNING,
+  ...ONCE_EXPERIMENTAL,
   ...VERSION_SETTINGS,
 });
-
-function tuning(summary: string, stress: readonly string[]) {
-  return { ...integer(0, `${summary}; 0: etcd's default`, { least: 0 }), stress };
-}
 
 /** Debian's version is the default. The Go module starts at 3.5, and conda-forge has older versions. */
 export const etcd: DefinedSystem = defineSystem({
   name: "etcd",
   summary: "etcd: a Raft-based key-value store",
   count: 3,
+  nodeCounts: [1, 3, 5],
+  loadShapes: ["valueSize"],
   packages: ["etcd-server", "etcd-client"],
   program: "etcd",
   goModule: "go.etcd.io/etcd/server/v3",
@@ -53,7 +60,8 @@ export const etcd: DefinedSystem = defineSystem({
   // etcd preallocates its log in files of 64 MB.
   diskMegabytes: 512,
   env: ({ dataFolder, host, name, nodes, ports, settings }) => ({
-    ...tuningVariables(settings),
+    TUNING: variablesOf(TUNING, settings),
+    ONCE_EXPERIMENTAL: variablesOf(ONCE_EXPERIMENTAL, settings),
     ETCD_NAME: name,
     ETCD_DATA_DIR: `${dataFolder}/etcd`,
     ETCD_LISTEN_CLIENT_URLS: `http://${host}:${ports.client}`,
@@ -109,17 +117,11 @@ export const etcd: DefinedSystem = defineSystem({
   ],
 });
 
-/** The start script adds the prefix to the last two names, because it depends on the version. */
-function tuningVariables(given: Settings): Record<string, string> {
-  const values = SETTINGS.read(given);
-  const variables = Object.entries({
-    ETCD_SNAPSHOT_COUNT: values.snapshotCount,
-    ETCD_SNAPSHOT_CATCHUP_ENTRIES: values.snapshotCatchupEntries,
-    ETCD_BACKEND_BATCH_LIMIT: values.backendBatchLimit,
-    COMPACTION_BATCH_LIMIT: values.compactionBatchLimit,
-    WATCH_PROGRESS_NOTIFY_INTERVAL: values.watchProgressMs && `${values.watchProgressMs}ms`,
-  });
-  return Object.fromEntries(variables.flatMap(([name, it]) => (it ? [[name, String(it)]] : [])));
+/** `NAME=value` for each option that is set. An old version ignores an unknown variable, but refuses an unknown flag. */
+function variablesOf(options: object, settings: Settings): string {
+  return tunedOptions(options, settings)
+    .map((it) => it.replace(/^[^=]+/, (name) => name.toUpperCase().replaceAll("-", "_")))
+    .join(" ");
 }
 
 /** Reads the metrics, because a status request crashes an etcd 3.4 member that is being removed. */
