@@ -12,7 +12,7 @@ export const watchedKey = (n: number): string => `${ALL_KEYS}${n}.`;
 
 /** Writes to this key only lengthen the server's log. Each is repeated, which costs far less than as many operations. */
 export const UNWATCHED = "unwatched";
-const UNWATCHED_TIMES = 40;
+const MAX_TIMES = 40;
 
 /** Values are padded, so that a reader that pauses for a second fills the buffers between itself and the server. */
 const VALUE_BYTES = 1_000;
@@ -28,15 +28,17 @@ const pollValueSchema = z.object({
 /** An operation's key is a folder. The history has the keys without the folder, and the values without padding. */
 export function openStreamClient(options: HomeOptions): Client {
   const watcher = new Watcher();
+  // A slow start. A timeout replaces the client, so the load backs off when the server cannot keep up.
+  let writes = 0;
   return homeClient(options, ({ f, key, value }) => {
-    if (f === "write") return writeOf(String(key), value);
+    if (f === "write") return writeOf(String(key), value, Math.min(MAX_TIMES, 2 * ++writes));
     if (f === "compact") return { request: { type: f, arguments: [value] }, changesState: true };
     if (f === "poll-watches") return watcher.poll(String(key), value);
     throw new UsageError(`The workload watch-streams does not know the operation '${f}'`);
   });
 }
 
-function writeOf(folder: string, value: Json): Exchange {
+function writeOf(folder: string, value: Json, times: number): Exchange {
   const batch = batchSchema.parse(value);
   const isWatched = batch[0]?.[0] !== UNWATCHED;
   const sent = batch.map(([name, text]) => [
@@ -44,7 +46,7 @@ function writeOf(folder: string, value: Json): Exchange {
     text?.padEnd(isWatched ? VALUE_BYTES : 0) ?? null,
   ]);
   return {
-    request: { type: "writeBatch", arguments: [sent, isWatched ? 1 : UNWATCHED_TIMES] },
+    request: { type: "writeBatch", arguments: [sent, isWatched ? 1 : times] },
     changesState: true,
     result(reply) {
       const written = writtenSchema.safeParse(reply.value).data;
