@@ -22,6 +22,7 @@ export const lostResponse = {
     name: "lost-response",
     summary: "Drops responses to clients after their requests took effect.",
     onlyDegrades: true,
+    ignoresHolds: true,
     options: lostOptions,
     draw: (_, random, options = {}) => ({
       kind: "lost-response",
@@ -37,6 +38,7 @@ export const lateRequest = {
     name: "late-request",
     summary: "Delivers requests after their clients have timed out or lost the connection.",
     onlyDegrades: true,
+    ignoresHolds: true,
     options: lateOptions,
     draw(_, random, options = {}) {
       const { latency = random.pick([50, 150, 400, 1_000]), ...others } =

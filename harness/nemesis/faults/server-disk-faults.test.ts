@@ -63,3 +63,9 @@ test("a node has one tracer at a time, but can lose power while its disk is slow
     outcomes.push((await inject(`${fault}:target=n1`, shared)).outcome);
   expect(outcomes).toEqual(["installed", "skipped", "skipped", "installed"]);
 });
+
+test("faults between clients and a node work while its disk is slow", async () => {
+  const shared = { cluster: new FakeCluster(3), holds: new NodeHolds() };
+  for (const fault of ["disk-slow", "lost-response", "late-request"])
+    expect((await inject(`${fault}:target=n1`, shared)).outcome).toBe("installed");
+});

@@ -14,7 +14,7 @@ import { type Effect, HEAL_LABELS, recordOfStart, recordOfStop } from "../effect
 import type { FaultTraits, NemesisContext } from "../fault.ts";
 import { FaultNemesis, startAndStop } from "../fault-nemesis.ts";
 import type { FaultOptions } from "../fault-options.ts";
-import type { NodeHolds } from "../node-holds.ts";
+import { NodeHolds } from "../node-holds.ts";
 import {
   chooseNodes,
   leadersFor,
@@ -41,6 +41,8 @@ export interface NodeFaultType<Name extends NodeFaultName = NodeFaultName> exten
   readonly canCrashNodes?: true;
   /** Whether the nodes are reserved as with `canCrashNodes`, although they keep running. */
   readonly holdsNodes?: true;
+  /** Whether the fault acts outside the node, so that it neither blocks other faults there nor is blocked by them. */
+  readonly ignoresHolds?: true;
   /** The maximum number of distinct nodes affected over the whole run. Default: no limit. */
   readonly maxNodesPerRun?: (nodeCount: number) => number;
   /** Whether each node gets its own random severity. Clocks that are all skewed equally would still agree. */
@@ -90,7 +92,7 @@ export class NodeFaultNemesis extends FaultNemesis<NodeTarget, ExplicitNodeFault
     );
     this.#fault = fault;
     this.#generator = (usesScenarios && fault.drawForScenario) || fault.draw;
-    this.#holds = holds;
+    this.#holds = fault.ignoresHolds ? new NodeHolds() : holds;
     this.#endangered = endangered ?? [];
   }
 
