@@ -6,17 +6,21 @@ import type { Body } from "../../node/message.ts";
 import type { NodeView } from "../../node/program.ts";
 import type { Verification } from "../cluster.ts";
 
-const VIEW_TIMEOUT_MS = 500;
+export const VIEW_TIMEOUT_MS = 500;
 const CLOCK_TIMEOUT_MS = 1_000;
 const STALL_TIMEOUT_MS = 2_000;
 
 const viewSchema = z.object({ role: z.string(), leader: z.boolean() }).catchall(z.json());
 
 /** The node's self-reported state. Null on a timeout or a malformed response, which third-party nodes may send. */
-export async function askView(control: Session, node: NodeId): Promise<NodeView | null> {
+export async function askView(
+  control: Session,
+  node: NodeId,
+  timeoutMs = VIEW_TIMEOUT_MS,
+): Promise<NodeView | null> {
   try {
     const request: Body = { type: "faultline.inspect" };
-    const reply = await control.call(node, request, VIEW_TIMEOUT_MS);
+    const reply = await control.call(node, request, timeoutMs);
     const parsed = viewSchema.safeParse(reply.type === "faultline.inspect_ok" ? reply.view : null);
     return parsed.success ? parsed.data : null;
   } catch {

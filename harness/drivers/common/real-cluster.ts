@@ -9,7 +9,9 @@ import { deriveSeed, type Seed } from "../../core/random.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import type { NodeNote } from "../../core/verdicts/blocking.ts";
 import type { NodeSettings } from "../../node/node-settings.ts";
+import type { NodeView } from "../../node/program.ts";
 import { type NodeFolders, readNodeNotes } from "./node-notes.ts";
+import { NodeViews } from "./node-views.ts";
 
 export interface RealClusterOptions extends NodeFolders {
   /** Planted bugs and settings. */
@@ -31,11 +33,13 @@ export abstract class RealCluster<
 > extends BaseCluster<Member> {
   protected readonly options: Options;
   protected readonly clientFaults: ClientFaults | null;
+  readonly #views: NodeViews;
   #stopping: Promise<void> | null = null;
 
   constructor(options: Options, sessionsOptions?: SessionsOptions) {
     super(options.nodes, options.clock, sessionsOptions);
     this.options = options;
+    this.#views = new NodeViews(options.clock);
     this.clientFaults = options.hasClientProxy ? new ClientFaults(this, options.seed) : null;
   }
 
@@ -54,6 +58,10 @@ export abstract class RealCluster<
   override openSession(): Session {
     const session = super.openSession();
     return this.clientFaults?.proxied(session) ?? session;
+  }
+
+  override inspect(node: NodeId): Promise<NodeView | null> {
+    return this.#views.ask(this.control, node);
   }
 
   clientProxy(nodes: readonly ReachedNode[]): Promise<ClientRoutes> | undefined {
