@@ -103,9 +103,7 @@ export class ServerAdapter {
 
   #call(src: string, body: Body, endpoint?: ServerEndpoint): Promise<Body> {
     if (body.type === POLL_STREAM)
-      return this.#streams.poll(src, body, (open) =>
-        this.#clients.use(src, body, open, endpoint),
-      );
+      return this.#streams.poll(src, body, (open) => this.#clients.use(src, body, open, endpoint));
     return correlated(body.traceparent, () =>
       this.#clients.use(src, body, (client) => callClient(client, body), endpoint),
     );
