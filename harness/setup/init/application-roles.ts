@@ -81,7 +81,7 @@ export function envFunction(application: Application): string {
 }
 
 function keyOf(name: string): string {
-  return /^\w+$/.test(name) ? name : JSON.stringify(name);
+  return /^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name);
 }
 
 function listOf(words: readonly string[]): string {

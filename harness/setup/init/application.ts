@@ -1,9 +1,8 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { z } from "zod";
-import { messageOf, UsageError } from "../../core/errors.ts";
+import { parseEnv } from "node:util";
 import type { Services } from "./compose-files.ts";
-import { withEnvFiles } from "./compose-variables.ts";
+import { dependenciesIn, packageIn, textOf } from "./packages.ts";
 
 type Command = readonly string[];
 
@@ -20,13 +19,8 @@ export interface Application {
   readonly variables: Readonly<Record<string, string>>;
 }
 
-const packageSchema = z.object({
-  scripts: z.record(z.string(), z.string()).catch({}),
-  dependencies: z.record(z.string(), z.unknown()).catch({}),
-});
-
 const EXAMPLE_FILES = [".env.example", ".env.sample", ".env.template"];
-const API_SCRIPTS = ["start", "start:prod", "start:api", "api", "serve", "server"];
+export const API_SCRIPTS = ["start", "start:prod", "start:api", "api", "serve", "server"];
 const WORKER_SCRIPT = /^(?:start:)?((?:[a-z]+[:-])?(?:worker|consumer|scheduler)s?)(?::start)?$/;
 const MIGRATION_SCRIPT = /^(?:db:|prisma:)?migrat(?:e|ions?)(?::(?:latest|up|run|deploy))?$/;
 const POSTGRES =
@@ -34,27 +28,28 @@ const POSTGRES =
 const REDIS = /^(?:(?:io)?(?:redis|valkey)|rediss|bull(?:mq)?|bee-queue)$/;
 
 /** Reads package.json, the Procfile and `.env.example`. Null unless they describe an API. */
-export function applicationIn(
-  folder: string,
-  services: Services,
-  warn: (message: string) => void,
-): Application | null {
-  const { dependencies, scripts } = packageIn(folder);
+export function applicationIn(folder: string, services: Services): Application | null {
+  const { main, scripts } = packageIn(folder);
   const { release, web, ...processes } = procfileIn(folder);
   const script = (name: string | undefined): Command | null =>
     name === undefined ? null : scriptCommand(name, scripts);
-  const api = web ?? script(API_SCRIPTS.find((name) => name in scripts));
+  const start = API_SCRIPTS.find((name) => name in scripts);
+  const hasMain = main !== "" && ("build" in scripts || existsSync(join(folder, main)));
+  const api = web ?? script(start) ?? (hasMain ? ["node", main] : null);
   if (api === null) return null;
   const scripted = Object.keys(scripts).flatMap((name): [string, Command][] => {
     const role = WORKER_SCRIPT.exec(name)?.[1]?.replace(":", "-");
     return role === undefined ? [] : [[role, scriptCommand(name, scripts)]];
   });
   const examples = EXAMPLE_FILES.map((name) => join(folder, name));
-  const variables = withEnvFiles({}, examples, warn) as Application["variables"];
+  const variables: Application["variables"] = Object.assign(
+    {},
+    ...examples.map((it) => parseEnv(textOf(it))),
+  );
   const mentioned = [
-    ...Object.keys(dependencies),
+    ...dependenciesIn(folder, web?.join(" ") ?? scripts[start ?? ""] ?? ""),
     ...textOf(join(folder, "requirements.txt")).split(/[^\w-]+/),
-    ...Object.values(variables).map((value) => value.split("://")[1] && value.split(/[:+]/)[0]),
+    ...Object.values(variables).map((value) => value.split(/[:+]/)[0]),
     ...Object.values(services).map(
       ({ image }) => /([\w-]+)(?:[:@][^/]*)?$/.exec(String(image))?.[1],
     ),
@@ -68,15 +63,6 @@ export function applicationIn(
     hasBuild: "build" in scripts,
     variables,
   };
-}
-
-function packageIn(folder: string): z.infer<typeof packageSchema> {
-  const file = join(folder, "package.json");
-  try {
-    return packageSchema.parse(JSON.parse(textOf(file) || "{}") ?? {});
-  } catch (cause) {
-    throw new UsageError(`${file} cannot be read: ${messageOf(cause)}`, { cause });
-  }
 }
 
 function procfileIn(folder: string): Readonly<Record<string, Command>> {
@@ -96,8 +82,4 @@ function scriptCommand(name: string, scripts: Readonly<Record<string, string>>):
 /** Null if the line needs a shell. */
 function plainWords(line: string): Command | null {
   return /^[\w./-]+( [\w./:@ =-]*)?$/.test(line.trim()) ? line.trim().split(/ +/) : null;
-}
-
-function textOf(file: string): string {
-  return existsSync(file) ? readFileSync(file, "utf8").replace(/^\uFEFF/, "") : "";
 }

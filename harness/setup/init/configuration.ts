@@ -16,7 +16,7 @@ export interface Configuration {
 
 /** Generates a runnable configuration. Its comments point out the values that are guesses. */
 export function configurationFor(
-  found: Exclude<DetectedProject, { readonly kind: "maelstrom" }>,
+  found: Exclude<DetectedProject, { readonly kind: "maelstrom" | "monorepo" }>,
   registry: Registry,
 ): Configuration {
   switch (found.kind) {
@@ -71,7 +71,7 @@ function ofApplication(
   registry: Registry,
 ): Configuration {
   const { compose, hasBuild, hasPostgres, hasRedis } = found;
-  const system = unusedName(found.name.replaceAll(/[^\w.-]+/g, "-") || "app", registry);
+  const system = unusedName(found.name, registry);
   const servers = [...(hasPostgres ? ["postgresql"] : []), ...(hasRedis ? ["redis"] : [])];
   const options = [
     ...(hasBuild ? ["// Faultline does not build your project. Run `npm run build` first."] : []),
@@ -110,12 +110,17 @@ const workload = defineWorkload({
 });
 `;
 
-function unusedName(name: string, registry: Registry): string {
+function unusedName(wanted: string, registry: Registry): string {
+  const name =
+    wanted
+      .toLowerCase()
+      .match(/[a-z\d]+/g)
+      ?.join("-") ?? "app";
   return registry.some((it) => it.name === name) ? `my-${name}` : name;
 }
 
 function ofProject(found: ComposeProject, registry: Registry): Configuration {
-  const system = unusedName(found.project.replaceAll("_", "-"), registry);
+  const system = unusedName(found.project, registry);
   const isHttp = found.roles.some(({ client }) => client === "http");
   return {
     system,

@@ -309,3 +309,30 @@ test.each([
   expect(summary(lookAround(folder, {}, warnings))).toMatchObject({ port });
   expect(warnings).toEqual(expected);
 });
+
+test("an application that is a package gets that package's database, a valid name and literal variables", () => {
+  const found = lookAround(
+    folderWith({
+      "package.json": '{"scripts":{"start":"cms start"},"dependencies":{"@a/b":"1","other":"1"}}',
+      "node_modules/@a/b/package.json": '{"bin":{"cms":"cli.js"},"dependencies":{"pg":"8"}}',
+      "node_modules/other/package.json": '{"dependencies":{"redis":"4"}}',
+      ".env.example": `# Secrets\n2FA_ISSUER=\nHASH=$2b$10$abc\nKEY=\${YOUR API KEY}\n`,
+    }),
+  );
+  expect(found).toMatchObject({ kind: "application", hasPostgres: true, hasRedis: false });
+  const { system, text } = configurationFor({ ...found, name: "My App_2" }, []);
+  expect(system).toBe("my-app-2");
+  for (const code of ['"2FA_ISSUER": ""', '"$2b$10$abc"', '{YOUR API KEY}"'])
+    expect(text).toContain(code);
+});
+
+test("finds a package's main file, and the applications of a monorepo", () => {
+  const folder = folderWith({
+    "pnpm-workspace.yaml": "packages: ['apps/*']",
+    "apps/README.md": "",
+    "apps/api/package.json": '{"main":"run.js","dependencies":{"express":"5"}}',
+    "apps/api/run.js": "",
+  });
+  expect(lookAround(folder)).toEqual({ kind: "monorepo", folders: ["apps/api"] });
+  expect(lookAround(join(folder, "apps/api"))).toMatchObject({ api: ["node", "run.js"] });
+});

@@ -1,10 +1,11 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { type AntithesisProject, antithesisProjectIn } from "./antithesis.ts";
-import { type Application, applicationIn } from "./application.ts";
+import { API_SCRIPTS, type Application, applicationIn } from "./application.ts";
 import { serversOf } from "./application-roles.ts";
 import { composeProjectIn, type Shell } from "./compose-project.ts";
 import { type ComposeRoles, rolesOfServices } from "./compose-roles.ts";
+import { packageIn, workspacesIn } from "./packages.ts";
 
 export type ComposeProject = {
   readonly kind: "project";
@@ -25,6 +26,8 @@ export type DetectedProject =
   | { readonly kind: "program"; readonly from: string; readonly command: readonly string[] }
   /** A program that uses the Maelstrom protocol and needs no configuration. */
   | { readonly kind: "maelstrom"; readonly file: string }
+  /** `folders` are the packages that can be started. */
+  | { readonly kind: "monorepo"; readonly folders: readonly string[] }
   | { readonly kind: "nothing" };
 
 const INTERPRETERS: Readonly<Record<string, string>> = {
@@ -41,14 +44,29 @@ export function detectProject(folder: string, shell: Shell): DetectedProject {
   const antithesis = antithesisProjectIn(folder, files, shell);
   if (antithesis) return antithesis;
   const project = files && projectOf(files, shell);
-  const application = applicationIn(folder, files?.services ?? {}, shell.warn);
-  if (application === null) return project ?? programIn(folder) ?? { kind: "nothing" };
+  const application = applicationIn(folder, files?.services ?? {});
+  const program = programIn(folder);
+  if (application === null) return project ?? program ?? monorepoIn(folder) ?? { kind: "nothing" };
   if (serversOf(application).length + Object.keys(application.workers).length === 0) {
+    if (project) return project;
+    if (program?.kind === "maelstrom") return program;
+    // A program without dependencies is probably a small store, and not an application.
     const from = existsSync(join(folder, "Procfile")) ? "Procfile" : "package.json";
-    return project ?? { kind: "program", from, command: application.api };
+    if (Object.keys(packageIn(folder).dependencies).length === 0)
+      return monorepoIn(folder) ?? { kind: "program", from, command: application.api };
   }
   const compose = project?.roles.some(({ client }) => client === "http") ? project : null;
   return { kind: "application", name: basename(resolve(folder)), compose, ...application };
+}
+
+function monorepoIn(root: string): DetectedProject | null {
+  const all = workspacesIn(root).filter((it) => applicationIn(join(root, it), {}));
+  const scripted = all.filter((it) =>
+    API_SCRIPTS.some((name) => name in packageIn(join(root, it)).scripts),
+  );
+  return all.length > 0
+    ? { kind: "monorepo", folders: scripted.length > 0 ? scripted : all }
+    : null;
 }
 
 function projectOf(

@@ -18,6 +18,10 @@ export function initProject(registry: Registry, warn: (text: string) => void): s
   const found = detectProject(".", { env: process.env, warn });
   if (found.kind === "maelstrom")
     return `${found.file} uses the Maelstrom protocol and needs no configuration. Run:\n    npx faultline run --bin ./${shellWord(found.file)} -w broadcast\n`;
+  if (found.kind === "monorepo") {
+    const commands = found.folders.map((it) => `    cd ${shellWord(it)} && npx faultline init\n`);
+    return `This is the root of a monorepo, so no file was written. Choose the package to test:\n${commands.join("")}`;
+  }
   if (existsSync(CONFIG_FILE))
     throw new UsageError(`${CONFIG_FILE} already exists`, {
       hint: "Add your system to it by hand. See docs/test-your-own-service.md.",
@@ -35,7 +39,9 @@ export function initProject(registry: Registry, warn: (text: string) => void): s
   return `${CONFIG_FILE}: ${nextSteps(found)}\n${commands.map((it) => `    ${it}\n`).join("")}`;
 }
 
-function nextSteps(found: Exclude<DetectedProject, { readonly kind: "maelstrom" }>): string {
+function nextSteps(
+  found: Exclude<DetectedProject, { readonly kind: "maelstrom" | "monorepo" }>,
+): string {
   if (found.kind === "nothing")
     return "created with a buggy example, because no program was found. To see it fail, run:";
   if (found.kind === "program")
