@@ -21,6 +21,7 @@ export async function loadConfig(path: string = CONFIG_FILE): Promise<ResolvedCo
     });
   (await import("../simulator/nodejs/randomness.ts")).patchRandomnessEarly();
   const { createJiti } = await import("jiti");
+  const packages = resolve(dirname(file), "node_modules");
   const jiti = createJiti(dirname(file), {
     alias: {
       faultline: compiledEntry("harness/api/index.js"),
@@ -28,6 +29,8 @@ export async function loadConfig(path: string = CONFIG_FILE): Promise<ResolvedCo
       "faultline/parts": compiledEntry("harness/api/parts.js"),
     },
     moduleCache: false,
+    // The default can be the temporary folder, where other users could read the compiled file.
+    fsCache: existsSync(packages) && resolve(packages, ".cache", "jiti"),
   });
   let document: unknown;
   try {

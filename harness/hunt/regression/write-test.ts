@@ -4,6 +4,7 @@ import { HarnessError } from "../../core/errors.ts";
 import type { ScheduledOperation } from "../../core/faults/schedule.ts";
 import { notedLines } from "../../core/history/notes.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { harmlessJson } from "../../core/text/visible.ts";
 import { mapTimes } from "../outages.ts";
 import { simulate } from "../simulate.ts";
 import type { Subject } from "../subject.ts";
@@ -143,7 +144,7 @@ function textOf(saved: SavedSchedule, plan: Plan, violation: string, file: strin
       ([name, value]) => name === "operations" || !/^(\{\}|\[\])$/.test(JSON.stringify(value)),
     )
     .map(([name, value]) => `    ${name}: ${literal(value, "    ")},`);
-  return [
+  const lines = [
     'import { replayNearby } from "faultline";',
     'import "faultline/vitest";',
     'import { expect, test } from "vitest";',
@@ -160,7 +161,9 @@ function textOf(saved: SavedSchedule, plan: Plan, violation: string, file: strin
     "  await expect(result).toBeValid();",
     `}, ${TEST_TIMEOUT});`,
     "",
-  ].join("\n");
+  ];
+  // Hidden characters occur only in string literals, where the escapes of JSON are valid too.
+  return harmlessJson(lines.join("\n"));
 }
 
 /** A JSON value as JavaScript, on one line if that fits. */
