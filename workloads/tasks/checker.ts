@@ -201,7 +201,7 @@ function faultsBetween(task: Task, history: History, from: number, to: number): 
   const injected = records.flatMap(({ op, record }, at): Fault[] => {
     if (record.outcome !== "installed" || op.index > to) return [];
     const heal = records.slice(at + 1).find((it) => it.record.fault === record.fault);
-    const description = `${record.fault} (${record.description})`;
+    const description = `${record.fault} (${record.description})${op.index < from ? ", still active after its start" : ""}`;
     return (heal?.op.index ?? Infinity) < from
       ? []
       : [{ op, description, isUnlikely: !INTERRUPTING.includes(record.fault) }];

@@ -6,6 +6,7 @@ import {
   faultRecord,
   faultRecords,
 } from "../../core/faults/faults.ts";
+import { momentText } from "../../core/faults/schedule.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { harnessNote } from "../../core/history/notes.ts";
@@ -113,7 +114,7 @@ function faultSteps(data: RunData, finding: ReportFinding, fromUs: number): read
   const likely = since.toSorted((a, b) => Number(VERBS.has(b.fault)) - Number(VERBS.has(a.fault)));
   const isShrunk = Boolean(data.plan?.schedule) && all.length <= FEW_FAULTS;
   const chosen = isShrunk ? all : blamed.length > 0 ? blamed : likely;
-  return chosen.slice(0, FEW_FAULTS).map(({ description, fault, fromNs, nodes, toNs }) => {
+  return chosen.slice(0, FEW_FAULTS).flatMap(({ description, fault, fromNs, nodes, toNs }) => {
     const what = description.replace(`${nodes[0]}: `, "");
     const [start, end] = VERBS.get(fault) ?? [
       what.includes(fault) ? what : `${fault}: ${what}`,
@@ -136,10 +137,13 @@ function faultSteps(data: RunData, finding: ReportFinding, fromUs: number): read
     );
     const at = record?.at;
     const isTold = at === undefined || !VERBS.has(fault);
-    const moment = isTold
-      ? []
-      : [{ text: `just ${at.when} ${at.node} -> ${at.event}`, ...NO_CODE }];
-    return { ...step, remarks: moment };
+    const moment = isTold ? [] : [{ text: momentText(at), ...NO_CODE }];
+    // The return of a clock is a second jump, which can expire a lock.
+    const hasReturned = fault.startsWith("clock") && toNs !== null && toNs / NS_PER_US <= untilUs;
+    const back = hasReturned
+      ? [stepAt(toNs, step.who, "the clock returns to the correct time", "fault", WEIGHTS.fault)]
+      : [];
+    return [{ ...step, remarks: moment }, ...back];
   });
 }
 
@@ -161,6 +165,7 @@ function noteSteps(op: Op): readonly Step[] {
       const text = `${method} ${path} ${body} → ${fault === "lose-response" ? "response lost" : status}`;
       return [stepAt(op.time, role, text, "program", WEIGHTS.named)];
     }
+    case "supervised-exit":
     case "incident": {
       const [how = ""] = note.message.replace(`${note.node} `, "").split(/\.?\n/);
       const text = [how, ...(ERROR_LINE.exec(note.message) ?? [])]

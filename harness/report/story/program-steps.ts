@@ -106,7 +106,7 @@ function outcomeText(
 }
 
 /** Keeps the end too, because a statement's values are there. */
-function shortened(text: string, maxChars: number): string {
+export function shortened(text: string, maxChars: number): string {
   const tail = Math.floor(maxChars / 3);
   return text.length <= maxChars
     ? text

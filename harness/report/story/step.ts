@@ -26,7 +26,13 @@ export interface Step extends Remark {
 }
 
 /** The weights of the steps that the history has. Those of programs are lower. */
-export const WEIGHTS = { crash: 110, named: 100, fault: 90, otherOperation: 50 } as const;
+export const WEIGHTS = {
+  crash: 110,
+  named: 100,
+  fault: 90,
+  unanswered: 60,
+  otherOperation: 50,
+} as const;
 
 export const NO_CODE = { frames: [], stack: [] } as const;
 

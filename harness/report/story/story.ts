@@ -6,6 +6,7 @@ import { endOf, historySteps } from "./history-steps.ts";
 import { crashStep, programStep, withLosses, withRequest } from "./program-steps.ts";
 import { type Step, WEIGHTS } from "./step.ts";
 import { TraceIndex } from "./trace-index.ts";
+import { unansweredSteps } from "./unanswered.ts";
 import { weighed } from "./weights.ts";
 
 /** Taken from a step's weight for each told step that has the same line and operation. */
@@ -73,7 +74,9 @@ function withPrograms(
       event.kind === "output" && ends.some((it) => it.crash && it.atUs === event.atUs);
     // Clients also send probes, and servers send nothing but responses.
     const isWanted = event.stack && event.id < lastId && root.lane !== "client" && !isCrashOutput;
-    const step = isWanted ? programStep(event, index) : null;
+    // Redis did nothing, and the client sends the whole script next.
+    const isCacheMiss = index.responses.get(event.id)?.detail.startsWith("NOSCRIPT");
+    const step = isWanted && !isCacheMiss ? programStep(event, index) : null;
     return step ? [{ step, event }] : [];
   });
   // A call that a mock has noted is shown as the program's request.
@@ -88,11 +91,15 @@ function withPrograms(
     });
   const others = weighed(candidates, [...told, ...calls], index);
   const twin = (step: Step) => others.find(({ event }) => event === step.event);
-  const isCall = (step: Step): boolean => calls.some(({ event }) => event === step.event);
+  const isIn = (steps: readonly Step[], step: Step) =>
+    steps.some(({ event }) => event === step.event);
+  const unanswered = crash ? [] : unansweredSteps(trace.events, index, untilUs);
   return [
     ...told,
     ...calls.map((it) => ({ ...it, text: twin(it)?.text ?? it.text })),
-    ...others.filter((it) => !isCall(it)),
+    ...[...unanswered, ...others.filter((it) => !isIn(unanswered, it))].filter(
+      (it) => !isIn(calls, it),
+    ),
   ];
 }
 

@@ -4,7 +4,19 @@ import type { Remark } from "./step.ts";
 
 /** A line of the user that leads to more kinds of events than this only starts a package, or wraps it. */
 const MAX_SITES_OF_A_CALL = 2;
+/** With more than this, the line starts a whole application. */
+const MIN_SITES_OF_A_LAUNCHER = 30;
 const SITE_CHARS = 40;
+/** Packages that only execute their caller's decisions: file helpers, drivers, ORMs, routers and control flow. */
+const CARRIERS = new RegExp(
+  `^(?:${[
+    "graceful-fs|fs-extra|jsonfile|universalify|mkdirp|readable-stream",
+    "pg|pg-(?:pool|protocol|promise)|postgres|ioredis|redis|@redis/.*|ws|axios|follow-redirects",
+    "typeorm|knex|sequelize|kysely|drizzle-orm|@mikro-orm/.*|@prisma/.*|tarn",
+    "express|router|body-parser|raw-body|compression|on-headers|koa.*|fastify|graphql|@nestjs/.*",
+    "async|async-mutex|bluebird|lodash|rxjs|tslib|standard-as-callback",
+  ].join("|")})$`,
+);
 
 /** Looks up what belongs together in the trace of Node.js programs. */
 export class TraceIndex {
@@ -20,6 +32,7 @@ export class TraceIndex {
   readonly endUs: number;
   readonly #frames: readonly Frame[];
   readonly #sitesByFrame = new Map<number, Set<string>>();
+  readonly #fileStacks = new Set<readonly number[] | undefined>();
 
   constructor(trace: Trace) {
     this.byId = eventsById(trace);
@@ -34,6 +47,7 @@ export class TraceIndex {
       else if (event.of !== "file") continue;
       if (event.kind === "sent" && !event.answers)
         this.receivers.set(event.lane, (this.receivers.get(event.lane) ?? new Set()).add(event.to));
+      if (event.kind === "local") this.#fileStacks.add(event.stack);
       const site = siteOf(event);
       for (const frame of event.stack ?? [])
         this.#sitesByFrame.set(frame, (this.#sitesByFrame.get(frame) ?? new Set()).add(site));
@@ -64,11 +78,17 @@ export class TraceIndex {
     const ownAt = all.findIndex(({ frame }) => !frame.isInPackage);
     const own = best(all.filter(({ frame }) => !frame.isInPackage));
     const inPackages = ownAt === -1 ? all : all.slice(0, ownAt);
-    // The package that the user called makes the decisions, and those below it only carry them out.
+    const callers = inPackages.filter(({ frame }) => !CARRIERS.test(packageOf(frame) ?? ""));
+    // A missing sync or an unsafe write is a fault of the function that writes the file.
+    const deciding = this.#fileStacks.has(numbers) ? callers.slice(0, 1) : callers;
     const called = packageOf(inPackages.at(-1)?.frame);
-    const inner = best(inPackages.filter(({ frame }) => packageOf(frame) === called));
+    const inner =
+      best(deciding) ?? best(inPackages.filter(({ frame }) => packageOf(frame) === called));
+    const isLauncher = inner !== undefined && (own?.sites ?? 0) > MIN_SITES_OF_A_LAUNCHER;
     const isEnough = !withPackage && own !== undefined && own.sites <= MAX_SITES_OF_A_CALL;
-    const frames = [own, isEnough ? undefined : inner].flatMap((it) => it?.frame ?? []);
+    const frames = [isLauncher ? undefined : own, isEnough ? undefined : inner].flatMap(
+      (it) => it?.frame ?? [],
+    );
     return { frames, stack: all.map(({ frame }) => frame) };
   }
 }

@@ -1,5 +1,6 @@
 import { groupBy } from "../../core/history/history.ts";
 import type { TraceEvent } from "../../core/history/trace.ts";
+import { onSharedRows } from "./shared-rows.ts";
 import { type Step, WEIGHTS } from "./step.ts";
 import type { TraceIndex } from "./trace-index.ts";
 
@@ -7,6 +8,9 @@ import type { TraceIndex } from "./trace-index.ts";
 const POINTS = {
   ofNamedOperation: 6,
   ofOtherOperation: 4,
+  onSharedRow: 14,
+  /** One of the very many statements of operations that share a row, but on another row. */
+  onOtherRow: -12,
   /** It has a rare id from one of the operations' steps. */
   sharesId: 4,
   toOtherService: 3,
@@ -33,6 +37,7 @@ const LEAST_WEIGHT = 4;
 const RARE_COUNT = 4;
 const ROUTINE_COUNT = 12;
 const MAX_SHARED_ID_COUNT = 8;
+const MANY_STEPS = 100;
 const NEIGHBORS = 2;
 const LOST_OR_LATE = /\((?:never |no response|response lost|arrives after)|→ (?:ERROR|5\d\d)/;
 const SETUP =
@@ -58,6 +63,8 @@ export function weighed(
   const kinds = countsOf(all.map(kindOf));
   const countOf = (it: Candidate): number => kinds.get(kindOf(it)) ?? 0;
   const sharing = sharingIds(all, ({ step }) => operations.has(step.operation), index);
+  const named = all.filter(({ step }) => operations.get(step.operation) === WEIGHTS.named);
+  const shared = onSharedRows(named);
   const repeats = repetitions(
     all.filter((it) => countOf(it) <= ROUTINE_COUNT),
     index,
@@ -77,6 +84,12 @@ export function weighed(
     const holds: Readonly<Record<keyof typeof POINTS, boolean>> = {
       ofNamedOperation: ofOperation === WEIGHTS.named,
       ofOtherOperation: ofOperation === WEIGHTS.otherOperation,
+      onSharedRow: shared.has(event.id),
+      onOtherRow:
+        named.length > MANY_STEPS &&
+        shared.size > 0 &&
+        !shared.has(event.id) &&
+        ofOperation !== undefined,
       sharesId: ofOperation === undefined && sharing.has(candidate),
       toOtherService: event.kind === "sent" && event.type.includes(" /") && count <= RARE_COUNT,
       rare: count <= RARE_COUNT,

@@ -9,6 +9,7 @@ import {
 import { type Decoder, joined, printable, type Traffic } from "./text.ts";
 
 const VALUE_CHARS = 40;
+const LONG_SQL_CHARS = 80;
 const SHOWN_ROWS = 5;
 /** Requests that carry no statement. The contents of `p` are credentials. */
 const OTHER_REQUESTS: Readonly<Record<string, string>> = { X: "close", p: "login", d: "COPY" };
@@ -48,7 +49,20 @@ function requestOf(messages: readonly Message[], prepared: Map<string, string>):
 function statementOf(sql: string, values: readonly string[]): Traffic {
   const [, keyword = "SQL", rest = ""] = /^\s*([a-z]+)?(.*)/is.exec(sql) ?? [];
   const bound = values.length === 0 ? "" : ` [${printable(values.join(", "))}]`;
-  return { type: keyword.toUpperCase(), detail: `${printable(rest)}${bound}` };
+  return { type: keyword.toUpperCase(), detail: `${printable(condensed(rest))}${bound}` };
+}
+
+/** An ORM lists and qualifies every column, which would push the table and the condition out of sight. */
+function condensed(sql: string): string {
+  if (sql.length <= LONG_SQL_CHARS || !sql.includes('"')) return sql;
+  return sql
+    .replace(/\s+/g, " ")
+    .replace(/(^|\bSELECT) (?:(?! FROM ).){30,}(?= FROM )/gi, "$1 …")
+    .replace(/ (?:LEFT |INNER )?JOIN .*?(?= WHERE |$)/gi, " JOIN …")
+    .replace(/"\w+"\./g, "")
+    .replace(/(FROM "\w+") (?:AS )?"\w+"/gi, "$1")
+    .replace(/"(\w+)"/g, "$1")
+    .replace(/ SET (.{60}).{20,}(?= WHERE )/i, " SET $1…");
 }
 
 /** A Bind message has two names, the format of each value or of all, and the values. */
