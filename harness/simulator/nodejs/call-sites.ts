@@ -5,11 +5,13 @@ import { running } from "./sim-process.ts";
 import { captureStack, type Place, placesOf } from "./stacks.ts";
 
 /** The resources whose callbacks continue the code that created them. Others, such as an HTTP parser, serve many requests. */
-const CONTINUATIONS = /^(PROMISE|TickObject|Microtask|Simulated)/;
+const CONTINUATIONS = /^(TickObject|Microtask|Simulated)/;
 const MAX_OWN_PLACES = 4;
 /** For each package. */
 const MAX_PACKAGE_PLACES = 8;
 const MAX_ANCESTORS = 50;
+/** A run that creates more promises than this is heavy. */
+const PROMISE_BUDGET = { atStart: 10_000, perEvent: 10 } as const;
 
 /** A point in a program's execution, and what led to it. */
 export interface Context {
@@ -51,6 +53,9 @@ export class CallSites {
   /** Applies to resources without a context, until the end of the event. */
   #ofEvent = NOWHERE;
   #countInEvent = 0;
+  #promiseCount = 0;
+  /** In a heavy run, promises get no stacks. The stack of each call still has the functions that await it. */
+  #isHeavy = false;
 
   constructor(world: World, onMoment: (moment: string) => void) {
     this.#world = world;
@@ -65,7 +70,9 @@ export class CallSites {
   start(): () => void {
     const hook = createHook({
       init: (_id, type, _trigger, resource) => {
-        if (running !== null && CONTINUATIONS.test(type)) this.#contexts.set(resource, this.here());
+        if (running === null) return;
+        if (type === "PROMISE") this.#contexts.set(resource, this.#ofPromise());
+        else if (CONTINUATIONS.test(type)) this.#contexts.set(resource, this.here());
       },
       before: () => {
         this.latest = this.of();
@@ -97,9 +104,20 @@ export class CallSites {
     return { stack: captureStack(), parent, request, socket, event, moment };
   }
 
+  #ofPromise(): Context {
+    const { atStart, perEvent } = PROMISE_BUDGET;
+    if (running?.isProgram)
+      this.#isHeavy ||= ++this.#promiseCount > atStart + perEvent * this.#world.eventCount;
+    if (!this.#isHeavy) return this.here();
+    // Without the stacks in between, an earlier stack would be mistaken for the caller.
+    const context = this.of();
+    return context.parent === null ? context : { ...context, stack: null, parent: null };
+  }
+
   /** Makes the rest of the running callback, and all that it starts, continue `parent`. */
   enter(parent: Context | null, request: number | null, socket: Context | null): void {
-    this.latest = this.#ofEvent = { ...NOWHERE, parent, request, socket };
+    const known = this.#isHeavy ? null : parent;
+    this.latest = this.#ofEvent = { ...NOWHERE, parent: known, request, socket };
     this.#contexts.set(executionAsyncResource(), this.#ofEvent);
   }
 

@@ -14,10 +14,12 @@ const CAPTURED_FRAMES = 40;
 export type Locate = (line: number, column: number) => string | null;
 
 const locators = new Map<string, Locate>();
+const knownPlaces = new Map<string, readonly Place[]>();
 
 /** @param filename the name under which the code was compiled. */
 export function registerPositions(filename: string, locate: Locate): void {
   locators.set(filename, locate);
+  knownPlaces.clear();
 }
 
 /** Replaces each position in transformed code with the position in its source file. */
@@ -124,6 +126,13 @@ export function placesIn(stack: string): readonly Place[] {
 }
 
 function placeAt(position: string, isAwaiting: boolean): readonly Place[] {
+  const key = `${position} ${isAwaiting}`;
+  const found = knownPlaces.get(key) ?? parsePlace(position, isAwaiting);
+  knownPlaces.set(key, found);
+  return found;
+}
+
+function parsePlace(position: string, isAwaiting: boolean): readonly Place[] {
   if (isOwn(position) || position.includes(OWN_UNDICI)) return [];
   const [, file = "", line] = /^(.*):(\d+):\d+$/.exec(withSourcePositions(pathOf(position))) ?? [];
   if (!isAbsolute(file)) return [];
