@@ -23,6 +23,7 @@ export interface HuntFlags {
   readonly timeLimitMs: number | null;
   /** Maximum duration of one run, in virtual time. Null to use the planted bug's duration or the default. */
   readonly runTimeMs: number | null;
+  readonly seedTimeoutMs?: number | undefined;
   readonly jobs: number;
   /** The URL of the Redis server through which other machines simulate the seeds. Default: this machine does. */
   readonly redis?: string | undefined;
@@ -62,6 +63,7 @@ export function huntFlagsOf(values: HuntValues, subject: Subject): HuntFlags {
     redis,
     runTime,
     seeds = null,
+    seedTimeout,
     shrink,
     feedback: _feedback,
     shrinkBudget: _shrinkBudget,
@@ -79,6 +81,7 @@ export function huntFlagsOf(values: HuntValues, subject: Subject): HuntFlags {
     shrink,
     subject,
     seedCount: seeds,
+    seedTimeoutMs: seedTimeout && seedTimeout * 1_000,
     run: runFlagsOf({ system: subject.system.name, ...ofRuns, on: "sim" }),
     fixed: mapOptions(VARIED, (_, name) => given[name]),
     firstSeed: values.seed ?? 1,

@@ -6,6 +6,7 @@ import type { Plan } from "../core/plans/plan.ts";
 import { compiledEntry } from "../node/compiled-entry.ts";
 import { WITHOUT_CERTIFICATES } from "../node/without-certificates.ts";
 import { sharedWorkVariable } from "../simulator/engines.ts";
+import { type Activity, watchActivity } from "../simulator/simulator.ts";
 import type { HuntWorker } from "./hunt.ts";
 import { type RunSummary, runSummarySchema } from "./run-summary.ts";
 import {
@@ -51,7 +52,11 @@ export function startHuntWorker(): SimWorker {
   const failAll = (error: Error): void => {
     for (const { reject } of pending.splice(0)) reject(error);
   };
-  child.on("message", (response) => pending.shift()?.resolve(response));
+  let activity: Activity | undefined;
+  child.on("message", (message: WorkerResponse | { activity: Activity }) => {
+    if ("activity" in message) activity = message.activity;
+    else pending.shift()?.resolve(message);
+  });
   child.on("error", failAll);
   child.on("exit", (code, signal) =>
     failAll(new Error(`the simulator process exited (${signal ?? `exit code ${code}`})`)),
@@ -64,6 +69,7 @@ export function startHuntWorker(): SimWorker {
       });
     });
   return {
+    activity: () => activity,
     run: async (plan) => summaryIn(await send({ kind: "seed", plan })),
     runCandidate: async (plan, fingerprint) =>
       candidateResultSchema.parse(await send({ kind: "candidate", plan, fingerprint })),
@@ -91,17 +97,22 @@ export function summaryIn(received: unknown): RunSummary {
 export function inProcessWorker(subject: Subject): SimWorker {
   let last: Promise<unknown> = Promise.resolve();
   let isStopped = false;
+  let activity: Activity | undefined;
   const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
     const run = last.then(async () => {
       // A short run never leaves the microtask queue, so timers and Ctrl-C need a turn between runs.
       await setImmediate();
       if (isStopped) throw new Error("the hunt has stopped");
+      watchActivity((latest) => {
+        activity = latest;
+      });
       return work();
     });
     last = run.catch(() => {});
     return run;
   };
   return {
+    activity: () => activity,
     run: (plan) => inTurn(() => simulateAndSummarize(plan, subject)),
     runCandidate: (plan, fingerprint) =>
       inTurn(() => simulateCandidate(plan, fingerprint, { subject })),

@@ -3,14 +3,16 @@ import { NS_PER_MS } from "../core/ids.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { Seed } from "../core/random.ts";
 import type { Clock } from "../core/time/clock.ts";
-import { withDeadline } from "../core/time/waiting.ts";
 import type { NotTested } from "../core/verdicts/not-tested.ts";
+import type { Activity } from "../simulator/simulator.ts";
 import { nondeterminismHint } from "./determinism.ts";
 import { lostRun, type RunSummary } from "./run-summary.ts";
+import { withinSeedLimit } from "./seed-limit.ts";
 import { Tally } from "./tally.ts";
 
 /** A worker that simulates plans one at a time, outside the calling thread. */
 export interface HuntWorker {
+  activity?(): Activity | undefined;
   /**
    * Queues a plan for simulation. Rejects on a worker exit or protocol error, and the worker is then discarded.
    * Rejects with a FaultlineError, which ends the hunt, if the system cannot be simulated.
@@ -26,6 +28,7 @@ export interface HuntOptions {
   readonly seedCount: number | null;
   /** Null: run until all seeds are done. */
   readonly timeLimitMs: number | null;
+  readonly seedTimeoutMs?: number | undefined;
   readonly jobs: number;
   /** Whether to keep searching for other violations after the first one. */
   readonly keepGoing: boolean;
@@ -60,8 +63,6 @@ export interface HuntResult {
 }
 
 const EXTRA_SEEDS = 32;
-/** Longer than any checker's timeout. */
-export const RUN_TIMEOUT_MS = 120_000;
 
 /** One in this many seeds is simulated twice to check determinism, because a finding must be reproducible. */
 const DETERMINISM_CHECK_EVERY = 64;
@@ -183,9 +184,8 @@ class Search {
   }
 
   #run(worker: HuntWorker, plan: Plan): Promise<RunSummary> {
-    return withDeadline(this.#options.clock, RUN_TIMEOUT_MS, worker.run(plan), () => {
-      throw new Error(`the run did not finish within ${RUN_TIMEOUT_MS / 1_000} s`);
-    });
+    const { clock, seedTimeoutMs } = this.#options;
+    return withinSeedLimit(worker.run(plan), worker, clock, seedTimeoutMs);
   }
 
   /** A run without a hash did not finish, and the reason has already been reported. */

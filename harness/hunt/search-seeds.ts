@@ -74,6 +74,7 @@ export async function searchSeeds(
     ...(traitsOf(subject.system).isOpaque && { extraSeeds: 0, queuesSeeds: Boolean(flags.remote) }),
     // A simpler run is only worth searching for as the starting point of shrinking.
     ...(!flags.shrink && { extraSeeds: 0 }),
+    seedTimeoutMs: flags.seedTimeoutMs,
     startWorker: () => searchers.take(),
     onFind: bring && !flags.isFollowUp ? (find) => printStatus(foundText(find, flags)) : undefined,
     interrupt,

@@ -1,19 +1,24 @@
 import type { Plan } from "../core/plans/plan.ts";
 import { createRealClock } from "../core/time/real-clock.ts";
-import { withDeadline } from "../core/time/waiting.ts";
-import { RUN_TIMEOUT_MS } from "./hunt.ts";
+import type { Activity } from "../simulator/simulator.ts";
+import type { HuntOptions } from "./hunt.ts";
 import { inProcessWorker, type SimWorker, startHuntWorker } from "./hunt-worker.ts";
+import { withinSeedLimit } from "./seed-limit.ts";
 import { type CandidateResult, type CandidateRunner, REJECTED } from "./shrink/candidate.ts";
 import { isInThisProcess, type Subject } from "./subject.ts";
 
 /** Calls `use` with simulator processes for this subject, and stops them afterward. */
 export async function withWorkers<T>(
-  { jobs, subject }: { readonly jobs: number; readonly subject: Subject },
+  {
+    jobs,
+    seedTimeoutMs,
+    subject,
+  }: Pick<HuntOptions, "jobs" | "seedTimeoutMs"> & { readonly subject: Subject },
   use: (workers: WorkerPool) => Promise<T>,
 ): Promise<T> {
   const workers = isInThisProcess(subject)
-    ? new WorkerPool(1, () => inProcessWorker(subject))
-    : new WorkerPool(jobs, startHuntWorker);
+    ? new WorkerPool(1, () => inProcessWorker(subject), seedTimeoutMs)
+    : new WorkerPool(jobs, startHuntWorker, seedTimeoutMs);
   try {
     return await use(workers);
   } finally {
@@ -28,6 +33,7 @@ export async function withWorkers<T>(
 export class WorkerPool implements CandidateRunner {
   readonly size: number;
   readonly #start: () => SimWorker;
+  readonly #limitMs: number | undefined;
   readonly #clock = createRealClock();
   readonly #all = new Set<SimWorker>();
   readonly #idle: SimWorker[] = [];
@@ -35,7 +41,8 @@ export class WorkerPool implements CandidateRunner {
   readonly #waiting: (() => Promise<void>)[] = [];
   #runningCount = 0;
 
-  constructor(size: number, start: () => SimWorker) {
+  constructor(size: number, start: () => SimWorker, limitMs?: number) {
+    this.#limitMs = limitMs;
     this.size = size;
     this.#start = start;
   }
@@ -43,6 +50,11 @@ export class WorkerPool implements CandidateRunner {
   /** Twice the workers, so that one slow candidate does not leave the others idle. */
   get lookahead(): number {
     return this.size === 1 ? 1 : 2 * this.size;
+  }
+
+  /** What the first worker is doing. */
+  get activity(): Activity | undefined {
+    return [...this.#all][0]?.activity?.();
   }
 
   /** A worker whose `stop` returns it to the pool, unless it is busy or has failed. */
@@ -58,6 +70,7 @@ export class WorkerPool implements CandidateRunner {
       return response;
     };
     return {
+      activity: () => worker.activity?.(),
       run: (plan) => tracked(worker.run(plan)),
       runCandidate: (plan, fingerprint) => tracked(worker.runCandidate(plan, fingerprint)),
       stop: () => {
@@ -98,8 +111,10 @@ export class WorkerPool implements CandidateRunner {
   ): Promise<CandidateResult> {
     for (let tries = 0; tries < 2 && !unneeded.aborted; tries++) {
       const worker = this.take();
-      const running = worker.runCandidate(plan, fingerprint).catch(() => null);
-      const result = await withDeadline(this.#clock, RUN_TIMEOUT_MS, running, () => null);
+      const running = worker.runCandidate(plan, fingerprint);
+      const result = await withinSeedLimit(running, worker, this.#clock, this.#limitMs).catch(
+        () => null,
+      );
       worker.stop();
       if (result !== null) return result;
     }

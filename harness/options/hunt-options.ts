@@ -6,6 +6,8 @@ import { inGroup, mapOptions, type Option, option, toggle } from "./option.ts";
 import { COMMON, DRIVER, JSON_FLAG, RUN_FLAGS, SUBJECT, VARIED } from "./run-options.ts";
 
 export const DEFAULT_BUDGET_S = 60;
+/** Longer than any checker's timeout. */
+export const DEFAULT_SEED_TIMEOUT_S = 120;
 export const REAL_BUDGET_S = 600;
 
 export const SEARCH = inGroup("Search", {
@@ -19,6 +21,13 @@ export const SEARCH = inGroup("Search", {
   runTime: option(number(0.1, 3_600, "a number of seconds"), "maximum seconds of faults per run", {
     defaultText: "8; 4 for Node.js services; about a minute on real nodes",
   }),
+  seedTimeout: option(
+    positive(MOST.timeLimitS, "a number of seconds"),
+    "real seconds for one simulated seed, without the one-time setup",
+    {
+      defaultText: `${DEFAULT_SEED_TIMEOUT_S}`,
+    },
+  ),
   jobs: option(integer(1, MOST.jobs), "number of simulator processes, or of real clusters", {
     short: "j",
     defaultText: "one process per core; one cluster",

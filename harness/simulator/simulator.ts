@@ -11,6 +11,7 @@ import { setUpSim } from "./cluster/set-up-programs.ts";
 import { SIM_CAPABILITIES } from "./cluster/sim-node-faults.ts";
 import { World } from "./engine/world.ts";
 
+export { type Activity, watchActivity } from "./activity.ts";
 export type { SimSetup, SimSetupOptions, SimulatedCase } from "./cluster/set-up-programs.ts";
 export { outside } from "./nodejs/sim-process.ts";
 export { setUpSim };

@@ -55,7 +55,9 @@ export function startHuntProgress(stream: NodeJS.WriteStream, clock: Clock): Hun
 }
 
 /** `12 s  1,204 seeds (100/s)  302,114 events/s  0 violations  0 unknown  rarest: lease-read 3, ...` */
-export function huntLine(tally: Tally, seconds: number): string {
+export function huntLine(tally: Tally, seconds: number, activity?: string): string {
+  if (tally.seeds === 0 && activity)
+    return `${seconds.toFixed(0).padStart(3)} s  first seed: ${activity}`;
   const rate = (count: number): string => countText(Math.round(count / Math.max(seconds, 0.001)));
   const rarest = tally.marks.slice(0, RAREST).map(([mark, runs]) => `${mark} ${countText(runs)}`);
   return [

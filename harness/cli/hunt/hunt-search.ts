@@ -24,7 +24,8 @@ export async function huntWithProgress(
   const observers: HuntObservers = {
     interrupt,
     printStatus: progress.printStatus,
-    onStart: (tally) => progress.show((seconds) => huntLine(tally, seconds)),
+    onStart: (tally) =>
+      progress.show((seconds) => huntLine(tally, seconds, workers.activity?.text)),
     onShrinking: (state) => progress.show((seconds) => shrinkLine(state, seconds)),
     onEnd({ elapsedMs, finds, tally }) {
       progress.show(null);

@@ -7,7 +7,7 @@ import { REJECTED, simulateCandidate } from "../../hunt/shrink/candidate.ts";
 import { simulateAndSummarize } from "../../hunt/simulate-and-summarize.ts";
 import { type Subject, subjectOf } from "../../hunt/subject.ts";
 import { exitWithParent } from "../../node/exit-with-parent.ts";
-import { keepPatches } from "../../simulator/simulator.ts";
+import { keepPatches, watchActivity } from "../../simulator/simulator.ts";
 
 // A run spends its time in thousands of functions, and most never become hot. So skip V8's interpreter, halve the
 // inlining budget to compile less, and optimize a little sooner. Together that saves about 8% of the CPU time. A V8
@@ -20,6 +20,7 @@ if (process.versions.v8.startsWith("11.")) setFlagsFromString("--interrupt-budge
 // Ctrl-C in a terminal signals the whole process group. Ignore it: the parent stops this worker.
 for (const signal of ["SIGINT", "SIGHUP"] as const) process.on(signal, () => {});
 exitWithParent();
+watchActivity((activity) => process.send?.({ activity }));
 
 /** Queues plans, because a process can simulate only one at a time. */
 let last = Promise.resolve();

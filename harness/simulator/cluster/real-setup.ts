@@ -120,6 +120,8 @@ async function whyNotSimulated({
     engines: enginesOf(server, plan, plan.engines ?? {}),
     observer: {},
     folder: server.folder ?? process.cwd(),
+    // A setup that needs an addon loads a whole application, which is too slow to repeat for each seed.
+    refusesAddons: nodes.length > 0,
     seed: 0,
     linkConditions: PERFECT_LINKS,
   });

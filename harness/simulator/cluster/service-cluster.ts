@@ -59,7 +59,7 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
     const { linkConditions: conditions, nodes, observer, server, world } = options;
     super(nodes, world.clock);
     this.#options = options;
-    this.#loop = new EventLoop(world);
+    this.#loop = new EventLoop(world, options.refusesAddons);
     this.hosts = [...nodes, ...Object.keys(server.onceRoles ?? {}).map(onceNodeOf)];
     const hosts = new Map(this.hosts.map((name) => [name, Object.values(portsOf(server, name))]));
     hosts.set(CLIENT, []);

@@ -47,6 +47,7 @@ export interface ServiceClusterOptions {
   readonly linkConditions: LinkConditions;
   /** As in the plan. Default: 0. */
   readonly diskLatencyMs?: number | undefined;
+  readonly refusesAddons?: boolean;
   readonly observer: ServiceObserver;
 }
 

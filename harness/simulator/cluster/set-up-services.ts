@@ -2,6 +2,7 @@ import type { ClusterSetup, Watch } from "../../cluster/driver.ts";
 import type { Server } from "../../cluster/server/server.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { deriveSeed } from "../../core/random.ts";
+import { reportActivity } from "../activity.ts";
 import { Assertions } from "../engine/assertions.ts";
 import type { World } from "../engine/world.ts";
 import { enginesOf } from "../engines.ts";
@@ -22,10 +23,16 @@ export function setUpServices(
 ): ClusterSetup & { readonly watch: Watch; readonly marks: ReadonlyMap<string, number> } {
   const assertions = new Assertions(world, deriveSeed(plan.noiseSeed, "assertions"));
   const logs = new EmittingFeed();
+  let isStarting = true;
   const all: ServiceObserver = {};
   addObserver(all, observer);
   // Timers that a listener sets must not belong to the process that logged the line.
   addObserver(all, { onOutput: (node, _, text) => outside(() => logs.write(node, text)) });
+  addObserver(all, {
+    onProcess(node, event) {
+      if (event.kind === "started" && isStarting) outside(() => reportActivity(`starting ${node}`));
+    },
+  });
   const { bugs, duplicatePpm, latency, lossPpm, nodes, reorderPpm, settings } = plan;
   const cluster = new ServiceCluster({
     world,
@@ -64,7 +71,10 @@ export function setUpServices(
     },
     async play(work) {
       try {
+        if (server.onceRoles)
+          reportActivity(`setting up: ${Object.keys(server.onceRoles).join(", ")}`, true);
         realSetup = await realSetupOf(server, plan);
+        reportActivity("starting the nodes");
         return await cluster.play(work, { realSetup });
       } finally {
         for (const stop of stops) stop();
@@ -84,7 +94,14 @@ export function setUpServices(
         memoryShort: memoryShort && relayed(memoryShort),
         log: (message) => outside(() => log(message)),
         onPhase: (phase) => outside(() => onPhase(phase)),
-        sink: (op) => outside(() => sink(op)),
+        sink: (op) =>
+          outside(() => {
+            if (isStarting && op.type === "invoke") {
+              isStarting = false;
+              reportActivity("running the workload");
+            }
+            sink(op);
+          }),
       };
     },
   };

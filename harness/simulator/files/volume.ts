@@ -128,6 +128,11 @@ export class Volume {
     this.wipe();
   }
 
+  hasCreated(absolute: string): boolean {
+    const isInside = (folder: string): boolean => `${absolute}/`.startsWith(`${folder}/`);
+    return [...this.#options.folders, ...this.#changedPaths].some(isInside);
+  }
+
   /** Creates a durable file and its folders. */
   install(absolute: string, content: string): void {
     this.#provide(path.dirname(absolute), false);

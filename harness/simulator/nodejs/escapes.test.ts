@@ -10,7 +10,6 @@ const savedSetTimeout = setTimeout;
 const REFUSED = [
   ["child_process.execSync", 'require("node:child_process").execSync("true")'],
   ["cluster.fork", 'require("node:cluster").fork()'],
-  ["the native addon", 'require("./addon.node")'],
   ["dgram.Socket.bind", 'require("node:dgram").createSocket("udp4").bind(0, "127.0.0.1")'],
   ["a real socket, to 127.0.0.1:1", 'require("node:net").connect(1, "127.0.0.1")'],
   ["a real socket, to localhost:1", 'fetch("http://localhost:1")'],
@@ -22,19 +21,19 @@ const REFUSED = [
 ];
 
 test.each(REFUSED)("ends the run with the line that needs %s", async (what, statement) => {
-  const run = runPrograms({ files: { "main.cjs": `\n${statement}`, "addon.node": "" } });
+  const run = runPrograms({ files: { "main.cjs": `\n${statement}` } });
   await expect(run).rejects.toThrow(new RegExp(`^n1 used ${what}.* at \\S*main\\.cjs:2:\\d+,`));
 });
 
-test("a program that does without an addon or a child process as it loads is not affected", async () => {
+test("a program that does without a profiler or a child process as it loads is not affected", async () => {
   const { incidents, lines } = await runPrograms({
     files: {
       "main.cjs": `
-        for (const probe of [() => require("./addon.node"), () => require("child_process").execSync("true")])
+        for (const probe of [() => require("pprof/addon.node"), () => require("child_process").execSync("true")])
           try { probe(); } catch (error) { console.log(error.code); }
         new (require("tls").TLSSocket)(new (require("stream").PassThrough)());
         setInterval(() => {}, 1e4);`,
-      "addon.node": "",
+      "node_modules/pprof/addon.node": "",
     },
   });
   expect(lines).toEqual(["ERR_NOT_SIMULATED", "ERR_NOT_SIMULATED"]);
@@ -49,6 +48,14 @@ test("any other refusal that the program catches is recorded once, and the run g
   expect(incidents).toEqual([expect.stringMatching(/^n1 used a real socket.*main\.mjs:3:/)]);
 });
 
+test("a Unix socket that the node does not have gives ENOENT", async () => {
+  const { incidents, lines } = await runPrograms(`
+    import net from "node:net";
+    net.connect(import.meta.dirname + "/none.sock").on("error", (error) => console.log(error.code));
+    setInterval(() => {}, 1e4);`);
+  expect([lines, incidents]).toEqual([["ENOENT"], []]);
+});
+
 test("a program that exits because of a refusal ends the run with it", async () => {
   const run = runPrograms('fetch("http://localhost:1").catch(() => process.exit(1));');
   await expect(run).rejects.toThrow(/^n1 used a real socket/);
@@ -60,21 +67,18 @@ test("a busy loop that waits for the clock ends the run, even if the program cat
 });
 
 test("names the import statement, the package, and the source of a built file", async () => {
-  const addon = {
-    "node_modules/fast/index.js": 'require("./a.node");',
-    "node_modules/fast/a.node": "",
+  const fast = {
+    "node_modules/fast/index.js": 'require("cluster").fork();',
   };
-  await expect(
-    runPrograms({ files: { "main.mjs": '\nimport "fast";', ...addon } }),
-  ).rejects.toThrow(/main\.mjs:2:8 \(through .*the package fast$/);
+  await expect(runPrograms({ files: { "main.mjs": '\nimport "fast";', ...fast } })).rejects.toThrow(
+    /main\.mjs:2:8 \(through .*the package fast$/,
+  );
   const files = {
     "dist/main.js": 'require("fast");\n//# sourceMappingURL=main.js.map',
     "dist/main.js.map":
       '{ "version": 3, "sources": ["../src/main.ts"], "names": [], "mappings": "AAIA" }',
   };
-  await expect(runPrograms({ files: { ...files, ...addon } })).rejects.toThrow(
-    /src\/main\.ts:5:1 /,
-  );
+  await expect(runPrograms({ files: { ...files, ...fast } })).rejects.toThrow(/src\/main\.ts:5:1 /);
 });
 
 test("names the user's line and the package through which it escaped", async () => {

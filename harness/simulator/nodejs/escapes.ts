@@ -30,8 +30,6 @@ const HINTS = {
   file: `Clients cannot wait for real files. Read files and import modules before the run, make a migration a role with \`once: true\`, ${LOCAL}`,
 } as const;
 
-export const ADDON_HINT = `Use a package that is written in JavaScript or WebAssembly, ${LOCAL}`;
-
 /** @param mayBeProbe whether modules often try the API as they load, and do without it if it fails. */
 function refused(
   owner: object,
@@ -118,9 +116,6 @@ export const ESCAPE_PATCHES: readonly Patch[] = [
   ),
   ...refused(childProcess.ChildProcess.prototype, "ChildProcess", ["spawn"], HINTS.process),
   ...refused(cluster, "cluster", ["fork"], HINTS.process),
-  patchFunction(process, "dlopen", (process, [, file]) =>
-    process.refuse(`the native addon ${file}`, ADDON_HINT, "optional"),
-  ),
   ...refused(
     process,
     "process",

@@ -13,6 +13,7 @@ import { GLOBAL_PATCHES } from "./globals.ts";
 import { HOST_PATCHES } from "./hosts.ts";
 import { clearAsyncIds, drainQueues, HTTP_PATCHES } from "./internals.ts";
 import { MOCK_TLS_PATCHES } from "./mock-tls.ts";
+import { checkAddons, setSimulating } from "./modules/addons.ts";
 import { exitIfIdle, isIdle, onUncaught, PROCESS_PATCHES } from "./process-object.ts";
 import { PROGRAM_PATCHES } from "./program.ts";
 import { RANDOMNESS_PATCHES } from "./randomness.ts";
@@ -90,11 +91,13 @@ export interface LoopHooks {
  */
 export class EventLoop implements Simulation {
   readonly world: World;
+  readonly refusesAddons: boolean;
   #failure: { readonly error: unknown } | null = null;
   #isOver = false;
   readonly #suspensions: (() => Promise<void>)[] = [];
 
-  constructor(world: World) {
+  constructor(world: World, refusesAddons = false) {
+    this.refusesAddons = refusesAddons;
     this.world = world;
   }
 
@@ -130,6 +133,7 @@ export class EventLoop implements Simulation {
         this.#drain();
       });
     } finally {
+      setSimulating(false);
       removePatches();
       performance.clearResourceTimings();
       this.world.clear();
@@ -178,6 +182,7 @@ export class EventLoop implements Simulation {
       }
       this.#drain();
       const process = running as SimProcess;
+      checkAddons(process);
       try {
         if (isIdle(process)) exitIfIdle(process, () => this.#drain());
       } catch (thrown) {

@@ -62,8 +62,9 @@ export function assertReachable(process: SimProcess, name: string, port: Port): 
   const host = hostNamed(process, name, port);
   const isKnown = (): boolean =>
     tcp.options.hosts.get(host)?.includes(Number(port)) || tcp.usedPorts.has(`${host} ${port}`);
-  if (host !== process.machine.node || isKnown()) return host;
-  return refuseHost(process, typeof port === "string" ? port : `${name}:${port}`);
+  // Programs probe for Unix sockets, and get ENOENT if the node has none.
+  if (host !== process.machine.node || typeof port === "string" || isKnown()) return host;
+  return refuseHost(process, `${name}:${port}`);
 }
 
 function addressOf(process: SimProcess, name: string): dns.LookupAddress {

@@ -74,6 +74,8 @@ export interface NodeDisk {
   substitutes(incarnation: Incarnation): Substitutes;
   /** Keeps a real path readable even if it is in the temporary folder. Call this before the first start. */
   reveal(path: string): void;
+  /** Whether a path exists only on this disk. */
+  hasCreated(path: string): boolean;
   /** Creates a durable file before the first start. */
   install(path: string, content: string): void;
   /** Called after the process has exited. Returns the numbers of unsynced writes that were discarded and kept, and the age of the oldest discarded one. */

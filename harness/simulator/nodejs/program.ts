@@ -7,8 +7,9 @@ import { messageOf, UsageError } from "../../core/errors.ts";
 import * as assertions from "../../node/assert.ts";
 import { onAssertImported } from "../engine/assertions.ts";
 import { betterSqliteAddon, isSqliteAddon, nodeSqlite } from "../servers/sqlite/bindings.ts";
-import { ADDON_HINT, refusedModules } from "./escapes.ts";
+import { refusedModules } from "./escapes.ts";
 import type { NodeDisk, Substitutes } from "./incarnation.ts";
+import { ADDON_HINT, loadAddon } from "./modules/addons.ts";
 import { builtinCopy } from "./modules/builtins.ts";
 import { compiledFile, forgetEditedFiles, sourceOf } from "./modules/compiled-files.ts";
 import { Loader } from "./modules/loader.ts";
@@ -16,7 +17,7 @@ import { IMPORT_FROM } from "./modules/module-syntax.ts";
 import { attempt, type Project, resolved, TYPESCRIPT } from "./modules/resolution.ts";
 import type { NodeCommand } from "./node-command.ts";
 import { REDUNDANT_MODULES, TRACING_HOOKS } from "./node-options.ts";
-import { type Patch, patchValue } from "./patches.ts";
+import { type Patch, patchFunction, patchValue } from "./patches.ts";
 import { consoleObject, exitState, onUncaught, processObject } from "./process-object.ts";
 import { Changes } from "./shared-objects.ts";
 import type { SimProcess, Simulation } from "./sim-process.ts";
@@ -218,9 +219,7 @@ function createLoader(process: SimProcess, program: Program, disk: NodeDisk): Lo
     },
     readOwnFile: (file) => attempt(() => fs().readFileSync(file, "utf8")),
     loadAddon: (file) =>
-      isSqliteAddon(file)
-        ? betterSqliteAddon(process, fs, file)
-        : process.refuse(`the native addon ${file}`, ADDON_HINT, "optional"),
+      isSqliteAddon(file) ? betterSqliteAddon(process, fs, file) : loadAddon(process, disk, file),
     cwd: () => process.cwd,
     packageFolders: () => process.env.NODE_PATH?.split(delimiter) ?? [],
     onEvaluate: () => changes.attend(),
@@ -232,6 +231,11 @@ function createLoader(process: SimProcess, program: Program, disk: NodeDisk): Lo
 }
 
 export const PROGRAM_PATCHES: readonly Patch[] = [
+  patchFunction(process, "dlopen", (process, [module, file]) => {
+    const { loader } = process.local(loaderSlot);
+    if (loader) loader.Module._extensions[".node"]?.(module, file);
+    else process.refuse(`the native addon ${file}`, ADDON_HINT, "optional");
+  }),
   patchValue(
     globalThis,
     IMPORT_FROM,

@@ -42,6 +42,7 @@ export function outside<T>(work: () => T): T {
 /** What all processes of a run share. */
 export interface Simulation {
   readonly world: World;
+  readonly refusesAddons?: boolean;
   /** Ends the run with an error. Only the first call counts. */
   fail(error: unknown): void;
   /** Calls `work` outside the simulation after the current event. Virtual time stands still until it settles. */

@@ -11,7 +11,7 @@ function jobsOf({ seed }: SimProcess) {
 }
 
 /** The result of work in the thread pool arrives as an event, after a delay that the seed decides. */
-function later(process: SimProcess, what: string, run: () => void): void {
+export function later(process: SimProcess, what: string, run: () => void): void {
   const jobs = process.local(jobsOf);
   process.schedule(WORK_US.least + drawBelow(jobs.seed, jobs.count++, WORK_US.spread), what, run);
 }

@@ -3,10 +3,9 @@ import { FaultlineError, HarnessError, messageOf } from "../../core/errors.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import { type Plan, planSchema } from "../../core/plans/plan.ts";
 import type { Cancel, Clock } from "../../core/time/clock.ts";
-import { withDeadline } from "../../core/time/waiting.ts";
-import { RUN_TIMEOUT_MS } from "../../hunt/hunt.ts";
 import { errorResponse, startHuntWorker, type WorkerResponse } from "../../hunt/hunt-worker.ts";
 import { lostRun } from "../../hunt/run-summary.ts";
+import { withinSeedLimit } from "../../hunt/seed-limit.ts";
 import { WorkerPool } from "../../hunt/worker-pool.ts";
 import { packageVersion } from "../../node/compiled-entry.ts";
 
@@ -61,9 +60,7 @@ export class SeedProcessor {
     hunt.runningCount++;
     const worker = hunt.workers.take();
     try {
-      return await withDeadline(this.#clock, RUN_TIMEOUT_MS, worker.run(plan), () => {
-        throw new Error(`the run did not finish within ${RUN_TIMEOUT_MS / 1_000} s`);
-      });
+      return await withinSeedLimit(worker.run(plan), worker, this.#clock);
     } finally {
       worker.stop();
       const idleNs = this.#clock.now() + IDLE_MS * NS_PER_MS;

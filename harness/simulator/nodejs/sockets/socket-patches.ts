@@ -36,8 +36,7 @@ const connect: Simulated = (process, args, socket, original) => {
     given[0] = { ...given[0], lookup: firstOnly(lookup as Callable) };
   try {
     // The handle checks the address too, but by then the caller's frame has left the stack.
-    if (path) assertReachable(process, "localhost", path);
-    else if (!lookup && Number(port) > 0 && Number(port) < 2 ** 16)
+    if (!path && !lookup && Number(port) > 0 && Number(port) < 2 ** 16)
       assertReachable(process, String(host || "localhost"), Number(port));
   } catch (refusal) {
     // Libraries expect a connection to fail with an event.

@@ -9,7 +9,7 @@ import { scratchFolder } from "./scratch-folder.ts";
 
 const SOURCES = "harness/simulator/servers/lockstep";
 const LIBRARIES = ["virtual-clock", "sync-io", "postgres-turns", "event-loop-steps"] as const;
-export type LibraryName = (typeof LIBRARIES)[number];
+export type LibraryName = (typeof LIBRARIES)[number] | "addon-hooks";
 
 const built = new Map<LibraryName, string>();
 
