@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { Workload } from "../../../workloads/registry.ts";
 import { programs, programsCompleted } from "../../checkers/check-run.ts";
 import { TEMPLATES_IN_IMAGES } from "../../cluster/program-host.ts";
-import type { ServerCluster } from "../../cluster/server/server.ts";
+import type { ServerCluster, ServerEndpoint } from "../../cluster/server/server.ts";
 import { UsageError } from "../../core/errors.ts";
 import { IN_PLAIN_ENGLISH } from "../../core/plain-issues.ts";
 import type { Plan } from "../../core/plans/plan.ts";
@@ -11,7 +11,9 @@ import { strictOptions, valueOrFunction } from "../../system/strict-options.ts";
 import type { System } from "../../system/system.ts";
 
 type Variables = Readonly<Record<string, string | number>>;
-type Endpoints = Pick<ServerCluster, "nodes" | "roles" | "settings">;
+type Endpoints = Pick<ServerCluster, "roles" | "settings"> & {
+  readonly nodes: readonly [ServerEndpoint, ...ServerEndpoint[]];
+};
 
 /** The options of `testTemplate`. */
 export interface TestTemplateOptions {

@@ -85,8 +85,7 @@ test("a hunt reads SDK lines too", async () => {
       response.end();
     }).listen(3000);`;
   writeFileSync(join(folder, "sdk.cjs"), program);
-  const huntWith = (limit) =>
-    hunt({ ...options(limit, "sdk.cjs"), shrink: false, seeds: 1, runTime: 1 });
-  expect((await huntWith(1e9)).neverHeld).toEqual(["never"]);
-  expect((await huntWith(2)).summary).toContain('"it holds" failed on n1 at main.go:7');
+  const found = await hunt({ ...options(2, "sdk.cjs"), shrink: false, seeds: 1, runTime: 1 });
+  expect(found.neverHeld).toEqual(["never"]);
+  expect(found.summary).toContain('"it holds" failed on n1 at main.go:7');
 });
