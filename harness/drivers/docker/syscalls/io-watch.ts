@@ -56,8 +56,9 @@ export class IoWatch {
     const mode = this.#trap ? "hold" : "watch";
     let phase: keyof IoSite["calls"] = incarnation === 1 ? "firstStart" : "restart";
     this.#agent = await IoAgent.start(helper, container.container.id, mode, (call, agent) => {
-      const site = this.#siteOf(call);
       if (node.state !== "down") phase = "running";
+      // A first start can create hundreds of files, which must leave room for the later sites.
+      const site = this.#siteOf(call, phase === "firstStart" ? MAX_SITES / 2 : MAX_SITES);
       const calls = { ...site.calls, [phase]: site.calls[phase] + 1 };
       this.#store({ ...site, calls, nodes: [...new Set([...site.nodes, node.id])].sort() });
       if (call.id !== "") this.#handled = this.#handled.then(() => this.#onHeld(call, agent));
@@ -142,11 +143,11 @@ export class IoWatch {
     return relative.split("/")[0] === ".." ? path : relative;
   }
 
-  #siteOf(ioCall: IoCall): IoSite {
+  #siteOf(ioCall: IoCall, maxSites = MAX_SITES): IoSite {
     const { sites } = this.#spec;
     const call = ioCall.name === "rename" ? "rename" : "fsync";
     const pattern = filePatternOf(this.#fileOf(ioCall));
-    const file = sites.size < MAX_SITES || sites.has(`${call} ${pattern}`) ? pattern : "**";
+    const file = sites.size < maxSites || sites.has(`${call} ${pattern}`) ? pattern : "**";
     const calls = { firstStart: 0, restart: 0, running: 0 };
     return sites.get(`${call} ${file}`) ?? { call, file, nodes: [], calls, crashes: 0 };
   }
