@@ -153,6 +153,6 @@ function readOne(
   });
 }
 
-function inCamelCase(name: string): string {
+export function inCamelCase(name: string): string {
   return name.replace(/-([a-z])/g, (_, letter: string) => letter.toUpperCase());
 }

@@ -10,7 +10,6 @@ import { valueOfText } from "./text-values.ts";
 
 afterEach(() => {
   vi.useRealTimers();
-  vi.restoreAllMocks();
 });
 
 function recordingClient(endpoint) {
@@ -33,16 +32,16 @@ test("a padded value reads back unchanged, and a compare-and-set expects the sam
   expect(expected).toBe(written);
 });
 
-test("a transaction stays open during a pause", async () => {
+test("about one in five transactions of one statement pauses before its commit", async () => {
   vi.useFakeTimers();
-  vi.spyOn(Math, "random").mockReturnValue(0.1);
   const { client, statements } = recordingClient({ load: { statementPauseMs: 100 } });
-  const done = client.txn([["r", 1, null]]);
-  await vi.advanceTimersByTimeAsync(9);
-  expect(statements).toHaveLength(1);
-  await vi.advanceTimersByTimeAsync(1);
-  await done;
-  expect(statements[1].text).toBe("COMMIT");
+  const commits = () => statements.filter(({ text }) => text === "COMMIT").length;
+  const results = Array.from({ length: 500 }, (_, key) => client.txn([["r", key, null]]));
+  await vi.advanceTimersByTimeAsync(0);
+  expect(commits() / 500).toBeCloseTo(0.8, 1);
+  await vi.advanceTimersByTimeAsync(100);
+  expect(commits()).toBe(500);
+  await Promise.all(results);
 });
 
 test("keys use exactly the tables that the setup creates", async () => {

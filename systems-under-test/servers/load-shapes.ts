@@ -1,15 +1,24 @@
 // How the shipped clients honor `endpoint.load`.
 
-import type { ServerEndpoint } from "../../harness/cluster/server/server.ts";
+import type { MicroOperation, ServerEndpoint } from "../../harness/cluster/server/server.ts";
+import { random } from "../../harness/core/random.ts";
+import { createRealClock } from "../../harness/core/time/real-clock.ts";
+import { sleep } from "../../harness/core/time/waiting.ts";
 import type { Json } from "../../harness/core/values/json.ts";
 
 /** If every transaction were slow, none would start and commit within the pause of another. */
-const PAUSING_SHARE = 0.2;
+const PAUSING_PERCENT = 20;
 
-export async function pauseAfterStatement({ load }: ServerEndpoint): Promise<void> {
-  const longestMs = load?.statementPauseMs;
-  if (longestMs !== undefined && Math.random() < PAUSING_SHARE)
-    await new Promise((resolve) => setTimeout(resolve, Math.random() * longestMs));
+/** The pauses follow from the transaction, so that a seed repeats them. */
+export async function pauseAfterStatement(
+  { load }: ServerEndpoint,
+  transaction: readonly MicroOperation[],
+  position: number,
+): Promise<void> {
+  if (load?.statementPauseMs === undefined) return;
+  const stream = random(position, "statement pause", JSON.stringify(transaction));
+  if (stream.chance(PAUSING_PERCENT, 100))
+    await sleep(createRealClock(), stream.between(1, load.statementPauseMs));
 }
 
 /** JSON may end with spaces, so readers need not know the size. */

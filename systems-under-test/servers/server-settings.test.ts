@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { chooseCluster } from "../../harness/hunt/real/search-space.ts";
 import { defineSystem } from "../../harness/system/define-system.ts";
 import { CATALOGUE } from "../registry.ts";
 import { mongodb } from "./mongodb/system.ts";
@@ -34,13 +33,10 @@ test("a user's stress values must be valid values of their setting", () => {
   expect(() => define([1])).toThrow("settings.entries");
 });
 
-test("a hunt keeps the node count that shards need", () => {
-  const choices = { pick: (_, values) => values[0], share: () => true };
-  const countWith = (settings) =>
-    chooseCluster({ run: { settings }, subject: { system: mongodb } }, choices).nodeCount;
-  expect(countWith({})).toBe(1);
-  expect(countWith({ shards: "1" })).toBe(3);
-  expect(countWith({ shards: "2" })).toBe(4);
+test("shards fix the node count", () => {
+  expect(mongodb.nodeCounts({})).toEqual([1, 3]);
+  expect(mongodb.nodeCounts({ shards: "1" })).toEqual([3]);
+  expect(mongodb.nodeCounts({ shards: "2" })).toEqual([4]);
 });
 
 test("a copy of a server keeps its stress values, and the node count that the user chose", () => {

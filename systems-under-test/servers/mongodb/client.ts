@@ -108,7 +108,7 @@ export class MongodbClient implements ServerClient {
         const results: MicroOperation[] = [];
         for (const operation of operations) {
           results.push(await execute(entries, session, operation, this.#endpoint));
-          await pauseAfterStatement(this.#endpoint);
+          await pauseAfterStatement(this.#endpoint, operations, results.length);
         }
         return results;
       }),

@@ -4,7 +4,7 @@ import { defineServerSettings, tuning, VERSION_SETTINGS } from "../server-settin
 /** A small oplog is not among them, because a secondary that falls behind its start needs an operator. */
 export const TUNING = {
   syncdelay: tuning("the seconds between two checkpoints", "1"),
-  replBatchLimitOperations: tuning("the oplog entries that a secondary applies at once", "10"),
+  "repl-batch-limit-operations": tuning("the oplog entries that a secondary applies at once", "10"),
 };
 
 export const SETTINGS = defineServerSettings("mongodb", {

@@ -1,5 +1,6 @@
 import type { ServerNode } from "../../../harness/cluster/server/server.ts";
 import { UsageError } from "../../../harness/core/errors.ts";
+import { inCamelCase } from "../../../harness/system/settings.ts";
 import type { Settings } from "../../../harness/system/system.ts";
 import { tunedOptions } from "../server-settings.ts";
 import { SETTINGS, TUNING } from "./settings.ts";
@@ -64,6 +65,6 @@ export function commandOf(node: ServerNode): readonly string[] {
     ...listen,
     `--dbpath=${node.dataFolder}`,
     "--wiredTigerCacheSizeGB=0.25",
-    ...tunedOptions(TUNING, node.settings).map((option) => `--setParameter=${option}`),
+    ...tunedOptions(TUNING, node.settings).map((option) => `--setParameter=${inCamelCase(option)}`),
   ];
 }

@@ -102,7 +102,7 @@ class SqlClient implements ServerClient {
       const done: MicroOperation[] = [];
       for (const operation of operations) {
         done.push(await this.#execute(connection, operation));
-        if (this.#endpoint.load) await pauseAfterStatement(this.#endpoint);
+        if (this.#endpoint.load) await pauseAfterStatement(this.#endpoint, operations, done.length);
       }
       return done;
     });
