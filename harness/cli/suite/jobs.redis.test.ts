@@ -1,4 +1,11 @@
-import { mkdtempSync, readdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  writeFileSync,
+} from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -139,6 +146,39 @@ describe("jobs through Redis", () => {
     expect(exitCode, stderr).toBe(1);
     const [{ fingerprint, hash, seed }] = JSON.parse(alone.stdout).finds;
     expect(JSON.parse(stdout)).toMatchObject({ unknown: 0, finds: [{ fingerprint, hash, seed }] });
+    await waitUntil(() => marked(mark).length === 0);
+    expect(marked(mark)).toEqual([]);
+  });
+
+  test("a hunt on real nodes waits for a worker with --clusters, and gets the folder of its failing run", {
+    tags: ["nightly"],
+  }, async () => {
+    const plain = faultline("work");
+    await printsLine(plain, "waiting for jobs");
+    // No operation is this fast, so the first run fails.
+    const flags =
+      "--on local --node-count 1 -w register --faults none --threshold latency-p99=0.001ms --run-time 3 --seeds 1 --no-shrink --json";
+    const args = [
+      MAIN,
+      "hunt",
+      "raft-kv",
+      ...flags.split(" "),
+      "--redis",
+      `redis://127.0.0.1:${port}`,
+    ];
+    const hunt = execa(process.execPath, args, { cwd, reject: false, stdin: "ignore" });
+    await printsLine(hunt, "--clusters 1");
+    const worker = faultline("work", "--clusters", "1", "--out", "elsewhere");
+    const { exitCode, stderr, stdout } = await hunt;
+    for (const each of [plain, worker]) each.kill("SIGINT");
+    await Promise.all([plain, worker]);
+    expect(exitCode, stderr).toBe(1);
+    expect(readdirSync(join(cwd, "elsewhere/hunt-runs"))).toHaveLength(1);
+    const [{ folder }] = JSON.parse(stdout).finds;
+    expect(folder).toMatch(/^results/);
+    expect(existsSync(join(cwd, folder, "nodes/n1/stderr.log"))).toBe(true);
+    const checked = await execa(process.execPath, [MAIN, "check", folder], { cwd, reject: false });
+    expect(checked.exitCode).toBe(1);
     await waitUntil(() => marked(mark).length === 0);
     expect(marked(mark)).toEqual([]);
   });

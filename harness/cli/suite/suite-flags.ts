@@ -59,6 +59,11 @@ export type SuiteFlags = ValuesOf<typeof SUITE_RUN_FLAGS>;
 
 export const WORK_FLAGS = {
   jobs: option(integer(1, MOST.jobs), jobs.help, { default: 1 }),
+  clusters: option(
+    integer(0, MOST.jobs),
+    "number of real clusters to run at once for `hunt --redis`",
+    { default: 0 },
+  ),
   redis,
   out: { ...out, help: "folder on this machine for the run folders" },
 };

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { Job } from "bullmq";
+import type { Job, Worker as QueueWorker } from "bullmq";
 import type { Redis } from "ioredis";
 import { type JobResult, jobResultSchema } from "../../core/suites/job-result.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
@@ -14,6 +14,8 @@ import {
   STALLED_CHECK_MS,
 } from "../../suite/redis/job-queue.ts";
 import { redisLibraries } from "../../suite/redis/libraries.ts";
+import { processRun } from "../../suite/redis/run-processor.ts";
+import { RUN_QUEUE } from "../../suite/redis/run-queue.ts";
 import { SeedProcessor } from "../../suite/redis/seed-processor.ts";
 import { SEED_QUEUE, seedWorkerName } from "../../suite/redis/seed-queue.ts";
 import { childProcessRunner } from "../../suite/run-job.ts";
@@ -26,6 +28,7 @@ export interface WorkFlags {
   readonly redis: string | undefined;
   readonly out: string;
   readonly jobs: number;
+  readonly clusters: number;
 }
 
 /** Maximum number of times that a job is reassigned after its worker dies. */
@@ -34,10 +37,15 @@ const MAX_STALLS = 3;
 const KEEP_RESULT_S = 7 * 86_400;
 
 /**
- * Runs the jobs of suites and the seeds of hunts until stopped. Run folders stay on this machine under `out`, and only a small result goes to
- * Redis. Jobs run in child processes, so a busy checker cannot keep this process from renewing its locks.
+ * Runs the jobs of suites and the seeds of hunts until stopped. Run folders stay on this machine under `out`.
+ * Jobs run in child processes, so a busy checker cannot keep this process from renewing its locks.
  */
-export async function runSuiteWorker({ jobs, out, redis: url }: WorkFlags): Promise<ExitCode> {
+export async function runSuiteWorker({
+  clusters,
+  jobs,
+  out,
+  redis: url,
+}: WorkFlags): Promise<ExitCode> {
   const connection = await connectRedis(url);
   const store = await connectRedis(url);
   const { Worker } = await redisLibraries();
@@ -64,13 +72,22 @@ export async function runSuiteWorker({ jobs, out, redis: url }: WorkFlags): Prom
     maxStalledCount: MAX_STALLS,
   };
   const seeds = new SeedProcessor(createRealClock(), printStatus);
-  const workers = [
+  const workers: QueueWorker[] = [
     new Worker(QUEUE, processor, settings),
     new Worker(SEED_QUEUE, ({ data }) => seeds.run(data), {
       ...settings,
       name: seedWorkerName(jobs),
     }),
   ];
+  const here = { store, out, interrupt: interrupts.signal, printStatus };
+  if (clusters > 0)
+    workers.push(
+      new Worker(RUN_QUEUE, ({ data, id = "" }) => processRun(id, data, here), {
+        ...settings,
+        concurrency: clusters,
+        name: seedWorkerName(clusters),
+      }),
+    );
   for (const worker of workers)
     worker.on("error", (error) => printStatus(`Redis error: ${error.message}`));
   await Promise.all(workers.map((worker) => worker.waitUntilReady()));

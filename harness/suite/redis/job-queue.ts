@@ -6,6 +6,7 @@ import type { JobAttempt } from "../../core/suites/job-result.ts";
 import { storedRunNameField, withRunName } from "../../core/suites/stored-keys.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
+import { packageVersion } from "../../node/compiled-entry.ts";
 import { redisLibraries } from "./libraries.ts";
 
 export const QUEUE = "faultline-cells";
@@ -68,4 +69,13 @@ export async function connectRedis(url: string | undefined): Promise<Redis> {
 
 function withoutPassword(url: string): string {
   return url.replace(/\/\/[^@/]*@/, "//...@");
+}
+
+/** A seed may give a different run in another version. */
+export function assertSameVersion(version: string): void {
+  if (version === packageVersion()) return;
+  throw new HarnessError(
+    `A worker has Faultline ${packageVersion()}, but the hunt has ${version}`,
+    { hint: "Install the same version on all machines." },
+  );
 }

@@ -12,20 +12,22 @@ import { redisLibraries } from "./libraries.ts";
 /** Has one job for each seed of a hunt. Workers of older versions do not read this queue. */
 export const SEED_QUEUE = "faultline-seeds";
 
-/** A worker's name tells hunts how many seeds it can simulate at once. */
+/** A worker's name tells hunts how many seeds it can run at once. */
 export function seedWorkerName(processes: number): string {
   return `processes-${processes}`;
 }
 
-const POLL_MS = 1_000;
+export const POLL_MS = 1_000;
 const RESPONSE_TIMEOUT_MS = 5_000;
 /** A hunt fails after this long without a worker, which leaves time to restart a worker or Redis. */
-const ABSENCE_MS = 60_000;
+export const ABSENCE_MS = 60_000;
 /** Maximum number of times that a seed is started, if its workers are stopped while simulating it. */
-const MAX_TRIES = 5;
+export const MAX_TRIES = 5;
 
 export interface SeedQueueOptions {
   readonly url: string;
+  /** The flags without which a worker does not read the queue. */
+  readonly workerFlags?: string;
   readonly clock: Clock;
   readonly printStatus: (message: string) => void;
 }
@@ -95,11 +97,11 @@ interface Pending {
 /** Waits until a worker is connected, and returns the number of simulator processes of all workers. */
 export async function awaitWorkers(
   queue: Pick<Queue, "getWorkers">,
-  { clock, printStatus }: Omit<SeedQueueOptions, "url">,
+  { clock, printStatus, workerFlags = "" }: Omit<SeedQueueOptions, "url">,
   closed: AbortSignal,
 ): Promise<number> {
   const endNs = clock.now() + ABSENCE_MS * NS_PER_MS;
-  const hint = "Start Redis, and on each machine run: faultline suite work --redis <url>";
+  const hint = `Start Redis, and on each machine run: faultline suite work --redis <url>${workerFlags}`;
   for (let printed = ""; !closed.aborted; await sleep(clock, POLL_MS, closed)) {
     let problem = "No workers are connected";
     try {
