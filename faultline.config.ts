@@ -70,6 +70,12 @@ export default defineConfig({
         { system: "two-phase-commit", workload: "sessions" },
       ],
       configurationsOf: SERVERS,
+      hunts: [
+        { system: "raft-kv", driver: "docker", budget: 180 },
+        { system: "two-phase-commit", driver: "docker", budget: 180 },
+        { system: ABD, driver: "docker", budget: 180 },
+        { system: SERVERS, driver: "docker", budget: 300 },
+      ],
       weights: [{ match: { faults: "all" }, weight: 3 }],
       run: { timeLimit: 60, faultInterval: 6 },
       canaries: [

@@ -96,10 +96,12 @@ jobs:
           node-version: "22"
           cache: npm
       - run: npm ci
-      # Every shard starts from the previous results log, which determines the order of jobs.
+      # Every shard starts from the previous results log, which determines the order of jobs, and from what the hunts have learned.
       - uses: actions/cache/restore@v5
         with:
-          path: results/suites/nightly/ledger.jsonl
+          path: |
+            results/suites/nightly/ledger.jsonl
+            results/suites/nightly/hunts
           key: nightly-ledger-${{ github.run_id }}
           restore-keys: nightly-ledger-
       - run: npx faultline doctor --fix
@@ -140,7 +142,9 @@ jobs:
       - if: always()
         uses: actions/cache/save@v5
         with:
-          path: results/suites/nightly/ledger.jsonl
+          path: |
+            results/suites/nightly/ledger.jsonl
+            results/suites/nightly/hunts
           key: nightly-ledger-${{ github.run_id }}
       - if: always()
         uses: actions/upload-artifact@v6

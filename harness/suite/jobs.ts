@@ -27,6 +27,11 @@ export const jobSchema = z.object({
   testCount: z.number(),
   /** The other options of the suite's `run` that differ from their defaults. */
   options: z.record(z.string(), z.unknown()).optional(),
+  /**
+   * For a hunt, its position in the suite's `hunts`. Jobs with the same position take turns. A hunt's budget is its
+   * `timeLimit`, and it chooses its own node count and load unless `options` has them.
+   */
+  hunt: z.number().optional(),
   weight: z.number(),
   /** The violation that the job is expected to find, or null. */
   expected: z.object({ anomaly: z.string().nullable(), why: z.string() }).nullable(),
@@ -64,12 +69,13 @@ export interface KnownConfiguration
 const EMPTY_CATALOG: SystemCatalog = { whereItShows: () => null, configurationsOf: () => [] };
 
 /**
- * Returns all jobs of a suite: its canaries, its known configurations, and the product of its axes minus exclusions.
+ * Returns all jobs of a suite: its canaries, hunts and known configurations, and the product of its axes minus exclusions.
  * @throws UsageError if no job is left or a job appears twice.
  */
 export function jobsOfSuite(suite: Suite, catalog = EMPTY_CATALOG): readonly SuiteJob[] {
   const jobs = [
     ...canariesOf(suite, catalog),
+    ...huntsOf(suite),
     ...configurationsOf(suite, catalog),
     ...productOf(suite, catalog),
   ];
@@ -106,6 +112,35 @@ function canariesOf(
     const common = { ...run, timeLimit, testCount, isCanary: true, weight: 1, expected: null };
     return { ...common, ...coordinates, id: idOf(coordinates) };
   });
+}
+
+function huntsOf({ hunts, run }: Suite): readonly SuiteJob[] {
+  return hunts.flatMap(({ budget, driver, options, system: systems }, hunt) =>
+    systems.map(({ name: system, settings }) => {
+      const { faults, nodeCount, workload } = options;
+      const nemesis = String(faults ?? "all");
+      const coordinates = {
+        system,
+        settings,
+        driver,
+        nemesis,
+        workload: null,
+        nodeCount: 0,
+        bug: null,
+      };
+      const parts = [
+        subjectOf(coordinates),
+        "hunt",
+        workload,
+        faults,
+        driver,
+        nodeCount && `${nodeCount}n`,
+      ];
+      const id = parts.filter(Boolean).join("/");
+      const common = { ...run, timeLimit: budget, isCanary: false, weight: 1, expected: null };
+      return { ...common, ...coordinates, id, hunt, options };
+    }),
+  );
 }
 
 /** A known anomaly can take a few runs to appear. */
@@ -167,21 +202,13 @@ function matches(coordinates: Coordinates, match: JobMatch): boolean {
   );
 }
 
-function idOf({
-  bug,
-  driver,
-  nemesis,
-  nodeCount,
-  settings,
-  system,
-  workload,
-}: Coordinates): string {
+function idOf(coordinates: Coordinates): string {
+  const { driver, nemesis, nodeCount, workload } = coordinates;
+  const faults = (nemesis ?? "default").replaceAll(",", "+");
+  return [subjectOf(coordinates), workload ?? "default", faults, driver, `${nodeCount}n`].join("/");
+}
+
+function subjectOf({ bug, settings, system }: Coordinates): string {
   const set = Object.entries(settings).map(([key, value]) => `${key}=${value}`);
-  return [
-    `${system}${set.length === 0 ? "" : `[${set.join(",")}]`}${bug === null ? "" : `+${bug}`}`,
-    workload ?? "default",
-    (nemesis ?? "default").replaceAll(",", "+"),
-    driver,
-    `${nodeCount}n`,
-  ].join("/");
+  return `${system}${set.length === 0 ? "" : `[${set.join(",")}]`}${bug === null ? "" : `+${bug}`}`;
 }

@@ -22,7 +22,7 @@ const SEEDS = 2 ** 31;
 
 /**
  * Orders the tasks of a suite run: canaries; seeds that failed on their last run; seeds that failed earlier but now
- * pass; the least recently run job of each workload and nemesis pair, stalest pair first; then all other jobs, sampled
+ * pass; hunts; the least recently run job of each workload and nemesis pair, stalest pair first; then all other jobs, sampled
  * by weight. The order depends only on the arguments, and ignores this suite run's own results.
  */
 export function orderOf(
@@ -40,7 +40,7 @@ export function orderOf(
     cell: seed === undefined ? cell : { ...cell, testCount: 1 },
     seed: seed ?? seedOfJob(runName, cell),
   });
-  const regular = jobs.filter(({ isCanary }) => !isCanary);
+  const regular = jobs.filter(({ hunt, isCanary }) => !isCanary && hunt === undefined);
   const seeds = knownSeeds(regular, log);
   const stalest = stalestOfPairs(regular, log);
   const rest = regular.filter((cell) => !stalest.includes(cell));
@@ -48,6 +48,7 @@ export function orderOf(
     ...jobs.filter(({ isCanary }) => isCanary).map((cell) => task(cell, "canary")),
     ...failing(seeds).map(({ cell, seed }) => task(cell, "failing", seed)),
     ...regressions(seeds).map(({ cell, seed }) => task(cell, "regression", seed)),
+    ...dueHunts(jobs, log).map((cell) => task(cell, "hunt")),
     ...stalest.map((cell) => task(cell, "stalest")),
     ...sampledByWeight(rest, runName).map((cell) => task(cell, "fill")),
   ];
@@ -109,6 +110,20 @@ function regressions(seeds: readonly KnownSeed[]): readonly KnownSeed[] {
     .filter(({ isFailing }) => !isFailing)
     .toSorted((left, right) => left.lastAt - right.lastAt)
     .slice(0, REGRESSIONS_PER_RUN);
+}
+
+/**
+ * Of the hunts that take turns, the least recently run is due. Any outcome ends a turn, or a server that cannot start
+ * would block the others. A hunt that found a violation is also due, because a seed alone does not repeat its run.
+ */
+function dueHunts(jobs: readonly SuiteJob[], log: readonly ResultLine[]): readonly SuiteJob[] {
+  const lastAt = ({ id }: SuiteJob): number => log.findLastIndex(({ cell }) => cell === id);
+  const hunts = jobs.filter(({ hunt }) => hunt !== undefined).sort((a, b) => lastAt(a) - lastAt(b));
+  return hunts.filter(
+    (job) =>
+      job === hunts.find(({ hunt }) => hunt === job.hunt) ||
+      log[lastAt(job)]?.outcome === "violation",
+  );
 }
 
 function stalestOfPairs(

@@ -4,6 +4,7 @@ import { join, relative } from "node:path";
 import { makeFolder } from "../core/files/files.ts";
 import type { JobAttempt, JobRunner } from "../core/suites/job-result.ts";
 import { compiledEntry } from "../node/compiled-entry.ts";
+import { copyStores, huntResultOf } from "./hunt-job.ts";
 import { type JobExit, resultOf } from "./result-of.ts";
 
 /** Number of characters kept from the end of a job's stderr, to explain a failure. */
@@ -22,10 +23,15 @@ export function childProcessRunner(root: string, config: string): JobRunner {
   return async (job, abort) => {
     const out = join(root, folderOf(job));
     makeFolder(out);
+    const isHunt = job.args[0] === "hunt";
+    if (isHunt) copyStores(storesOf(root, job.cell), join(out, "hunts"));
     const startedMs = performance.now();
     const ended = await runToEnd({ ...job, args: [...job.args, "--config", config] }, out, abort);
     const durationMs = Math.round(performance.now() - startedMs);
-    return resultOf(job, { ...ended, durationMs, folder: latestIn(out, root) });
+    const result = resultOf(job, { ...ended, durationMs, folder: latestIn(out, root) });
+    if (!isHunt) return result;
+    copyStores(join(out, "hunts"), storesOf(root, job.cell));
+    return huntResultOf(ended, result, root);
   };
 }
 
@@ -90,6 +96,14 @@ function latestIn(out: string, root: string): string | null {
 
 /** Each attempt at a job gets its own folder. */
 function folderOf({ attempt, cell, runName, seed }: JobAttempt): string {
-  const name = cell.replace(/[^A-Za-z0-9._=+-]+/g, "_");
-  return join("nights", runName, "cells", name, `seed${seed}-attempt${attempt}`);
+  return join("nights", runName, "cells", fileNameOf(cell), `seed${seed}-attempt${attempt}`);
+}
+
+/** The folder in which the suite at `root` keeps what a hunt has learned. */
+export function storesOf(root: string, jobId: string): string {
+  return join(root, "hunts", fileNameOf(jobId));
+}
+
+function fileNameOf(jobId: string): string {
+  return jobId.replace(/[^A-Za-z0-9._=+-]+/g, "_");
 }

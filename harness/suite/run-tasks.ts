@@ -158,7 +158,7 @@ function attemptOf(
 
 /**
  * Reruns the failing seed, as far as the budget allows, to measure how often the violation reproduces. A rerun that
- * passes never cancels the violation. The original run counts as one of the tries.
+ * passes never cancels the violation. The original run counts as one of the tries. A hunt makes its own reruns.
  */
 async function measure(
   task: Task,
@@ -167,6 +167,8 @@ async function measure(
   options: SuiteRunOptions,
   budget: SuiteBudget,
 ): Promise<Pick<ResultLine, "hits" | "tries">> {
+  const { failures = 0, runs = 0 } = found.repeats ?? {};
+  if (task.why === "hunt") return { hits: 1 + failures, tries: 1 + runs };
   const counts = { hits: 1, tries: 1 };
   const again = { ...task, seed: found.seed, cell: { ...task.cell, testCount: 1 } };
   for (let n = 1; n <= options.remeasure && !options.interrupt.aborted; n++) {

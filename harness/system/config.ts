@@ -13,6 +13,7 @@ import {
   parseFaultList,
   storedFaultList,
 } from "../nemesis/aim/fault-list.ts";
+import { HUNT_OPTIONS } from "../options/hunt-options.ts";
 import type { InputOf } from "../options/option.ts";
 import { parseOptions } from "../options/parse-options.ts";
 import { SUITE_OPTIONS } from "../options/run-options.ts";
@@ -112,6 +113,40 @@ const canarySchema = strictOptions({
   testCount: z.number().int().positive().default(20),
 }).transform(withStoredFaults);
 
+/** The suite sets these options itself. A job has one result, so a hunt stops at its first violation. */
+const {
+  budget: _budget,
+  config: _config,
+  keepGoing: _keepGoing,
+  on: _on,
+  out: _out,
+  seed: _seed,
+  settings: _settings,
+  ...OF_HUNTS
+} = HUNT_OPTIONS;
+
+/** A hunt on real nodes, which continues from the previous suite run. */
+const huntSchema = strictOptions({
+  /** The systems of a list take turns, one in each suite run. */
+  system: z.union([systemSchema.transform((it) => [it]), z.array(systemSchema).min(1)]),
+  driver: driverSchema.exclude(["sim"]),
+  /** Seconds to search. */
+  budget: seconds,
+  /** Other options of `hunt`. */
+  options: z
+    .custom<InputOf<typeof OF_HUNTS>>(
+      (it) => typeof it === "object" && it !== null,
+      "expected options such as { nodeCount: 3 }",
+    )
+    .transform(
+      reporting((given) => {
+        const parsed = Object.entries(parseOptions(OF_HUNTS, { ...given }));
+        return Object.fromEntries(parsed.filter(([name]) => name in given));
+      }),
+    )
+    .prefault({}),
+});
+
 /** Declares that the matching jobs must find a violation, because their configuration lacks a guarantee. */
 const expectationSchema = strictOptions({
   match: matchSchema,
@@ -147,7 +182,9 @@ const suiteSchema = strictOptions({
     .refine(({ nemesis }) => nemesis !== undefined, {
       path: ["faults"],
       error: 'expected a list such as ["kill", "partition,pause"]',
-    }),
+    })
+    .default({ system: [], workload: [], nemesis: [], driver: [], nodeCount: [] }),
+  hunts: z.array(huntSchema).default([]),
   /** Adds these built-in systems' configurations as jobs, on each driver. Known anomalies become canaries. */
   configurationsOf: z.array(name).default([]),
   exclude: z.array(matchSchema).default([]),
@@ -162,7 +199,13 @@ const suiteSchema = strictOptions({
   /** Number of reruns after a violation, to measure how often it reproduces. */
   remeasure: z.number().int().nonnegative().default(3),
   quarantine: z.array(quarantineSchema).default([]),
-});
+}).refine(
+  (it) => it.axes.driver.length > 0 || (it.hunts.length > 0 && it.configurationsOf.length === 0),
+  {
+    path: ["axes"],
+    error: "expected { system, workload, faults, driver }; only hunts need no axes",
+  },
+);
 export type Suite = z.infer<typeof suiteSchema>;
 
 const shortName = z.string().regex(/^[a-z0-9-]+$/, "expected a name such as nightly");

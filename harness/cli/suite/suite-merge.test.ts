@@ -1,8 +1,9 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { appendToResultsLog, readResultsLog } from "../../core/suites/results-log.ts";
+import { storesOf } from "../../suite/run-job.ts";
 import { runSuiteTasks } from "../../suite/run-tasks.ts";
 import { passing, scriptedClock } from "../../suite/testing/scripted.ts";
 import { prepareSuiteRun } from "./prepare-suite-run.ts";
@@ -108,4 +109,29 @@ test("merges the partial output of failed shards and reports what is missing", a
   expect(suiteRun.counts.passed).toBeGreaterThan(0);
   expect(suiteRun.counts.notRun).toBeGreaterThan(0);
   await expect(merge(lost)).rejects.toThrow("No run of small");
+});
+
+test("takes each hunt's store from the shard that ran the hunt", async () => {
+  const top = mkdtempSync(join(tmpdir(), "faultline-merge-"));
+  const config = join(top, "faultline.config.ts");
+  const systems = ["raft-kv", "quorum-kv"];
+  const hunts = systems.map((system) => ({ system, driver: "local", budget: 9 }));
+  writeFileSync(
+    config,
+    `export default ${JSON.stringify({ suites: { small: { budget: 99, hunts } } })}`,
+  );
+  const storesIn = (out: string) =>
+    systems.map((it) => storesOf(join(out, "small"), `${it}/hunt/local`));
+  const shards = [join(top, "shard1"), join(top, "shard2")];
+  for (const [at, out] of shards.entries()) {
+    await runShard(config, out, `${at + 1}/2`);
+    for (const folder of storesIn(out)) {
+      mkdirSync(folder, { recursive: true });
+      writeFileSync(join(folder, "store-0.json"), out);
+    }
+  }
+  const printed = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  await mergeSuites(parseSuiteFlags({ name: "small", config, out: top }), shards);
+  printed.mockRestore();
+  expect(storesIn(top).map((it) => readFileSync(join(it, "store-0.json"), "utf8"))).toEqual(shards);
 });

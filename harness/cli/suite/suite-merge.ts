@@ -4,6 +4,8 @@ import { UsageError } from "../../core/errors.ts";
 import { makeFolder } from "../../core/files/files.ts";
 import { appendToResultsLog, readResultsLog } from "../../core/suites/results-log.ts";
 import { concludeSuite } from "../../suite/conclude-suite.ts";
+import { copyStores } from "../../suite/hunt-job.ts";
+import { storesOf } from "../../suite/run-job.ts";
 import { SuiteFolder } from "../../suite/suite-folder.ts";
 import { loadConfig, suiteNamed } from "../../system/load-config.ts";
 import type { ExitCode } from "../exit-code.ts";
@@ -44,8 +46,12 @@ function mergeOne(part: SuiteFolder, whole: SuiteFolder): boolean {
   if (!existsSync(part.log) && !existsSync(runsFolder)) return false;
   if (realpathSync(part.path) === realpathSync(whole.path)) return true;
   const known = new Set(readResultsLog(whole.log).map(keyOf));
-  for (const line of readResultsLog(part.log))
-    if (!known.has(keyOf(line))) appendToResultsLog(whole.log, line);
+  for (const line of readResultsLog(part.log)) {
+    if (known.has(keyOf(line))) continue;
+    // Every shard inherits all stores. Only a shard with a new result has a newer one.
+    copyStores(storesOf(part.path, line.cell), storesOf(whole.path, line.cell));
+    appendToResultsLog(whole.log, line);
+  }
   if (existsSync(runsFolder)) cpSync(runsFolder, join(whole.path, "nights"), { recursive: true });
   return true;
 }

@@ -4,6 +4,7 @@ import { currentBugNames } from "../../compat/old-names.ts";
 import { FaultlineError, UsageError } from "../../core/errors.ts";
 import { findNamed } from "../../core/find-named.ts";
 import { assertStartable, configurationsOn } from "../../drivers/planning.ts";
+import { RUN_FLAGS } from "../../options/run-options.ts";
 import { ALL_CAPABILITIES, planOf } from "../../run/plan/plan.ts";
 import { runFlagsOf } from "../../run/plan/run-request.ts";
 import { jobOptions } from "../../suite/job-command.ts";
@@ -30,7 +31,9 @@ export function validatedJobs(
     } catch (thrown) {
       if (!(thrown instanceof FaultlineError)) throw thrown;
       throw new UsageError(`The job ${job.id} cannot be run: ${thrown.message}`, {
-        hint: thrown.hint ?? "Remove the job with `exclude`.",
+        hint:
+          thrown.hint ??
+          `Remove the job ${job.hunt === undefined ? "with `exclude`" : "from `hunts`"}.`,
         cause: thrown,
       });
     }
@@ -63,7 +66,8 @@ const CATALOG: SystemCatalog = {
 };
 
 function check(job: SuiteJob, defined: System | undefined): void {
-  const flags = runFlagsOf(jobOptions(job));
+  const ofRuns = Object.entries(jobOptions(job)).filter(([name]) => name in RUN_FLAGS);
+  const flags = runFlagsOf(Object.fromEntries(ofRuns));
   const found = defined ?? builtInOrGiven(flags, SYSTEMS);
   assertStartable(found, flags.on);
   const hasOwnContext = "existing" in found.nodes && found.nodes.existing !== undefined;

@@ -5,7 +5,14 @@ export const OUTCOMES = ["violation", "unknown", "infrastructure", "not-run", "p
 export type Outcome = (typeof OUTCOMES)[number];
 
 /** Why a job was scheduled. */
-export const REASONS_TO_RUN = ["canary", "failing", "regression", "stalest", "fill"] as const;
+export const REASONS_TO_RUN = [
+  "canary",
+  "failing",
+  "regression",
+  "hunt",
+  "stalest",
+  "fill",
+] as const;
 export type ReasonToRun = (typeof REASONS_TO_RUN)[number];
 
 export const jobResultSchema = z
@@ -27,6 +34,10 @@ export const jobResultSchema = z
     /** The folder of the last run, relative to the suite folder. Null if there is none. */
     folder: z.string().nullable(),
     reproduce: z.string(),
+    /** A hunt's page, relative to the suite folder. */
+    page: z.string().exactOptional(),
+    /** How often a hunt's violation appeared again while it was shrunk. */
+    repeats: z.object({ failures: z.number(), runs: z.number() }).exactOptional(),
   })
   .readonly();
 

@@ -175,10 +175,13 @@ export function realDocument(outcome: RealOutcome): string {
       story,
     };
   };
+  const count = (type: "ok" | "info") =>
+    outcome.runs.reduce((sum, it) => sum + (it.ops?.[type] ?? 0), 0);
   return asJson({
     ...huntFacts(findingsOf(outcome), outcome.hunt),
     ...verdictOf(outcome),
     driver: outcome.usual.driver,
+    ops: { invoked: outcome.tally.operations, ok: count("ok"), info: count("info") },
     finds: outcome.finds
       .filter((it) => it.isViolation)
       .map(({ foundAfterMs, repeats = null, shrunk, ...find }) => {

@@ -40,8 +40,9 @@ export const realRunSchema = z.object({
   observation: observationSchema,
   /** One for each group. */
   failures: z.array(failureSchema).readonly(),
-  /** Relative to the working directory. Null if the cluster did not start. */
+  /** Relative to the working directory. Null if the cluster did not start, or if the folder stayed on a worker. */
   folder: z.string().nullable(),
+  ops: z.object({ ok: z.number(), info: z.number() }).optional(),
   wasInterrupted: z.boolean().optional(),
   /** Why the cluster did not start. */
   error: z
@@ -86,6 +87,7 @@ export async function runReal(
       observation,
       failures,
       wasInterrupted,
+      ops: data.verdict.ops.total,
       folder: relative(process.cwd(), folder.path),
     };
   } catch (thrown) {

@@ -11,9 +11,11 @@ export interface Grid {
   }[];
 }
 
-/** Returns null unless there are at least two workloads and two fault sets. Omits planted bugs and rerun seeds. */
+/** Returns null unless there are at least two workloads and two fault sets. Omits planted bugs, hunts and rerun seeds. */
 export function gridOf(jobs: readonly TaskResult[]): Grid | null {
-  const planned = jobs.filter(({ task }) => task.id === task.cell.id && task.cell.bug === null);
+  const planned = jobs.filter(
+    ({ task }) => task.id === task.cell.id && task.cell.bug === null && task.why !== "hunt",
+  );
   const columns = unique(planned.map(({ task }) => task.cell.nemesis ?? "default"));
   const workloads = unique(planned.map(({ task }) => task.cell.workload));
   if (columns.length < 2 || workloads.length < 2) return null;

@@ -11,7 +11,7 @@ import { oneLine } from "../../core/text/visible.ts";
 import { Badge, LongText, Section } from "../html/parts.tsx";
 import { NumberCell, Table } from "../html/table.tsx";
 import { outcomeLabel } from "./labels.ts";
-import { reportHref } from "./report-href.ts";
+import { jobHref } from "./report-href.ts";
 
 type Outcome = TrendMark["outcome"];
 
@@ -89,7 +89,7 @@ interface JobRowProps {
 function JobRow({ cells, row }: JobRowProps) {
   const worst =
     cells.find(({ line }) => line !== null && line.outcome !== "passed") ?? cells.at(-1) ?? null;
-  const folder = worst?.line?.result.folder ?? null;
+  const href = jobHref(worst?.line?.result);
   const last = row.suiteRuns.at(-1)?.outcome ?? "not-run";
   const badge = (
     <Badge {...LOOKS[last]}>{worst === null ? "not planned" : outcomeLabel(worst)}</Badge>
@@ -104,7 +104,7 @@ function JobRow({ cells, row }: JobRowProps) {
           <Mark key={at} mark={mark} />
         ))}
       </td>
-      <td>{folder === null ? badge : <a href={reportHref(folder)}>{badge}</a>}</td>
+      <td>{href === null ? badge : <a href={href}>{badge}</a>}</td>
       <NumberCell name="violations">
         {row.violations} of {row.runs}
       </NumberCell>

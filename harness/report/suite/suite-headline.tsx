@@ -2,7 +2,7 @@ import type { SuiteRunResult } from "../../core/suites/suite-run-result.ts";
 import { countText } from "../../core/text/numbers.ts";
 import { Headline, LongText } from "../html/parts.tsx";
 import { countsText, coverageText, type SuiteVerdict, suiteVerdictOf } from "./labels.ts";
-import { reportHref } from "./report-href.ts";
+import { jobHref } from "./report-href.ts";
 
 /** The page that lists all runs, in the same folder as the trend page. */
 export const RUNS_PAGE = "runs.html";
@@ -45,17 +45,17 @@ export function SuiteHeadline({ suiteRun }: SuiteHeadlineProps) {
 
 function Objections({ suiteRun: { cells, objections } }: SuiteHeadlineProps) {
   if (objections.length === 0) return null;
-  const folderOf = (id: string | null) =>
-    cells.find(({ task }) => task.id === id)?.line?.result.folder ?? null;
+  const hrefOf = (id: string | null) =>
+    jobHref(cells.find(({ task }) => task.id === id)?.line?.result);
   const more = objections.length - MAX_OBJECTIONS;
   return (
     <ul class="objections">
       {objections.slice(0, MAX_OBJECTIONS).map(({ cell, message }) => {
-        const folder = folderOf(cell);
+        const href = hrefOf(cell);
         const name = <b>{cell ?? "The suite"}</b>;
         return (
           <li key={`${cell}${message}`}>
-            {folder === null ? name : <a href={reportHref(folder)}>{name}</a>}:{" "}
+            {href === null ? name : <a href={href}>{name}</a>}:{" "}
             <LongText text={message} chars={300} />
           </li>
         );

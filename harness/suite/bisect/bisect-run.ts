@@ -1,11 +1,12 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { HarnessError, UsageError } from "../../core/errors.ts";
 import type { ResultLine } from "../../core/suites/results-log.ts";
 import { readResultsLog } from "../../core/suites/results-log.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import { plural } from "../../core/values/plural.ts";
+import { shellWord } from "../../options/command-line.ts";
 import { SuiteFolder } from "../suite-folder.ts";
 import { type BisectResult, bisect, repeatsFor, type StepOutcome } from "./bisect.ts";
 import type { BisectFlags } from "./bisect-flags.ts";
@@ -32,7 +33,7 @@ export async function bisectJob(
   const line = failingLine(flags);
   const rate = flags.reproductionRate ?? line.hits / line.tries;
   const { missed, repeats } = repeatsFor(rate);
-  const command = `${flags.faultline} ${line.result.reproduce.replace(/^npx faultline /, "")}`;
+  const command = `${flags.faultline} ${argumentsToRepeat(line, flags)}`;
   const commits = await commitsBetween(flags);
   const steps = Math.ceil(Math.log2(commits.length));
   printStatus(
@@ -57,6 +58,15 @@ function failingLine({ job, out, suite }: BisectFlags): ResultLine {
   throw unknownName("failing job or fingerprint", job, [
     ...new Set(failed.flatMap((each) => [each.cell, each.fingerprint ?? ""])),
   ]);
+}
+
+/** A hunt's run is replayed from its folder, which is outside the checkout. */
+function argumentsToRepeat(
+  { driver, result, why }: ResultLine,
+  { out, suite }: BisectFlags,
+): string {
+  if (why !== "hunt") return result.reproduce.replace(/^npx faultline /, "");
+  return `replay ${shellWord(resolve(out, suite, result.folder ?? ""))} --on ${driver}`;
 }
 
 /** Returns the commits from the good one to the bad one, inclusive and oldest first. */

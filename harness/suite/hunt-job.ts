@@ -1,0 +1,69 @@
+// What differs for a job that is a hunt on real nodes: its stores outlast the suite run, and it prints another document.
+
+import { cpSync, existsSync, statSync } from "node:fs";
+import { basename, relative } from "node:path";
+import { z } from "zod";
+import type { JobResult } from "../core/suites/job-result.ts";
+import { tryParseJson } from "../core/values/json.ts";
+import type { JobExit } from "./result-of.ts";
+
+/** Copies what hunts have learned (`hunt/real/store.ts`), without their pages. */
+export function copyStores(from: string, to: string): void {
+  const filter = (path: string) =>
+    statSync(path).isDirectory() || /^store-.*\.json$/.test(basename(path));
+  if (existsSync(from)) cpSync(from, to, { recursive: true, filter });
+}
+
+const failureSchema = z.object({ reason: z.string(), folder: z.string(), reproduce: z.string() });
+const huntSchema = z.object({
+  valid: z.union([z.boolean(), z.literal("unknown")]),
+  reason: z.string(),
+  seeds: z.number(),
+  ops: z.object({ invoked: z.number(), ok: z.number(), info: z.number() }),
+  reached: z.object({ faults: z.number() }),
+  page: z.string(),
+  finds: z.array(
+    failureSchema.extend({
+      seed: z.number(),
+      fingerprint: z.string(),
+      group: z.string(),
+      repeats: z.object({ failures: z.number(), runs: z.number() }).nullable(),
+      shrunk: failureSchema.nullable(),
+    }),
+  ),
+});
+
+/**
+ * A violation counts even if the hunt was stopped later.
+ * @param unfinished the result of a job that printed nothing.
+ * @param root the suite's folder.
+ */
+export function huntResultOf(ended: JobExit, unfinished: JobResult, root: string): JobResult {
+  const { data: hunt } = huntSchema.safeParse(tryParseJson(ended.stdout));
+  if (!hunt) return unfinished;
+  const result = {
+    ...unfinished,
+    runs: hunt.seeds,
+    ops: hunt.ops,
+    faultsVerified: hunt.reached.faults,
+    page: relative(root, hunt.page),
+  };
+  const [find] = hunt.finds;
+  if (!find)
+    return ended.isLate || ![0, 2].includes(ended.exitCode ?? -1)
+      ? result
+      : { ...result, outcome: hunt.valid === true ? "passed" : "unknown", reason: hunt.reason };
+  const { folder, reason, reproduce } = find.shrunk ?? find;
+  const [checker = "", anomaly = "invalid"] = find.fingerprint.split("/");
+  return {
+    ...result,
+    outcome: "violation",
+    reason,
+    reproduce,
+    seed: find.seed,
+    folder: relative(root, folder),
+    // A hunt's run has several workloads, and they differ from night to night.
+    violation: { checker, anomaly, shape: find.group, workload: "hunt" },
+    ...(find.repeats && { repeats: find.repeats }),
+  };
+}
