@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { FaultlineError, HarnessError, messageOf } from "../../core/errors.ts";
+import { FaultlineError, messageOf } from "../../core/errors.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import { type Plan, planSchema } from "../../core/plans/plan.ts";
 import type { Cancel, Clock } from "../../core/time/clock.ts";
@@ -7,7 +7,7 @@ import { errorResponse, startHuntWorker, type WorkerResponse } from "../../hunt/
 import { lostRun } from "../../hunt/run-summary.ts";
 import { withinSeedLimit } from "../../hunt/seed-limit.ts";
 import { WorkerPool } from "../../hunt/worker-pool.ts";
-import { packageVersion } from "../../node/compiled-entry.ts";
+import { assertSameVersion } from "./job-queue.ts";
 
 const jobSchema = z.object({
   hunt: z.string(),
@@ -82,13 +82,4 @@ export class SeedProcessor {
     this.#hunts.get(id)?.workers.close();
     this.#hunts.delete(id);
   }
-}
-
-/** A seed may give a different run in another version. */
-function assertSameVersion(version: string): void {
-  if (version === packageVersion()) return;
-  throw new HarnessError(
-    `A worker has Faultline ${packageVersion()}, but the hunt has ${version}`,
-    { hint: "Install the same version on all machines." },
-  );
 }
