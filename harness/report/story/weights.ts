@@ -9,7 +9,7 @@ const POINTS = {
   ofNamedOperation: 6,
   ofOtherOperation: 4,
   onSharedRow: 14,
-  /** One of the very many statements of operations that share a row, but on another row. */
+  /** Operations with very many statements share a row, and this step is not about that row. */
   onOtherRow: -12,
   /** It has a rare id from one of the operations' steps. */
   sharesId: 4,
@@ -85,11 +85,7 @@ export function weighed(
       ofNamedOperation: ofOperation === WEIGHTS.named,
       ofOtherOperation: ofOperation === WEIGHTS.otherOperation,
       onSharedRow: shared.has(event.id),
-      onOtherRow:
-        named.length > MANY_STEPS &&
-        shared.size > 0 &&
-        !shared.has(event.id) &&
-        ofOperation !== undefined,
+      onOtherRow: named.length > MANY_STEPS && shared.size > 0 && !shared.has(event.id),
       sharesId: ofOperation === undefined && sharing.has(candidate),
       toOtherService: event.kind === "sent" && event.type.includes(" /") && count <= RARE_COUNT,
       rare: count <= RARE_COUNT,
