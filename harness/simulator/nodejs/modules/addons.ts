@@ -109,7 +109,7 @@ export function checkAddons(current: SimProcess): void {
 }
 
 function fail({ machine, simulation }: SimProcess, library: string, why: string): void {
-  const name = library.replace(/.*node_modules[\\/]/, "");
+  const name = resolve(library).replace(/.*node_modules[\\/]/, "");
   const message = `${machine.node} used the native addon ${name}, which the simulator cannot run because it ${why}`;
   simulation.fail(new Refusal("unsupported", message, ADDON_HINT));
 }
