@@ -1,7 +1,6 @@
 import { defineChecker, type Violation } from "../../harness/checkers/define-checker.ts";
 import { UsageError } from "../../harness/core/errors.ts";
 import { groupBy, type History, type Operation } from "../../harness/core/history/history.ts";
-import { notedLines } from "../../harness/core/history/notes.ts";
 import type { Process } from "../../harness/core/ids.ts";
 import { unknownName } from "../../harness/core/unknown-name.ts";
 import { membersOf } from "../../harness/core/values/json.ts";
@@ -111,8 +110,10 @@ function isGrant({ completion }: Operation): boolean {
 /** The line of each grant that arrived after its timeout, by process. */
 function lateGrants(history: History): ReadonlyMap<Process, number> {
   const lines = new Map<Process, number>();
-  for (const { note, op } of notedLines(history))
-    if (note.note === "late-response" && note.request === "reserve" && note.value === true)
-      lines.set(note.process, op.index);
+  for (const op of history.nemesisOps) {
+    const { note, process, request, value } = membersOf(op.value);
+    if (note === "late-response" && request === "reserve" && value === true)
+      lines.set(Number(process), op.index);
+  }
   return lines;
 }
