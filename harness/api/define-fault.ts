@@ -6,7 +6,7 @@ import { type CustomFault, stepsOf } from "./defined-fault.ts";
 const NAME = /^[a-z][a-z0-9-]*$/;
 
 /**
- * Defines a custom fault, such as a flushed cache or a slow payment provider. List it in the `nemesis` option.
+ * Defines a custom fault, such as a flushed cache or a slow payment provider. List it in the `faults` option.
  * @throws UsageError if the name is invalid or belongs to a built-in fault, or if a step is missing.
  */
 export function defineFault<Definition extends CustomFault>(definition: Definition): Definition {

@@ -14,7 +14,7 @@ import { NodeHolds } from "./node-holds.ts";
 import type { Nemesis, NemesisPackage } from "./package.ts";
 import { faultsNamed } from "./parse-faults.ts";
 import { aimed, atChosenIo } from "./policies/aimed.ts";
-import { inChains } from "./policies/chains.ts";
+import { type ChainOptions, inChains } from "./policies/chains.ts";
 import { adminOperations, flipFlop } from "./policies/random.ts";
 import { withRareLogs } from "./policies/rare-logs.ts";
 import { replay } from "./policies/replay.ts";
@@ -52,6 +52,7 @@ export interface FaultSetting extends Omit<NemesisContext, "endangered" | "holds
 
 export interface NemesisOptions
   extends FaultSetting,
+    Pick<ChainOptions, "onUnhealed">,
     Pick<Waits, "operationWaitMs">,
     Omit<ScenarioOptions, "endNs" | "failovers" | "faults" | "membersChange" | "roleNames"> {
   readonly faults: readonly string[];

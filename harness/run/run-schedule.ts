@@ -190,7 +190,8 @@ function generated(
   const { flipFlops = false, quickRestarts = false, scenes: usesScenarios = false } = plan;
   const { aimedFaults: aims = [], livenessMs, recoveryMs, timeLimitMs } = plan;
   const faultsMs = timeLimitMs - (livenessMs > 0 ? 0 : recoveryMs);
-  const extensionMs = (): number => setting.failovers?.extensionMs ?? 0;
+  let cutMs: number | undefined;
+  const extensionMs = (): number => cutMs ?? setting.failovers?.extensionMs ?? 0;
   const nemeses = schedule
     ? { nemeses: createScheduledPackages(schedule.faults, setting) }
     : createNemeses({
@@ -201,6 +202,9 @@ function generated(
         defined,
         aims,
         chains: plan.chains,
+        onUnhealed(nowNs) {
+          cutMs ??= Math.min(0, Math.ceil(nowNs / NS_PER_MS) - faultsMs);
+        },
         intervalMs,
         endNs: () => (faultsMs + (plan.longOutage?.durationMs ?? 0) + extensionMs()) * NS_PER_MS,
         targets,

@@ -92,6 +92,12 @@ const fieldsSchema = strictOptions({
     z.array(z.int().min(1).max(MOST.nodes)).min(1),
   ).optional(),
   loadShapes: z.array(z.enum(LOAD_SHAPES)).optional(),
+  canAudit: z
+    .custom<(settings: Readonly<Record<string, string>>) => boolean>(
+      (it) => typeof it === "function",
+      "expected a function",
+    )
+    .optional(),
   repairsOnRequest: z.boolean().optional(),
   callTimeout: secondsSchema.optional(),
   overload: overloadSchema.optional(),

@@ -252,6 +252,8 @@ export interface SystemDefinition<
   readonly nodeCounts?: readonly number[] | ((settings: Settings) => readonly number[]);
   /** The parts of `endpoint.load` that your client honors. Default: none. */
   readonly loadShapes?: readonly ("statementPause" | "valueSize")[];
+  /** Whether `readReplica` works with these settings. Default: true. */
+  readonly canAudit?: (settings: Settings) => boolean;
   /** A replica may lack writes until an operator starts a repair, so the audit requires only that some replica has each write. Default: false. */
   readonly repairsOnRequest?: boolean;
   /** The time that a client waits for a response, after which the outcome is unknown. Default: 1. */

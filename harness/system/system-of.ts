@@ -64,6 +64,7 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
     },
     workloads:
       listed?.map((it) => (typeof it === "string" ? it : it.name)) ?? suitableWorkloads(nodes),
+    canAudit: (given) => definition.canAudit?.({ ...defaults, ...given }) ?? true,
     guessesWorkloads: workloads === undefined,
     nodeCounts:
       nodeCounts &&

@@ -203,6 +203,8 @@ export interface System {
   readonly needsOperator?: boolean;
   /** Whether a replica may lack writes until an operator starts a repair. */
   readonly repairsOnRequest?: boolean;
+  /** Whether `readReplica` works with these settings. Default: true. */
+  readonly canAudit?: (settings: Settings) => boolean;
   /** Whether a built-in program serves the audit's `readReplica` request. */
   readonly readsReplicas?: boolean;
   /** How long the simulator waits for recovery after the last heal. Default: between 10 minutes and 5 hours. */

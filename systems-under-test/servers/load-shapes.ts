@@ -16,6 +16,8 @@ export async function pauseAfterStatement(
   position: number,
 ): Promise<void> {
   if (load?.statementPauseMs === undefined) return;
+  // The final reads cover thousands of keys.
+  if (transaction.every(([f]) => f === "r")) return;
   const stream = random(position, "statement pause", JSON.stringify(transaction));
   if (stream.chance(PAUSING_PERCENT, 100))
     await sleep(createRealClock(), stream.between(1, load.statementPauseMs));

@@ -3,7 +3,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { execa } from "execa";
 import { expect, test } from "vitest";
-import { storyIn } from "../../hunt/live/finding.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 
 /** A Maelstrom node whose every echo is wrong, so that each run fails. */
@@ -37,7 +36,6 @@ test("shrinks a Maelstrom program's failure, and Ctrl-C keeps the smallest run s
   expect(realpathSync(join(cwd, "results/latest"))).toBe(join(cwd, folder));
   expect(JSON.parse(readFileSync(join(cwd, folder, "verdict.json"), "utf8")).valid).toBe(false);
   expect(story).toMatchObject([{ kind: "operation" }]);
-  expect(storyIn(join(cwd, folder), JSON.parse(stdout).fingerprint).steps).toHaveLength(1);
   // The original run and the result are all that is left.
   expect(readdirSync(join(cwd, "results")).filter((name) => name.startsWith("."))).toEqual([]);
   expect(readdirSync(join(cwd, folder, ".."))).toHaveLength(2);

@@ -1,28 +1,8 @@
-import { readFileSync } from "node:fs";
 import { resultsNamed } from "../../core/verdicts/named-failure.ts";
 import { type DriverOptions, openDriver } from "../../drivers/drivers.ts";
-import { readHistoryFile } from "../../history/histories.ts";
-import { type Story, serverStoryOf } from "../../report/stories.ts";
-import { LOG_TAIL_BYTES } from "../../run/finish.ts";
-import { openRunFolder, readNodeLogTails, readPlan } from "../../run/folder/run-folder.ts";
-import { readTimedLines } from "../../run/logs/timed-lines.ts";
 import { readRecording } from "../replay/recording.ts";
 import { replayable } from "../replay/replayable.ts";
 import { type ShrinkRequest, type ShrinkResult, shrinkRecording } from "./shrink-recording.ts";
-
-/** The story of one failure of a checked run on real nodes. @param failure the name of its group. */
-export function storyIn(path: string, failure: string): Story | null {
-  const folder = openRunFolder(path);
-  const data = {
-    plan: readPlan(folder),
-    verdict: JSON.parse(readFileSync(folder.file("verdict.json"), "utf8")),
-    history: readHistoryFile(folder.file("history.jsonl")).history,
-    nodeLogs: readNodeLogTails(folder, LOG_TAIL_BYTES),
-    logLines: readTimedLines(folder),
-    trace: null,
-  };
-  return serverStoryOf(data, failure);
-}
 
 /** `failures` of the `runs` replays of the smallest plan failed. If `kept` is null, no replay of any plan did. */
 export interface ShrunkFinding extends Pick<ShrinkResult, "end" | "from" | "kept" | "to"> {

@@ -135,9 +135,6 @@ async function shrink(
   budgetMs: number,
   observers: RealHuntObservers,
 ) {
-  observers.printStatus(
-    `Shrinking ${find.group} for up to ${Math.round(budgetMs / 1_000)} s. Ctrl-C keeps the result so far.`,
-  );
   try {
     const options = { ...hunt.run, ...observers, subject: hunt.subject, budgetMs };
     const { failures, kept, runs } = await shrinkFinding(find.folder, find.group, options);

@@ -18,7 +18,6 @@ export interface LoadSituation {
   readonly nodeCount: number;
   /** The system's usual rate. */
   readonly rate: number;
-  readonly callTimeoutMs: number;
   readonly shapes: readonly LoadShape[];
 }
 
@@ -53,7 +52,7 @@ export function steadyLoads(at: LoadSituation, main: Workload): readonly GroupLo
     // No phase can add load to a workload with its own keys.
     ...(workload.keys === "own"
       ? { concurrency: Math.max(12, 4 * nodeCount), rate: Math.max(rate, 200) }
-      : { concurrency: Math.max(4, nodeCount), rate: rate / chosen.size }),
+      : { concurrency: Math.max(3, nodeCount), rate: rate / (2 * chosen.size) }),
   }));
 }
 
@@ -117,7 +116,7 @@ function extremeLoad(at: LoadSituation, { name, requests }: Workload, topic: str
     case "long transactions": {
       // With few writes to each key, many of them are inserts, which take other locks than updates.
       const shape = { maxLength: stream.between(5, 7), maxWritesPerKey: stream.pick([3, 4, 8]) };
-      const statementPauseMs = Math.round(at.callTimeoutMs / stream.pick([10, 20]));
+      const statementPauseMs = stream.pick([50, 100]);
       return {
         workload: name,
         concurrency: Math.max(32, nodeCount),

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { faultRecords } from "../../core/faults/faults.ts";
 import { ioSiteSchema } from "../../core/faults/io-sites.ts";
+import { beforeFinalReads } from "../../core/history/final-phase.ts";
 import type { History } from "../../core/history/history.ts";
 import { templateOf } from "../../core/history/log-lines.ts";
 import { harnessNotes } from "../../core/history/notes.ts";
@@ -22,6 +23,8 @@ export const observationSchema = z.object({
   ),
   /** The faults that took effect, with the time at which their injection began. */
   faults: z.array(z.object({ fault: z.string(), atMs: z.number() })),
+  /** The faults after which a node did not come back. */
+  unhealed: z.array(z.string()),
   failovers: z.number(),
   /** How long crashed nodes took to be ready again. */
   restartsMs: z.array(z.number()),
@@ -34,6 +37,7 @@ export type Observation = Readonly<z.infer<typeof observationSchema>>;
 export const NOTHING_OBSERVED: Observation = {
   behaviors: [],
   faults: [],
+  unhealed: [],
   failovers: 0,
   restartsMs: [],
   sites: [],
@@ -75,9 +79,12 @@ export function observe(history: History, folder: RunFolder, timeLimitMs: number
   return {
     behaviors: [...behaviors.values()],
     faults,
+    unhealed: records.flatMap(({ record: it }) =>
+      it.phase === "stop" && it.outcome === "failed" ? it.fault : [],
+    ),
     failovers: failovers.length,
     restartsMs,
     sites: harnessNotes(history).flatMap((it) => (it.note === "finished" && it.ioSites) || []),
-    workMs: columns.count && Math.min(timeLimitMs, columns.startNs(columns.count - 1) / NS_PER_MS),
+    workMs: columns.count && Math.min(timeLimitMs, beforeFinalReads(history).endNs / NS_PER_MS),
   };
 }

@@ -16,6 +16,8 @@ export interface Situation extends Pick<Plan, "faults" | "nodes" | "roles"> {
   readonly hasLeaders: boolean;
   /** The time that the system needs to notice a failed node and replace it. */
   readonly failoverMs: number;
+  /** Whether crash points must only kill. */
+  readonly keepsPower: boolean;
   readonly sites: readonly IoSite[];
 }
 
@@ -197,7 +199,9 @@ function lagging(at: Situation): readonly ChainStep[] {
 }
 
 function sitesIn(at: Situation, phase: "restart" | "running"): readonly IoSite[] {
-  return has(at, ["crash-point"]) ? at.sites.filter(({ calls }) => calls[phase] > 0) : [];
+  // A call that a running node made only a few times would probably not come within a phase.
+  const least = phase === "running" ? 3 * at.nodes.length : 1;
+  return has(at, ["crash-point"]) ? at.sites.filter(({ calls }) => calls[phase] >= least) : [];
 }
 
 /**
@@ -219,7 +223,7 @@ function crashAtSite(at: Situation, phase: "restart" | "running"): ChainStep {
   const options = {
     file,
     at: `${isAfter ? "after" : "before"}-${call}`,
-    ...(choices.share(`kill at ${site}`, isAfter ? 0.6 : 0.2) && { by: "kill" }),
+    ...((at.keepsPower || choices.share(`kill at ${site}`, isAfter ? 0.6 : 0.2)) && { by: "kill" }),
     ...(!isAfter && { stall: `${choices.stream.between(100, 500)}ms` }),
     ...(phase === "restart" && { during: isFailover ? "failover" : "start" }),
     ...(isReplicated && choices.share(`all at ${site}`, 0.8) && { with: "all" }),

@@ -114,7 +114,11 @@ export function failuresOf(data: RunData): readonly RealFailure[] {
   for (const [checker, result] of Object.entries(data.verdict.checkers))
     for (const finding of failuresIn(result)) {
       const group = groupName(checker, finding);
-      if (failures.has(group)) continue;
+      // A cycle that also has an edge of real time or of one process is a variant of the plain one.
+      const plain = groupName(checker, {
+        anomaly: finding.anomaly.replace(/-(process|realtime)$/, ""),
+      });
+      if (failures.has(group) || (finding.group === undefined && failures.has(plain))) continue;
       const story = serverStoryOf(data, group);
       failures.set(group, {
         group,

@@ -12,7 +12,7 @@ export type RunResponse =
   | { readonly kind: "checked"; readonly run: RealRun };
 
 /** Each step of a run has its own timeout. This one ends a process that a client has blocked. */
-const OVERTIME_MS = 600_000;
+const OVERTIME_MS = 400_000;
 
 /**
  * Runs jobs in child processes. A checker blocks its process, which would stall the clients of the next run. Processes

@@ -18,6 +18,9 @@ import type { RealHunt } from "./real-request.ts";
 /** In seconds. The audit waits this long for each replica that has a hole. */
 const AUDIT_TIMEOUT = 6;
 
+/** A burst makes responses slow. Each timeout then opens a new connection, which makes them slower still. */
+const CALL_TIMEOUT_MS = 2_000;
+
 /** The plan that `run` would make, with all faults that the hunt may use. */
 export function usualPlan(
   { run, subject }: RealHunt,
@@ -30,8 +33,10 @@ export function usualPlan(
     ...varied,
     ...(varied.audit && { auditTimeout: run.auditTimeout ?? AUDIT_TIMEOUT }),
   };
+  const single = planOf(flags, flags.seed ?? 0, new Date(), capabilities, system, workload);
   const plan = {
-    ...planOf(flags, flags.seed ?? 0, new Date(), capabilities, system, workload),
+    ...single,
+    callTimeoutMs: Math.max(single.callTimeoutMs, system.callTimeoutMs ?? CALL_TIMEOUT_MS),
     isOneOfMany: true,
   };
   if (run.faults?.trim() !== "all") return plan;
@@ -58,7 +63,8 @@ export function chooseCluster(
   const nodeCounts = system.nodeCounts?.(run.settings);
   const nodeCount =
     run.nodeCount ??
-    (nodeCounts && choices.pick("nodes", nodeCounts, (it) => (it === system.nodeCount ? 4 : 1)));
+    (nodeCounts &&
+      choices.pick("nodes", nodeCounts, (it) => (it === system.nodeCount ? 4 : it === 1 ? 2 : 1)));
   const stressed = system.settings.flatMap(({ name, stress = [] }) =>
     stress.length > 0 && choices.stream.chance(2, 3) ? [[name, choices.pick(name, stress)]] : [],
   );
@@ -96,11 +102,12 @@ export function workloadsOf({ run, subject }: RealHunt, usual: Plan) {
   const fresh = listed.filter(
     (it) => !server?.existing || it.keys === "any" || !WORKLOADS.includes(it),
   );
+  const hasMethod = readsReplicas || clientMethods.includes("readReplica");
   const canWrite = readsReplicas || clientMethods.includes("write");
   const audited = canWrite ? writeOnce : listed.find((it) => it.writesOnce && it.keys);
   return {
     workloads: fresh.length > 0 ? fresh : listed,
-    audited: readsReplicas || clientMethods.includes("readReplica") ? audited : undefined,
+    audited: hasMethod && subject.system.canAudit?.(usual.settings) !== false ? audited : undefined,
   };
 }
 

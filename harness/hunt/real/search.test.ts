@@ -34,7 +34,7 @@ const varied = plain.with({
   },
   workloads: ["register", "set", "queue"],
 });
-const calls = { firstStart: 0, restart: 1, running: 1 };
+const calls = { firstStart: 0, restart: 1, running: 50 };
 const SITE = { call: "rename", file: "state", nodes: ["n1"], calls, crashes: 0 };
 
 const requestOf = (system, options) =>

@@ -61,6 +61,8 @@ export class Search {
   readonly #knowledge: Knowledge;
   readonly #firstSeed: number;
   readonly #restartsMs: number[] = [];
+  /** A fault that has left a node down ends its run, so it comes only in a last phase from then on. */
+  readonly #fatal = new Set<string>();
   #count = 0;
 
   constructor(hunt: RealHunt, capabilities: Capabilities, knowledge: Knowledge) {
@@ -89,7 +91,6 @@ export class Search {
       nodeCount: traitsOf(system).clientNodes(sized.nodes).length,
       // Maelstrom's default rate is too low for a search.
       rate: sized.binary ? 50 : sized.rate,
-      callTimeoutMs: sized.callTimeoutMs,
       shapes: system.loadShapes ?? [],
     };
     const main = mainWorkload(loads);
@@ -132,6 +133,8 @@ export class Search {
 
   /** @param nowMs the time since the start of the hunt. */
   learn(run: PlannedRun, observation: Observation, nowMs: number): void {
+    for (const fault of observation.unhealed)
+      this.#fatal.add(fault === "crash-point" ? "power-loss" : fault);
     this.#restartsMs.push(...observation.restartsMs);
     for (const atMs of learnFrom(this.#knowledge, run, observation))
       this.curve.push({
@@ -185,7 +188,7 @@ export class Search {
     }
     const phases: Phase[] = [];
     for (let fromMs = 0; fromMs === 0 || fromMs + PHASE_MS / 2 < runMs; ) {
-      const phase = this.#phaseAt(base, phases.length);
+      const phase = this.#phaseAt(base, phases.length, runMs - fromMs < 2 * PHASE_MS);
       // A phase that is cut short is wasted, so the last one may overrun, unless the user has set the time.
       const untilMs = Math.min(
         fromMs + phase.lengthMs,
@@ -203,7 +206,7 @@ export class Search {
     return { chained: { ...rest, chains, faults, timeLimitMs: endMs }, phases };
   }
 
-  #phaseAt(plan: Plan, position: number) {
+  #phaseAt(plan: Plan, position: number, isLast: boolean) {
     const { feedback, subject } = this.#hunt;
     const {
       failoverMs = 1_000,
@@ -216,6 +219,8 @@ export class Search {
     const sites = (feedback && this.#knowledge.sites[length]) || [];
     const at: Situation = {
       ...plan,
+      faults: plan.faults.filter((it) => isLast || !this.#fatal.has(it)),
+      keepsPower: !isLast && this.#fatal.has("power-loss"),
       choices,
       failoverMs,
       sites,

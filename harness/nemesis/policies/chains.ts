@@ -28,7 +28,11 @@ const POLL_NS = 50 * NS_PER_MS;
 const TRIGGER_WAIT_NS = 1_500 * NS_PER_MS;
 const NOT_YET = Number.POSITIVE_INFINITY;
 
-type Options = Pick<PolicyOptions, "failovers"> & { readonly triggers?: Triggers | null };
+export type ChainOptions = Pick<PolicyOptions, "failovers"> & {
+  readonly triggers?: Triggers | null;
+  /** Called if a fault could not be healed. More faults could exceed what the system tolerates, so none follows. */
+  readonly onUnhealed?: (nowNs: TimeNs) => void;
+};
 
 /** One pass through the steps of a chain. */
 interface Round {
@@ -38,27 +42,33 @@ interface Round {
   readonly node: NodeId | null;
   /** The successful writes since the last fault operation. */
   readonly writes: number;
+  /** The fault whose latest heal failed. */
+  readonly unhealed?: string | undefined;
 }
 
 /** Repeats each chain within its window, as fast as the system recovers. The chains must be in time order. */
-export function inChains(chains: readonly Chain[], options: Options): Policy {
+export function inChains(chains: readonly Chain[], options: ChainOptions): Policy {
   const withSteps = chains.filter(({ steps }) => steps.length > 0);
   return new ChainPolicy(withSteps, options, { chain: null, startNs: 0, node: null, writes: 0 });
 }
 
 class ChainPolicy implements Policy {
   readonly #chains: readonly Chain[];
-  readonly #options: Options;
+  readonly #options: ChainOptions;
   readonly #round: Round;
 
-  constructor(chains: readonly Chain[], options: Options, round: Round) {
+  constructor(chains: readonly Chain[], options: ChainOptions, round: Round) {
     this.#chains = chains;
     this.#options = options;
     this.#round = round;
   }
 
   next(nowNs: TimeNs, last: readonly Step[]): Decision {
-    const { chain: previous, startNs, writes } = this.#round;
+    const { chain: previous, startNs, unhealed, writes } = this.#round;
+    if (unhealed !== undefined) {
+      this.#options.onUnhealed?.(nowNs);
+      return { kind: "done" };
+    }
     const endedNs = endOf(last);
     if (writes < RECOVERED_WRITES && nowNs < endedNs + RECOVERY_WAIT_NS)
       return { kind: "wait", untilNs: nowNs + POLL_NS };
@@ -87,6 +97,7 @@ class ChainPolicy implements Policy {
       const isAwaited = overlaps && (next === "due" || next === "injecting");
       return isAwaited ? NOT_YET : step.dueNs;
     }
+    if (this.#round.unhealed !== undefined) return null;
     const earlier = steps.slice(0, at);
     const endedNs = earlier.every(isOver) ? Math.max(step.atNs, endOf(earlier)) : NOT_YET;
     if (own.after !== undefined) {
@@ -112,6 +123,14 @@ class ChainPolicy implements Policy {
     if (typeof thread === "number") {
       const counts = writes < RECOVERED_WRITES && type === "ok" && f !== "read";
       return counts ? this.#with({ ...this.#round, writes: writes + 1 }) : this;
+    }
+    if (isFaultRecord(value) && value.phase === "stop") {
+      const other = this.#round.unhealed === thread ? undefined : this.#round.unhealed;
+      return this.#with({
+        ...this.#round,
+        writes: 0,
+        unhealed: value.outcome === "failed" ? thread : other,
+      });
     }
     const hit = isFaultRecord(value) && value.outcome === "installed" ? value.nodes[0] : undefined;
     return this.#with({ ...this.#round, node: node ?? hit ?? null, writes: 0 });

@@ -27,6 +27,10 @@ export function auditOf(
     throw new UsageError(`The replicas of ${system.name} cannot be audited`, {
       hint: "Its client needs the method readReplica(keys), which reads one node's own copy of each key.",
     });
+  if (system.canAudit?.(settings) === false)
+    throw new UsageError(`The replicas of ${system.name} cannot be audited with these settings`, {
+      hint: "Remove --audit, or use the default settings.",
+    });
   if (writesOnce === undefined)
     throw new UsageError(`--audit does not work with the workload ${name}`, {
       hint: "The audit needs data that is written only once. Pass -w write-once or -w set.",

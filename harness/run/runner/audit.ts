@@ -3,12 +3,14 @@ import { type AuditedWrite, type AuditRange, auditedWrites } from "../../core/hi
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
 import { NEMESIS, type NodeId, NS_PER_MS } from "../../core/ids.ts";
 import type { Audit } from "../../core/plans/plan.ts";
-import { sleep } from "../../core/time/waiting.ts";
+import { sleep, withDeadline } from "../../core/time/waiting.ts";
 import type { Json } from "../../core/values/json.ts";
 import type { Journal } from "./journal.ts";
 import { ClientMistake, type Copy, rangesOf, readCopies } from "./read-replica.ts";
 import type { RunOptions } from "./run-options.ts";
 
+/** Beyond the time that the system may take to start. */
+const RESTART_MS = 30_000;
 const POLL_MS = 500;
 /** The time for ordinary reads of missing keys, between two reads of a replica. */
 const READ_REPAIR_MS = 2_000;
@@ -34,7 +36,15 @@ export async function auditReplicas(options: Options, journal: Journal): Promise
     if (cluster.processes.isCorrupted(node)) continue;
     log(`Auditing the replica on ${node}.`);
     try {
-      if (audit.restarts) await restart(options, node);
+      if (audit.restarts)
+        await withDeadline(
+          options.clock,
+          RESTART_MS + (options.startMs ?? 0),
+          restart(options, node),
+          () => {
+            throw new Error("its restart timed out");
+          },
+        );
       const ranges = await awaitCatchUp(options, node, writes, () => nextMarker--);
       journal.note({ note: "audit", node, ranges });
     } catch (thrown) {

@@ -23,7 +23,7 @@ const BUILDS =
 const ASSIGNMENT = /^([A-Za-z_]\w*)=(.*)$/s;
 const MAX_DEPTH = 20;
 const HINT =
-  'It runs Node.js programs, with a command such as ["node", "server.ts"], ["npm", "start"] or ["npx", "knex", "migrate:latest"]. Run other programs with --on local.';
+  'It runs Node.js programs, with a command such as ["node", "server.ts"], ["npm", "start"] or ["npx", "knex", "migrate:latest"]. Run other programs with --on local. A hunt never does that by itself, because a real process can call real services.';
 
 /**
  * Finds the Node.js programs that a command runs, through package scripts, `npx` and `sh -c`. Each starts when the one

@@ -1,5 +1,7 @@
+import { Agent, request as send } from "node:http";
 import { DefiniteFailure } from "../../../harness/cluster/server/server.ts";
-import { rethrowFetchError } from "../fetch-error.ts";
+
+const agent = new Agent({ keepAlive: true, timeout: 4_000 });
 
 /** Calls the JSON gateway of etcd's v3 API. @throws The error that etcd returned. */
 export async function call<Answer>(
@@ -8,13 +10,27 @@ export async function call<Answer>(
   request: object,
   signal: AbortSignal | null = null,
 ): Promise<Answer> {
-  const body = JSON.stringify(request);
-  const response = await fetch(`${url}/v3/${path}`, { method: "POST", body, signal }).catch(
-    rethrowFetchError,
-  );
-  const text = await response.text();
-  if (!response.ok) throw refusal(text);
-  return JSON.parse(text) as Answer;
+  return JSON.parse(await post(`${url}/v3/${path}`, JSON.stringify(request), signal)) as Answer;
+}
+
+/** With `fetch`, the clients need more CPU time than etcd does, which limits the load. */
+function post(url: string, body: string, signal: AbortSignal | null): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const onError = (error: NodeJS.ErrnoException) =>
+      reject(error.code === "ECONNREFUSED" ? new DefiniteFailure("connection refused") : error);
+    send(url, { agent, method: "POST", ...(signal && { signal }) }, (response) => {
+      let text = "";
+      response.setEncoding("utf8").on("error", reject);
+      response.on("data", (part) => {
+        text += part;
+      });
+      response.on("end", () =>
+        response.statusCode === 200 ? resolve(text) : reject(refusal(text)),
+      );
+    })
+      .on("error", onError)
+      .end(body);
+  });
 }
 
 /** Discards the revisions before `revision`. Also succeeds if another client has already done so. */

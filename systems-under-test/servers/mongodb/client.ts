@@ -46,8 +46,6 @@ export class MongodbClient implements ServerClient {
   }
 
   async readReplica(keys: readonly string[]): Promise<readonly Json[]> {
-    if (SETTINGS.read(this.#endpoint.settings).shards > 0)
-      throw new Error("the audit does not support shards, so run it with shards=0");
     const local = { readPreference: "nearest", readConcern: { level: "local" } } as const;
     const found = await withClient(this.#endpoint, (client) =>
       client

@@ -158,7 +158,7 @@ export class ServerDisk {
    */
   async heal(kind: TracedNodeFault["kind"]): Promise<Verification> {
     const node = this.#node;
-    const { isSuspect, ...healed } = await this.#queue.take(async () => {
+    const { killed, ...healed } = await this.#queue.take(async () => {
       if (this.#active?.kind !== kind) return { holds: true, evidence: { calls: 0 } };
       const holds = (await this.#interceptor?.detach()) ?? true;
       const calls = this.#earlierCalls + (this.#interceptor?.count ?? 0);
@@ -167,11 +167,14 @@ export class ServerDisk {
       if (hasFailed) await container?.endWithin(AFTER_ERROR_MS);
       // If another fault has taken the node down in the meantime, that fault restarts it.
       const isSuspect = hasFailed && container === node.container && node.state === "running";
-      if (isSuspect) await node.kill();
+      // A restart holds the node while it waits for this queue, so the kill must not be awaited here.
+      const killed = isSuspect ? node.kill() : undefined;
+      killed?.catch(() => {});
       await this.#detach();
-      return { holds, evidence: { calls, detached: holds }, isSuspect };
+      return { holds, evidence: { calls, detached: holds }, killed };
     });
-    if (!isSuspect) return healed;
+    if (!killed) return healed;
+    await killed;
     const restart = await node.restart();
     const evidence = { lifted: healed.evidence, restart: restart.evidence };
     return { holds: healed.holds && restart.holds, evidence };
