@@ -42,6 +42,8 @@ export interface WorkloadOptions {
   readonly burstSize?: number;
   /** Whether writes rotate through groups of keys, if the workload supports that. Default: false. */
   readonly turns?: boolean;
+  /** Whether the claim can be checked only by final reads that wait for the replicas to converge. Default: false. */
+  readonly awaitsConvergence?: boolean;
   /** Whether clients must make progress at the end while some nodes are still down. Default: false. */
   readonly nodesStayAway?: boolean;
   /** The system's settings for this run (`--set key=value`). */

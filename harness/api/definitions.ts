@@ -20,7 +20,6 @@ export {
   defineChecker,
   type Violation,
 } from "../checkers/define-checker.ts";
-export type { WatchListener, WatchResponse, WatchStream } from "../client/watch-stream.ts";
 export {
   type HttpClientOptions,
   type HttpRequest,
@@ -38,6 +37,7 @@ export {
 } from "../cluster/server/server.ts";
 export type { History, Operation } from "../core/history/history.ts";
 export type { MockRequest } from "../core/history/mock-calls.ts";
+export type { WatchListener, WatchResponse, WatchStream } from "../core/history/watch-stream.ts";
 export type { Json } from "../core/values/json.ts";
 export type { Checker } from "../core/verdicts/checker.ts";
 export type { Measurement } from "../core/verdicts/verdict.ts";

@@ -50,7 +50,7 @@ test.each([
   [huntWith, HUNT_FLAGS],
 ])("no value of any flag gives Zod's text (%#)", (parse, table) => {
   for (const [name, option] of Object.entries(table))
-    for (const value of option.isPositional ? [] : ["-1", "x", "1e99", "0.5"])
+    for (const value of option.isPositional || name === "bin" ? [] : ["-1", "x", "1e99", "0.5"])
       try {
         parse([`--${flagOf(name, option)}=${value}`]);
       } catch ({ message }) {

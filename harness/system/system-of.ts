@@ -30,7 +30,7 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
   } = definition;
   const defaults = Object.fromEntries(declared?.map((it) => [it.name, it.initial]) ?? []);
   const nodes = serverOf(definition, defaults);
-  const { nodeCounts, overload, recoveryTimeout, toleratedOutage } = definition;
+  const { overload, recoveryTimeout, toleratedOutage } = definition;
   const { needsOperator = [nodes, ...rolesOf(nodes)].some(({ recover }) => recover) } = definition;
   const longestMs = (field: "failoverTime" | "rejoinTime"): number =>
     1_000 *
@@ -64,13 +64,7 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
     },
     workloads:
       listed?.map((it) => (typeof it === "string" ? it : it.name)) ?? suitableWorkloads(nodes),
-    canAudit: (given) => definition.canAudit?.({ ...defaults, ...given }) ?? true,
-    guessesWorkloads: workloads === undefined,
-    nodeCounts:
-      nodeCounts &&
-      ((given) =>
-        typeof nodeCounts === "function" ? nodeCounts({ ...defaults, ...given }) : nodeCounts),
-    loadShapes: definition.loadShapes,
+    ...huntTraitsOf(definition, defaults),
     ownWorkloads: listed?.filter((it) => typeof it !== "string") ?? [],
     ...(typeof workloads === "function" && {
       workloadsFor: (given) => workloads({ ...defaults, ...given }),
@@ -96,6 +90,23 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
     ...(toleratedOutage && { toleratedOutageMs: Math.ceil(1_000 * toleratedOutage) }),
     ...(longestMs("failoverTime") > 0 && { failoverMs: longestMs("failoverTime") }),
     ...(longestMs("rejoinTime") > 0 && { rejoinMs: longestMs("rejoinTime") }),
+  };
+}
+
+/** What a hunt on real nodes may vary. */
+function huntTraitsOf(
+  definition: ParsedDefinition,
+  defaults: Settings,
+): Pick<System, "canAudit" | "guessesWorkloads" | "loadShapes" | "nodeCounts"> {
+  const { nodeCounts, workloads } = definition;
+  return {
+    canAudit: (given) => definition.canAudit?.({ ...defaults, ...given }) ?? true,
+    guessesWorkloads: workloads === undefined,
+    nodeCounts:
+      nodeCounts &&
+      ((given) =>
+        typeof nodeCounts === "function" ? nodeCounts({ ...defaults, ...given }) : nodeCounts),
+    loadShapes: definition.loadShapes,
   };
 }
 

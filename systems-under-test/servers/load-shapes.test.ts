@@ -36,7 +36,7 @@ test("about one in five transactions of one statement pauses before its commit",
   vi.useFakeTimers();
   const { client, statements } = recordingClient({ load: { statementPauseMs: 100 } });
   const commits = () => statements.filter(({ text }) => text === "COMMIT").length;
-  const results = Array.from({ length: 500 }, (_, key) => client.txn([["r", key, null]]));
+  const results = Array.from({ length: 500 }, (_, key) => client.txn([["w", key, 1]]));
   await vi.advanceTimersByTimeAsync(0);
   expect(commits() / 500).toBeCloseTo(0.8, 1);
   await vi.advanceTimersByTimeAsync(100);

@@ -10,6 +10,7 @@ import {
   inTurn,
   untilOk,
 } from "../../harness/generator/index.ts";
+import { settledReads } from "../final-reads/settled-reads.ts";
 import type { Workload } from "../workload.ts";
 import { openRegisterClient } from "./client.ts";
 import { keysInAll, registerOps } from "./generator.ts";
@@ -27,6 +28,7 @@ export const register: Workload = {
   generator: ({ seed, keyCount, valueCount, readers = false, turns = false }) =>
     clients(registerOps({ seed, keyCount, valueCount, readers, turns })),
   finalGenerator: (options) => {
+    if (options.awaitsConvergence) return settledReads(keysInAll(options));
     const reads = inTurn(keysInAll(options), (key) =>
       untilOk(emit({ f: "read", key, value: null })),
     );

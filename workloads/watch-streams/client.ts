@@ -2,8 +2,8 @@ import { z } from "zod";
 import { batchSchema, type Polled } from "../../harness/checkers/watch-streams/recorded.ts";
 import type { Client } from "../../harness/client/client.ts";
 import { type Exchange, type HomeOptions, homeClient } from "../../harness/client/exchange.ts";
-import { POLL_STREAM, watchResponsesSchema } from "../../harness/client/watch-stream.ts";
 import { UsageError } from "../../harness/core/errors.ts";
+import { POLL_STREAM, watchResponsesSchema } from "../../harness/core/history/watch-stream.ts";
 import type { Json } from "../../harness/core/values/json.ts";
 
 /** The prefix of the watched keys. No key is a prefix of another. */

@@ -1,9 +1,9 @@
 import { z } from "zod";
-import { watchesSchema, watchResponsesSchema } from "../../client/watch-stream.ts";
 import { UsageError } from "../../core/errors.ts";
 import { watchHeap } from "../../core/heap.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import { type Op, positionText } from "../../core/history/op.ts";
+import { watchesSchema, watchResponsesSchema } from "../../core/history/watch-stream.ts";
 
 /** Keys and values that are written at one revision. A null value is a delete. */
 export const batchSchema = z.array(z.tuple([z.string(), z.string().nullable()]));

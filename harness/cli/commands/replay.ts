@@ -48,9 +48,9 @@ function defaultDriver(run: string): Plan["driver"] {
   const plan = readPlanFile(planFileOf(run));
   const { binary, chains, driver, service, system } = plan;
   if (binary !== null || service !== undefined || driver === "kubernetes") return "sim";
-  const { nodes } = recordedSystem(plan, SYSTEMS);
+  const { server } = traitsOf(recordedSystem(plan, SYSTEMS));
   // Of the shipped systems, only the Node.js services have a folder.
-  const isServer = nodes.kind === "server" && nodes.folder === undefined;
+  const isServer = server !== null && server.folder === undefined;
   return chains || (isServer && !SIMULATED_SERVERS.includes(system)) ? driver : "sim";
 }
 

@@ -1,7 +1,7 @@
 import { correlated } from "../../client/correlation.ts";
 import { CLIENT_CLOSED } from "../../client/notify-on-close.ts";
 import { TEMPORARILY_UNAVAILABLE } from "../../client/outcomes.ts";
-import { POLL_STREAM } from "../../client/watch-stream.ts";
+import { POLL_STREAM } from "../../core/history/watch-stream.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { sleep } from "../../core/time/waiting.ts";

@@ -1,6 +1,6 @@
-import type { WatchListener, WatchStream } from "../../client/watch-stream.ts";
 import type { MockRequest } from "../../core/history/mock-calls.ts";
 import type { MockFault } from "../../core/history/notes.ts";
+import type { WatchListener, WatchStream } from "../../core/history/watch-stream.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Load } from "../../core/plans/load.ts";
 import type { Json } from "../../core/values/json.ts";

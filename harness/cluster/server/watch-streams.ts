@@ -3,7 +3,7 @@ import {
   pollSchema,
   type WatchResponse,
   type WatchStream,
-} from "../../client/watch-stream.ts";
+} from "../../core/history/watch-stream.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { sleep } from "../../core/time/waiting.ts";
 import type { Body } from "../../node/message.ts";

@@ -1,6 +1,6 @@
-import { median } from "../../core/values/statistics.ts";
 import { HarnessError, UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { median } from "../../core/values/statistics.ts";
 import type { Observation } from "./observe.ts";
 import type { RealHunt } from "./real-request.ts";
 import type { RealRun, RealRunner } from "./real-run.ts";

@@ -108,11 +108,13 @@ export const PATTERNS: readonly Pattern[] = [
   {
     // A retry is hardest to recognize after the node has lost its memory of the first attempt.
     name: "clients retry",
-    weight: (at) => (has(at, CLIENT_FAULTS) ? 3 : 0),
+    weight: (at) => (has(at, CLIENT_FAULTS) ? 4 : 0),
     steps(at) {
+      // Each injection draws its own severity, so several short ones cover more than a long one.
+      const brief = (fault: FaultName) => ({ fault, target: "all", delayMs: 0, durationMs: 1_500 });
+      if (!has(at, CRASHES) || at.choices.share("retries without a crash", 2 / 3))
+        return CLIENT_FAULTS.filter((it) => has(at, [it])).flatMap((it) => [brief(it), brief(it)]);
       const step = stepOf(at, faultAmong(at, "clients retry", CLIENT_FAULTS));
-      const hasCrash = has(at, CRASHES) && at.choices.share(`crash in ${step.fault}`, 1 / 3);
-      if (!hasCrash) return [{ ...step, delayMs: 0 }];
       const crash = { ...crashOf(at, step.fault), target: "one", overlaps: true } as const;
       return [{ ...step, options: { connection: "hang" } }, crash];
     },

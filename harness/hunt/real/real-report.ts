@@ -85,7 +85,7 @@ export function findLines(find: RealFind, { run }: RealHunt): readonly string[] 
     : "Not shrunk. The plan";
   return [
     `${isViolation ? "✗" : "?"} ${group}  seed ${find.plan.seed}, after ${secondsOf(foundAfterMs).trim()}`,
-    `  ${reason}`,
+    ...reason.split("\n").map((line) => `  ${line}`),
     ...storyLines,
     ...(repeats
       ? [`  ${which} failed in ${repeats.failures} of ${countOf(repeats.runs, "run")}.`]

@@ -127,8 +127,8 @@ describe("the search on real nodes", () => {
   );
 
   it("tries a fault again sooner if it did not take effect", async () => {
-    const observe = (_, faults) => ({ faults: faults.filter((it) => it.fault !== "late-request") });
-    const countIn = (runs) => stepsOf(runs).filter((it) => it.fault === "late-request").length;
+    const observe = (_, faults) => ({ faults: faults.filter((it) => it.fault !== "disk-slow") });
+    const countIn = (runs) => stepsOf(runs).filter((it) => it.fault === "disk-slow").length;
     expect(countIn(await runsOf(varied, {}, { observe }))).toBeGreaterThan(
       countIn(await runsOf(varied)),
     );

@@ -44,7 +44,7 @@ const RUN_MS = {
   least: 3_000,
   first: 24_000,
   usual: 40_000,
-  most: 100_000,
+  most: 80_000,
   perOverhead: 6,
 } as const;
 const PHASE_MS = 6_000;

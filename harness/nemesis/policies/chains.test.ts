@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { SAME_NODE } from "../../core/faults/chains.ts";
 import { faultWindows } from "../../core/faults/faults.ts";
 import { FakeCluster } from "../testing/fake-cluster.ts";
@@ -61,6 +61,18 @@ describe("chains of faults", () => {
     const chains = [{ fromMs: 0, untilMs: 9_000, steps: [step("kill", "one")] }];
     const windows = await windowsOf(chains, { onTick, serves: () => nowMs < 400 || nowMs > 5_000 });
     expect(windows.slice(0, 2).map((it) => Math.floor(it.fromMs / 1_000))).toEqual([0, 5]);
+  });
+
+  it("injects nothing more after a node has failed to restart", async () => {
+    const cluster = new FakeCluster(5);
+    cluster.processes.restart = async () => ({ holds: false, evidence: null });
+    const chains = [
+      { fromMs: 0, untilMs: 15_000, steps: [step("kill", "one"), step("pause", "one")] },
+    ];
+    const onUnhealed = vi.fn();
+    const { history } = await runFaults(cluster, "kill,pause", { more: { chains, onUnhealed } });
+    expect(faultWindows(history).map((it) => it.fault)).toEqual(["kill"]);
+    expect(onUnhealed).toHaveBeenCalled();
   });
 
   it("skips a step whose trigger never fires, and goes on", async () => {

@@ -94,11 +94,12 @@ class ChainPolicy implements Policy {
       const next = steps[at + 1]?.status;
       // A lane runs one step at a time, so a fault cannot wait for another of its own type.
       const overlaps = planned[at + 1]?.overlaps && planned[at + 1]?.fault !== own.fault;
-      const isAwaited = overlaps && (next === "due" || next === "injecting");
+      const isAwaited =
+        overlaps && this.#round.unhealed === undefined && (next === "due" || next === "injecting");
       return isAwaited ? NOT_YET : step.dueNs;
     }
-    if (this.#round.unhealed !== undefined) return null;
     const earlier = steps.slice(0, at);
+    if (this.#round.unhealed !== undefined) return earlier.every(isOver) ? null : NOT_YET;
     const endedNs = earlier.every(isOver) ? Math.max(step.atNs, endOf(earlier)) : NOT_YET;
     if (own.after !== undefined) {
       if (this.#firingOf(own, nowNs)) return nowNs;

@@ -21,6 +21,7 @@ import { shifted, shiftKeys } from "./shift-keys.ts";
 
 /** An operation that was generated within its window can start this much later. */
 const LATE_MS = 1_000;
+const FINAL_STATE_MODELS = ["convergence", "no-lost-writes"] as const;
 
 /** One group of a run. */
 interface Part extends Case {
@@ -45,7 +46,8 @@ export class GroupClients {
       testCase.plan.groups?.map((group) => {
         const part = caseOfGroup(testCase, group);
         const firstKey = group.firstKey + (part.workload.keys === "any" ? freshKey : 0);
-        return [group, { ...part, firstKey, options: optionsOf(part) }];
+        const awaitsConvergence = FINAL_STATE_MODELS.some((it) => group.models?.includes(it));
+        return [group, { ...part, firstKey, options: { ...optionsOf(part), awaitsConvergence } }];
       }),
     );
   }

@@ -172,7 +172,7 @@ test("other clocks and facts about the machine are simulated", async () => {
     "00:30",
     "2026-01-01T00:00:30 Thu Jan 01 2026 00:00:30 GMT+0000",
     "30,30,30,30,30",
-    "100 n1 PATH,HOME,TZ,NODE,PORT 1,234.5",
+    "100 n1 PATH,HOME,TZ,NODE,PORT,ANTITHESIS_SDK_LOCAL_OUTPUT,ANTITHESIS_OUTPUT_DIR 1,234.5",
   ]);
 });
 

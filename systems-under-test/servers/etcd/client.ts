@@ -1,4 +1,3 @@
-import type { WatchListener, WatchStream } from "../../../harness/client/watch-stream.ts";
 import {
   DefiniteFailure,
   type LockGrant,
@@ -6,6 +5,7 @@ import {
   type ServerClient,
   type ServerEndpoint,
 } from "../../../harness/cluster/server/server.ts";
+import type { WatchListener, WatchStream } from "../../../harness/core/history/watch-stream.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
 import { call, compact } from "./call.ts";
 import type { EtcdConnection } from "./grpc.ts";

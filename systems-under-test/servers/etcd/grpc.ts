@@ -1,6 +1,6 @@
 import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from "node:http2";
 import protobuf from "protobufjs";
-import type { WatchListener, WatchStream } from "../../../harness/client/watch-stream.ts";
+import type { WatchListener, WatchStream } from "../../../harness/core/history/watch-stream.ts";
 
 /** The fields of etcd's API that Faultline uses. */
 const { root: MESSAGES } = protobuf.parse(`syntax = "proto3";
