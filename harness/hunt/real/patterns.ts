@@ -69,7 +69,7 @@ export const PATTERNS: readonly Pattern[] = [
   {
     // A slow disk widens the window between an acknowledgment and its sync.
     name: "a crash on a slow disk",
-    weight: (at) => (has(at, ["disk-slow"]) && has(at, ["power-loss"]) ? 1.5 : 0),
+    weight: (at) => (has(at, ["disk-slow"]) && has(at, ["power-loss"]) ? diskWeight(at) : 0),
     steps(at) {
       const options = { latency: `${at.choices.stream.between(150, 400)}ms` };
       const crash = { fault: "power-loss", target: "all", durationMs: 0, overlaps: true } as const;
@@ -81,7 +81,7 @@ export const PATTERNS: readonly Pattern[] = [
   },
   {
     name: "a crash at an I/O site",
-    weight: (at) => (sitesIn(at, "running").length > 0 ? 1.5 : 0),
+    weight: (at) => (sitesIn(at, "running").length > 0 ? diskWeight(at) : 0),
     steps: (at) => [crashAtSite(at, "running")],
   },
   {
@@ -133,6 +133,11 @@ export const PATTERNS: readonly Pattern[] = [
 export function withCrash(at: Situation, steps: readonly ChainStep[], trigger: string | null) {
   if (!has(at, CRASHES)) return steps;
   return [...steps, trigger === null ? crashOf(at, "variation") : crashAfter(at, trigger)];
+}
+
+/** A single node has only its disk to keep what it has acknowledged. */
+function diskWeight({ nodes }: Situation): number {
+  return nodes.length === 1 ? 4 : 1.5;
 }
 
 function has({ faults }: Situation, wanted: readonly FaultName[]): boolean {

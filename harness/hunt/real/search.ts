@@ -216,7 +216,8 @@ export class Search {
     } = subject.system;
     const choices = this.#choices(plan.seed, position);
     const { length } = plan.nodes;
-    const sites = (feedback && this.#knowledge.sites[length]) || [];
+    const known = this.#knowledge.sites;
+    const sites = (feedback && (known[length] ?? Object.values(known)[0])) || [];
     const at: Situation = {
       ...plan,
       faults: plan.faults.filter((it) => isLast || !this.#fatal.has(it)),

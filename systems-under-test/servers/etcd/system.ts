@@ -126,7 +126,9 @@ function variablesOf(options: object, settings: Settings): string {
 
 /** Reads the metrics, because a status request crashes an etcd 3.4 member that is being removed. */
 async function isLeader({ url }: ServerEndpoint): Promise<boolean> {
-  const metrics = await (await fetch(`${url}/metrics`)).text();
+  // Under load, unpacking a compressed response takes seconds.
+  const headers = { "accept-encoding": "identity" };
+  const metrics = await (await fetch(`${url}/metrics`, { headers })).text();
   return /^etcd_server_is_leader 1$/m.test(metrics);
 }
 
