@@ -10,6 +10,11 @@ import type { Json } from "../../harness/core/values/json.ts";
 export const ALL_KEYS = "k";
 export const watchedKey = (n: number): string => `${ALL_KEYS}${n}.`;
 
+/** Is seldom written. A server keeps other state for an idle watch than for one that struggles to keep up. */
+export const QUIET_KEY = `${ALL_KEYS}-quiet.`;
+/** The lifetimes of its watches. Each is then replaced, because a compaction may have ended it unnoticed. */
+const QUIET_POLLS = [70, 110];
+
 /** Writes to this key only lengthen the server's log. Each is repeated, which costs far less than as many operations. */
 export const UNWATCHED = "unwatched";
 const MAX_TIMES = 40;
@@ -82,6 +87,8 @@ class Watcher {
   poll(folder: string, value: Json): Exchange {
     const { open, paused } = pollValueSchema.parse(value);
     if (open && this.#watches.size < MAX_WATCHES) this.#add(open.prefix, open.from, open.polls);
+    const quiet = [...this.#watches.values()].filter(({ prefix }) => prefix === QUIET_KEY);
+    for (const polls of QUIET_POLLS.slice(quiet.length)) this.#add(QUIET_KEY, null, polls);
     const all = [...this.#watches].map(([id, { from, prefix }]) => ({ id, prefix, from }));
     const watches = all.map((it) => ({ ...it, prefix: folder + it.prefix }));
     return {

@@ -14,7 +14,7 @@ import {
   type ThreadId,
 } from "../../harness/generator/index.ts";
 import type { Workload, WorkloadOptions } from "../workload.ts";
-import { ALL_KEYS, openStreamClient, UNWATCHED, watchedKey } from "./client.ts";
+import { ALL_KEYS, openStreamClient, QUIET_KEY, UNWATCHED, watchedKey } from "./client.ts";
 
 /** Each event goes to many watches. To keep a high rate cheap, the writes beyond this rate go to {@link UNWATCHED}. */
 const WATCHED_WRITES_PER_MS = 0.08;
@@ -104,6 +104,7 @@ function operationsOf(options: WorkloadOptions) {
       const advances = known.compacted === 0 || known.timeMs % cycleMs < compactingMs;
       return { f: "compact", key, value: advances ? choice.pick(retained) : known.compacted };
     }
+    if (choice.chance(1, 120)) return { f: "write", key, value: [[QUIET_KEY, String(n)]] };
     const names = choice.shuffle(keys).slice(0, choice.pick([1, 1, 2, 3]));
     const value = names.map((name) => [name, choice.chance(deletePercent, 100) ? null : String(n)]);
     return { f: "write", key, value };
