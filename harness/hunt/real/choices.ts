@@ -54,8 +54,8 @@ export class Choices {
     return this.pick(topic, [true, false], (it) => (it ? part : 1 - part));
   }
 
-  /** Makes the choices come up again soon. They still count half, or a fault that never works would take every turn. */
-  retry(): void {
-    for (const key of this.made) this.#counts[key] = (this.#counts[key] ?? 1) - 0.5;
+  /** Makes the choices come up again soon. @param part how much of their turn they get back. */
+  retry(part: number): void {
+    for (const key of this.made) this.#counts[key] = (this.#counts[key] ?? 1) - part;
   }
 }

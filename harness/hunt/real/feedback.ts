@@ -22,7 +22,7 @@ export interface Phase extends Chain {
 
 /** These keep the store small, however many nights it lasts. */
 const MOST = { behaviors: 20_000, kept: 100, reached: 20, sites: 200, steps: 4 } as const;
-const VARIED_SHARE = 0.2;
+const VARIED_SHARE = 0.15;
 /** An assertion marks a state that the system's authors think is hard to reach. */
 const ASSERTION_WEIGHT = 10;
 const LOG = "log: ";
@@ -55,7 +55,9 @@ export function learnFrom(
     const reached = fresh
       .filter(({ atMs }) => fromMs <= atMs && atMs < untilMs)
       .map(({ name }) => name);
-    if (!faultsIn(phase, observation).includes(first.fault)) choices.retry();
+    // A fault that had its chance still counts half, or one that never works would take every turn.
+    const hadChance = fromMs < observation.workMs && observation.unhealed.length === 0;
+    if (!faultsIn(phase, observation).includes(first.fault)) choices.retry(hadChance ? 0.5 : 1);
     else if (reached.length > 0)
       knowledge.kept.push({
         steps,
@@ -94,7 +96,8 @@ export function variation(knowledge: Knowledge, at: Situation): Omit<Pattern, "w
 }
 
 /** The user may have changed the faults or the roles since the phase was kept. */
-function fits({ fault, target }: ChainStep, at: Situation): boolean {
+function fits({ fault, options, target }: ChainStep, at: Situation): boolean {
+  if (at.keepsPower && fault === "crash-point" && options?.by !== "kill") return false;
   const isKnown =
     target === SAME_NODE ||
     [...ownTargets(faultNamed(fault)), ...roleTargets(faultNamed(fault), at)].includes(target);

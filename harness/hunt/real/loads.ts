@@ -34,7 +34,7 @@ export function mainWorkload({ choices, workloads }: LoadSituation): Workload {
       ({ requests }) =>
         requests.length > it.requests.length && it.requests.every((one) => requests.includes(one)),
     );
-    return isCovered ? 0.5 : it.keys === "own" ? it.requests.length - 1 : 1;
+    return isCovered ? 0.5 : it.keys === "own" ? (it.requests.length - 1) ** 2 : 1;
   };
   return choices.pickNamed("main workload", workloads, weightOf);
 }

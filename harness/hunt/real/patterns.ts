@@ -69,6 +69,7 @@ export const PATTERNS: readonly Pattern[] = [
   {
     // A slow disk widens the window between an acknowledgment and its sync.
     name: "a crash on a slow disk",
+    needsBurst: true,
     weight: (at) => (has(at, ["disk-slow"]) && has(at, ["power-loss"]) ? diskWeight(at) : 0),
     steps(at) {
       const options = { latency: `${at.choices.stream.between(150, 400)}ms` };
@@ -81,17 +82,18 @@ export const PATTERNS: readonly Pattern[] = [
   },
   {
     name: "a crash at an I/O site",
+    needsBurst: true,
     weight: (at) => (sitesIn(at, "running").length > 0 ? diskWeight(at) : 0),
     steps: (at) => [crashAtSite(at, "running")],
   },
   {
     name: "a crash during recovery",
-    weight: (at) => (sitesIn(at, "restart").length > 0 ? Math.min(3, at.nodes.length) : 0),
+    weight: (at) => (sitesIn(at, "restart").length > 0 ? (at.nodes.length > 1 ? 6 : 1) : 0),
     steps: (at) => [crashAtSite(at, "restart")],
   },
   {
     name: "a node lags and catches up",
-    weight: (at) => (at.nodes.length > 2 && has(at, OUTAGES) ? 4 : 0),
+    weight: (at) => (at.nodes.length > 2 && has(at, OUTAGES) ? 5 : 0),
     needsBurst: true,
     steps: lagging,
   },
@@ -144,8 +146,9 @@ function has({ faults }: Situation, wanted: readonly FaultName[]): boolean {
   return wanted.some((it) => faults.includes(it));
 }
 
-function faultsWith({ faults }: Situation, trait: "deposes" | "isAdminOperation") {
-  return faults.filter((it) => faultNamed(it)[trait]);
+function faultsWith({ faults, nodes }: Situation, trait: "deposes" | "isAdminOperation") {
+  const needsPeers = (fault: FaultName) => fault === "hand-over" || fault === "membership";
+  return faults.filter((it) => faultNamed(it)[trait] && (nodes.length > 1 || !needsPeers(it)));
 }
 
 function faultAmong(at: Situation, topic: string, wanted: readonly FaultName[]): FaultName {
@@ -189,8 +192,12 @@ function crashAfter(at: Situation, after: string): ChainStep {
 /** What a node did wrong while it caught up may show only when it leads, or when it starts from its own disk. */
 function lagging(at: Situation): readonly ChainStep[] {
   const { choices, hasLeaders } = at;
-  const fault = faultAmong(at, "lag", OUTAGES);
-  const durationMs = 2_000 + outageMsOf(at);
+  // A paused node also has a backlog of old messages to handle while it catches up.
+  const outages = OUTAGES.filter((it) => has(at, [it]));
+  const fault = choices.pick("lag", outages, (it) => (it === "pause" ? 2 : 1));
+  // A node catches up from the log after a short lag, and from a snapshot after a long one.
+  const isShort = choices.share(`short ${fault}`, 0.6);
+  const durationMs = isShort ? choices.stream.between(2_000, 3_500) : 4_000 + outageMsOf(at);
   const lag = { fault, target: hasLeaders ? "followers" : "one", delayMs: 500, durationMs };
   const next = { target: SAME_NODE, delayMs: choices.stream.between(1_000, 2_000), durationMs: 0 };
   const leads = hasLeaders && choices.share(`leads after ${fault}`, 1 / 3);
@@ -207,7 +214,7 @@ function lagging(at: Situation): readonly ChainStep[] {
 
 function sitesIn(at: Situation, phase: "restart" | "running"): readonly IoSite[] {
   // A call that a running node made only a few times would probably not come within a phase.
-  const least = phase === "running" ? 3 * at.nodes.length : 1;
+  const least = phase === "running" ? 12 : 1;
   return has(at, ["crash-point"]) ? at.sites.filter(({ calls }) => calls[phase] >= least) : [];
 }
 
@@ -217,13 +224,14 @@ function sitesIn(at: Situation, phase: "restart" | "running"): readonly IoSite[]
  */
 function crashAtSite(at: Situation, phase: "restart" | "running"): ChainStep {
   const { choices, hasLeaders, nodes } = at;
-  const sites = sitesIn(at, phase);
-  const call = choices.pick(`${phase} call`, [...new Set(sites.map((it) => it.call))], (it) =>
-    it === "rename" ? 2 : 1,
-  );
-  const files = sites.filter((it) => it.call === call).map((it) => it.file);
-  const file = choices.pick(`${phase} ${call}`, files);
-  const site = `${phase} ${call} ${file}`;
+  const sites = sitesIn(at, phase).map((it) => ({ ...it, name: `${it.call} ${it.file}` }));
+  const topic = `${phase} with ${nodes.length}`;
+  // The file that a running node syncs most often is the one that its acknowledgments depend on.
+  const most = Math.max(...sites.map(({ calls }) => calls.running));
+  const weightOf = ({ call, calls }: IoSite): number =>
+    phase === "running" && calls.running === most ? 2 + sites.length : call === "rename" ? 3 : 1;
+  const { call, file, name } = choices.pickNamed(topic, sites, weightOf);
+  const site = `${topic} ${name}`;
   const isAfter = choices.share(`after ${site}`, call === "rename" ? 0.8 : 0.2);
   const isReplicated = nodes.length > 1;
   const isFailover = isReplicated && hasLeaders && choices.share(`failover at ${site}`, 0.8);

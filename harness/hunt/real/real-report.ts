@@ -86,7 +86,8 @@ export function findLines(find: RealFind, { run }: RealHunt): readonly string[] 
   return [
     `${isViolation ? "✗" : "?"} ${group}  seed ${find.plan.seed}, after ${secondsOf(foundAfterMs).trim()}`,
     ...reason.split("\n").map((line) => `  ${line}`),
-    ...storyLines,
+    // The process of the run does not know the width of the terminal.
+    ...storyLines.map((line) => line.slice(0, process.stdout.columns)),
     ...(repeats
       ? [`  ${which} failed in ${repeats.failures} of ${countOf(repeats.runs, "run")}.`]
       : []),

@@ -1,12 +1,16 @@
 import { relative } from "node:path";
 import { z } from "zod";
 import { FaultlineError, messageOf } from "../../core/errors.ts";
+import { faultRecords } from "../../core/faults/faults.ts";
 import { assertionMarks } from "../../core/history/sometimes.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { harmless } from "../../core/text/visible.ts";
+import { membersOf } from "../../core/values/json.ts";
 import { groupName } from "../../core/verdicts/failure-groups.ts";
 import { failuresIn } from "../../core/verdicts/named-failure.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import { openDriver } from "../../drivers/drivers.ts";
+import { hasTrait } from "../../nemesis/faults/registry.ts";
 import type { RunData } from "../../report/run-data.ts";
 import { serverStoryOf, storyDocument, storyLines } from "../../report/stories.ts";
 import { excessLoad } from "../detection/quiet-machine.ts";
@@ -23,6 +27,8 @@ export interface RealJob {
   readonly context?: string | undefined;
   readonly registry?: string | undefined;
 }
+
+const LOG_LINES = 6;
 
 const failureSchema = z.object({
   group: z.string(),
@@ -79,7 +85,8 @@ export async function runReal(
         onStopped?.(observation);
       },
     });
-    const failures = failuresOf(data);
+    const found = failuresOf(data);
+    const failures = found.length > 0 || data.verdict.valid === true ? found : failedRestarts(data);
     const summary = summaryOf(data.verdict, observation, failures);
     const wasInterrupted = data.verdict.interrupted;
     return {
@@ -131,6 +138,26 @@ export function failuresOf(data: RunData): readonly RealFailure[] {
     }
   const isFirst = ({ group }: RealFailure) => Number(group === groupOf(data.verdict));
   return [...failures.values()].sort((a, b) => isFirst(b) - isFirst(a));
+}
+
+/** A node that stays down after a fault has not recovered, even if the other nodes serve the clients. */
+function failedRestarts({ history, nodeLogs = [] }: RunData): readonly RealFailure[] {
+  const heals = faultRecords(history).filter(({ record }) => record.phase === "stop");
+  const latest = new Map(heals.map(({ record }) => [record.fault, record]));
+  const failed = [...latest.values()].find(
+    ({ fault, outcome }) => outcome === "failed" && hasTrait(fault, "isCrash"),
+  );
+  const node = Object.keys(membersOf(failed?.evidence)).find((it) => !failed?.nodes.includes(it));
+  if (!failed || node === undefined) return [];
+  const log = nodeLogs.find((it) => it.node === node)?.tail.split("\n") ?? [];
+  // Indented lines are stack frames.
+  const storyLines = log
+    .filter((it) => /^\S/.test(it))
+    .slice(-LOG_LINES)
+    .map((it) => `  ${node}  log: ${harmless(it)}`);
+  const group = "nodes/no-restart";
+  const reason = `${node} did not start again after the fault ${failed.fault}.`;
+  return [{ group, fingerprint: group, reason, isViolation: false, storyLines, story: null }];
 }
 
 function summaryOf(

@@ -56,7 +56,17 @@ async function runsOf(
     const faults = run.phases.flatMap((it) =>
       it.steps.map(({ fault }) => ({ fault, atMs: it.fromMs })),
     );
-    search.learn(run, { ...NOTHING_OBSERVED, faults, sites: [SITE], ...observe?.(run, faults) }, 0);
+    search.learn(
+      run,
+      {
+        ...NOTHING_OBSERVED,
+        workMs: run.plan.timeLimitMs,
+        faults,
+        sites: [SITE],
+        ...observe?.(run, faults),
+      },
+      0,
+    );
     return run;
   });
 }

@@ -104,7 +104,7 @@ export class Search {
     };
     const base = usualPlan(hunt, this.#capabilities, flags);
     for (const fault of base.faults) this.faults.add(fault);
-    const { chained, phases } = this.#faultsOf(base, choices, this.#runMsOf(time));
+    const { chained, phases } = this.#faultsOf(base, choices, this.#runMsOf(time, base));
     const whole = { fromMs: 0, untilMs: chained.timeLimitMs };
     const steady = isAlone ? [loneLoad(loads, main, base)] : steadyLoads(loads, main);
     const added = phases.map((it) =>
@@ -150,9 +150,11 @@ export class Search {
     return new Choices(this.#knowledge.choices, random(seed, "search", purpose));
   }
 
-  #runMsOf({ leftMs, overheadMs }: TimeLeft): number {
+  #runMsOf({ leftMs, overheadMs }: TimeLeft, { nodes }: Plan): number {
     const paying = Math.min(RUN_MS.most, Math.max(RUN_MS.usual, RUN_MS.perOverhead * overheadMs));
-    const wanted = this.#knowledge.runs === 0 ? RUN_MS.first : paying;
+    // One node of a replicated system starts quickly, and can show only a few of the system's bugs.
+    const isReduced = nodes.length === 1 && this.#hunt.subject.system.nodeCount !== 1;
+    const wanted = this.#knowledge.runs === 0 ? RUN_MS.first : isReduced ? RUN_MS.usual : paying;
     // The last run takes the rest of the budget.
     const fitting = leftMs < 1.5 * wanted ? Math.max(RUN_MS.least, leftMs - RECOVERY_MS) : wanted;
     return Math.round(this.#hunt.runTimeMs ?? fitting);
