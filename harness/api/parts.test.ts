@@ -7,7 +7,7 @@ const NOT_WORKLOADS = /(test|contract)\.ts$|testing|registry/;
 const IMPORT = /^import (\{[^}]*\}) from "(?:\.\.\/)+harness\/(?!compat)([^"]+)"/gm;
 /** These checkers and messages each belong to one workload, so they are no shared parts. */
 const OWN_CHECKER =
-  /^checkers\/(bank|consumer-group|echo|jobs|kafka|leader|lock|watch|collections\/unique-ids)\b|^client\/watch-stream/;
+  /^checkers\/(bank|consumer-group|echo|jobs|kafka|leader|lock|watch|collections\/unique-ids)\b|^core\/history\/watch-stream/;
 const EXPORTED = /^export (\{[^}]*\}|\*) from "(.+)"/gm;
 
 const namesIn = (braces) =>

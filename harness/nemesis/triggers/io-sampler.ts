@@ -56,10 +56,11 @@ export class IoSampler {
     const nodes = victims.together ? victims.nodes : [victim];
     const disturbances = Object.fromEntries(nodes.map((it) => [it, { kind: "reset" }]));
     const site = { node: event.node, event: event.name };
+    // The fields are in the schema's order, so that a replay from a file writes the same history.
     const at: IoMoment =
       this.#search === "messages"
-        ? { ...site, when: "after", percent: stream.between(1, 99) }
-        : { ...site, when: stream.pick(["before", "after"] as const) };
+        ? { node: site.node, when: "after", event: site.event, percent: stream.between(1, 99) }
+        : { node: site.node, when: stream.pick(["before", "after"] as const), event: site.event };
     return { at, value: this.#fault === "reset" ? { disturbances } : { nodes } };
   }
 
