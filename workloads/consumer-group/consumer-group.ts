@@ -51,7 +51,10 @@ export const logTransactions: Workload = {
   generator: (options) => operations(options, true),
 };
 
-function operations({ clientMethods, keyCount, seed }: WorkloadOptions, hasTransactions: boolean): Generator {
+function operations(
+  { clientMethods, keyCount, seed }: WorkloadOptions,
+  hasTransactions: boolean,
+): Generator {
   // A real server gets few runs, so most of its operations should be what this workload adds.
   const plainSendsInFour = clientMethods === undefined ? 3 : 1;
   const operation = (n: number, thread: ThreadId): OpTemplate => {
@@ -60,7 +63,8 @@ function operations({ clientMethods, keyCount, seed }: WorkloadOptions, hasTrans
     const first = n * MAX_TRANSACTION_LENGTH;
     if (Number(thread) < CONSUMERS && rng.chance(3, 4))
       return { f: "poll", value: rng.chance(1, 32) ? "restart" : null };
-    if (!hasTransactions || rng.chance(plainSendsInFour, 4)) return { f: "send", key: key(), value: first };
+    if (!hasTransactions || rng.chance(plainSendsInFour, 4))
+      return { f: "send", key: key(), value: first };
     const length = rng.between(1, MAX_TRANSACTION_LENGTH);
     const sends = Array.from({ length }, (_, at) => [key(), first + at]);
     return { f: "transaction", value: { sends, commit: rng.chance(3, 4) } };

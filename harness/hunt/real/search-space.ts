@@ -64,7 +64,9 @@ export function chooseCluster(
   const nodeCount =
     run.nodeCount ??
     (nodeCounts &&
-      choices.pick("nodes", nodeCounts, (it) => (it === system.nodeCount ? 4 : it === 1 ? 2 : 0.6)));
+      choices.pick("nodes", nodeCounts, (it) =>
+        it === system.nodeCount ? 4 : it === 1 ? 2 : 0.6,
+      ));
   const stressed = system.settings.flatMap(({ name, stress = [] }) =>
     stress.length > 0 && choices.stream.chance(2, 3) ? [[name, choices.pick(name, stress)]] : [],
   );
