@@ -1,6 +1,8 @@
 import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from "node:http2";
 import protobuf from "protobufjs";
 import type { WatchListener, WatchStream } from "../../../harness/core/history/watch-stream.ts";
+import { createRealClock } from "../../../harness/core/time/real-clock.ts";
+import { sleep } from "../../../harness/core/time/waiting.ts";
 
 /** The fields of etcd's API that Faultline uses. */
 const { root: MESSAGES } = protobuf.parse(`syntax = "proto3";
@@ -93,12 +95,13 @@ export class EtcdConnection {
         send({ create: { id, key, end: `${key}\uffff`, from, progress: true } }),
       cancel: (id) => send({ cancel: { id } }),
       setPaused: (paused) => (paused ? stream.pause() : stream.resume()),
-      close: () => stream.destroy(),
+      close: () => void sleep(createRealClock(), 1).then(() => stream.destroy()),
     };
   }
 
+  /** A client can be closed right after its last response, while Node.js is still inside its native HTTP/2 parser. */
   close(): void {
-    this.#session?.destroy();
+    void sleep(createRealClock(), 1).then(() => this.#session?.destroy());
   }
 
   #call<Method extends keyof Responses>(
