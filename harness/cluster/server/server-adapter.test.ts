@@ -294,3 +294,15 @@ test("a log's method gets the request, and a user-defined one of the same name g
   expect(await ask(request)).toMatchObject({ type: "send_ok", given: request });
   expect(await ask({ type: "send", value: 5 })).toMatchObject({ value: { given: 5 } });
 });
+
+test("a client gets the session's token before a request, and its own goes into the reply", async () => {
+  let position = 0;
+  const { ask } = adapterOf({
+    read: async () => position++,
+    sessionToken(seen) {
+      position = Math.max(position, seen);
+      return position;
+    },
+  });
+  expect(await ask({ type: "read", key: 1, seen: 5 })).toMatchObject({ value: 5, seen: 6 });
+});

@@ -9,7 +9,13 @@ import type { Body, Message } from "../../node/message.ts";
 import { answerProxyRequest, PROXY_REQUEST } from "../proxy/client-faults.ts";
 import { proxyFor, proxyStateSchema } from "../proxy/client-proxy.ts";
 import { endpointIn, roleOf } from "./roles.ts";
-import type { DefiniteFailure, PlacedEndpoint, Server, ServerEndpoint } from "./server.ts";
+import type {
+  DefiniteFailure,
+  PlacedEndpoint,
+  Server,
+  ServerClient,
+  ServerEndpoint,
+} from "./server.ts";
 import {
   administer,
   CHANGE_MEMBERS,
@@ -105,7 +111,7 @@ export class ServerAdapter {
     if (body.type === POLL_STREAM)
       return this.#streams.poll(src, body, (open) => this.#clients.use(src, body, open, endpoint));
     return correlated(body.traceparent, () =>
-      this.#clients.use(src, body, (client) => callClient(client, body), endpoint),
+      this.#clients.use(src, body, (client) => callInSession(client, body), endpoint),
     );
   }
 
@@ -158,6 +164,14 @@ export class ServerAdapter {
     const view = { role: leader ? "leader" : "follower", leader };
     return { type: "faultline.inspect_ok", view: members ? { ...view, members } : view };
   }
+}
+
+function callInSession(client: ServerClient, body: Body): Promise<Body> {
+  const { sessionToken } = client;
+  if (typeof sessionToken !== "function" || (body.type !== "read" && body.type !== "write"))
+    return callClient(client, body);
+  const seen = sessionToken.call(client, body.seen ?? null);
+  return callClient(client, body).then((it) => ({ ...it, seen: sessionToken.call(client, seen) }));
 }
 
 function replyOfThrown(thrown: unknown): Body {

@@ -144,6 +144,13 @@ export interface ServerClient {
    * false if the node is not meant to store the key.
    */
   readReplica?(keys: readonly string[]): Promise<readonly (Json | undefined)[]>;
+  /**
+   * For guarantees that depend on a token, such as the last position that a session has seen. The `sessions` workload
+   * opens a client for each node, and passes the token between them by calling this before and after each request.
+   * @param seen the session's latest token, or null.
+   * @returns the later of that token and the client's own.
+   */
+  sessionToken?(seen: Json): Json;
   /** Called when the client's process is retired: after an operation times out, or at the end of the run. */
   close?(): void;
 }

@@ -144,8 +144,10 @@ function claims(given: Settings, workload?: string): ClaimDefinition {
       assumptions: "Resources check fencing tokens, since two clients can hold a lock at once.",
     };
   const isStale = SETTINGS.read(given).reads === "serializable";
+  // The clients of `sessions` change nodes, so they can go back in time.
+  const ofStale = workload === "sessions" ? "convergence" : "sequential";
   return {
-    models: isStale ? ["sequential"] : ["linearizable", "strict-serializable"],
+    models: isStale ? [ofStale] : ["linearizable", "strict-serializable"],
     sources: [GUARANTEES],
     assumptions: isStale
       ? "Reads can be stale. Each client uses one node, whose state never goes back in time."

@@ -80,6 +80,15 @@ export class ZookeeperClient implements ServerClient {
     throw new DefiniteFailure("too many conflicting writes");
   }
 
+  /** Only a new connection makes the node check that it is not behind the session. */
+  sessionToken(seen: Json): Json {
+    const own = this.#connection?.lastChange ?? this.#lastChange;
+    if (typeof seen !== "string" || BigInt(seen) <= own) return String(own);
+    this.close();
+    this.#lastChange = BigInt(seen);
+    return seen;
+  }
+
   close(): void {
     this.#lastChange = this.#connection?.lastChange ?? this.#lastChange;
     this.#connection?.close();
