@@ -54,8 +54,13 @@ export class Choices {
     return this.pick(topic, [true, false], (it) => (it ? part : 1 - part));
   }
 
-  /** Makes the choices come up again soon. @param part how much of their turn they get back. */
-  retry(part: number): void {
-    for (const key of this.made) this.#counts[key] = (this.#counts[key] ?? 1) - part;
+  /**
+   * Makes the choices come up again soon.
+   * @param part how much of their turn they get back.
+   * @param topic the start of their topics. Default: all of them.
+   */
+  retry(part: number, topic = ""): void {
+    for (const key of this.made)
+      if (key.startsWith(topic)) this.#counts[key] = (this.#counts[key] ?? 1) - part;
   }
 }

@@ -55,9 +55,11 @@ export function learnFrom(
     const reached = fresh
       .filter(({ atMs }) => fromMs <= atMs && atMs < untilMs)
       .map(({ name }) => name);
-    // A fault that had its chance still counts half, or one that never works would take every turn.
     const hadChance = fromMs < observation.workMs && observation.unhealed.length === 0;
-    if (!faultsIn(phase, observation).includes(first.fault)) choices.retry(hadChance ? 0.5 : 1);
+    const tookEffect = faultsIn(phase, observation).includes(first.fault);
+    // A pattern that had its chance comes again with other details. It counts half, or one that never works would take every turn.
+    if (!tookEffect && hadChance) choices.retry(0.5, "pattern");
+    else if (!tookEffect) choices.retry(1);
     else if (reached.length > 0)
       knowledge.kept.push({
         steps,

@@ -9,6 +9,7 @@ import type { Op } from "../../core/history/op.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import { withoutValues } from "../../core/verdicts/failure-groups.ts";
 import { hasTrait } from "../../nemesis/faults/registry.ts";
+import { needsLeader } from "../../nemesis/targets.ts";
 import type { RunFolder } from "../../run/folder/run-folder.ts";
 import { readTimedLines } from "../../run/logs/timed-lines.ts";
 
@@ -26,6 +27,8 @@ export const observationSchema = z.object({
   /** The faults after which a node did not come back. */
   unhealed: z.array(z.string()),
   failovers: z.number(),
+  /** For each fault that was aimed at a leader, whether it hit one. */
+  leaderHits: z.array(z.boolean()),
   /** How long crashed nodes took to be ready again. */
   restartsMs: z.array(z.number()),
   sites: z.array(ioSiteSchema).readonly(),
@@ -39,6 +42,7 @@ export const NOTHING_OBSERVED: Observation = {
   faults: [],
   unhealed: [],
   failovers: 0,
+  leaderHits: [],
   restartsMs: [],
   sites: [],
   workMs: 0,
@@ -83,6 +87,9 @@ export function observe(history: History, folder: RunFolder, timeLimitMs: number
       it.phase === "stop" && it.outcome === "failed" ? it.fault : [],
     ),
     failovers: failovers.length,
+    leaderHits: records.flatMap(({ record: it }) =>
+      it.phase === "start" && needsLeader(it.target) ? it.outcome !== "skipped" : [],
+    ),
     restartsMs,
     sites: harnessNotes(history).flatMap((it) => (it.note === "finished" && it.ioSites) || []),
     workMs: columns.count && Math.min(timeLimitMs, beforeFinalReads(history).endNs / NS_PER_MS),

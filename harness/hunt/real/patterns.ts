@@ -108,17 +108,24 @@ export const PATTERNS: readonly Pattern[] = [
     },
   },
   {
-    // A retry is hardest to recognize after the node has lost its memory of the first attempt.
     name: "clients retry",
-    weight: (at) => (has(at, CLIENT_FAULTS) ? 4 : 0),
+    weight: (at) => (has(at, CLIENT_FAULTS) ? 3.5 : 0),
     steps(at) {
       // Each injection draws its own severity, so several short ones cover more than a long one.
       const brief = (fault: FaultName) => ({ fault, target: "all", delayMs: 0, durationMs: 1_500 });
-      if (!has(at, CRASHES) || at.choices.share("retries without a crash", 2 / 3))
-        return CLIENT_FAULTS.filter((it) => has(at, [it])).flatMap((it) => [brief(it), brief(it)]);
-      const step = stepOf(at, faultAmong(at, "clients retry", CLIENT_FAULTS));
-      const crash = { ...crashOf(at, step.fault), target: "one", overlaps: true } as const;
-      return [{ ...step, options: { connection: "hang" } }, crash];
+      return CLIENT_FAULTS.filter((it) => has(at, [it])).flatMap((it) => [brief(it), brief(it)]);
+    },
+  },
+  {
+    // A retry is hardest to recognize after the node has lost its memory of the first attempt.
+    name: "clients retry after a crash",
+    weight: (at) => (has(at, ["lost-response"]) && has(at, CRASHES) ? 2 : 0),
+    steps(at) {
+      const options = { connection: "hang" };
+      return [
+        { fault: "lost-response", target: "all", options, delayMs: 200, durationMs: 0 },
+        { ...crashOf(at, "a retry"), overlaps: true },
+      ];
     },
   },
   {
@@ -196,17 +203,24 @@ function lagging(at: Situation): readonly ChainStep[] {
   const outages = OUTAGES.filter((it) => has(at, [it]));
   const fault = choices.pick("lag", outages, (it) => (it === "pause" ? 2 : 1));
   // A node catches up from the log after a short lag, and from a snapshot after a long one.
-  const isShort = choices.share(`short ${fault}`, 0.6);
-  const durationMs = isShort ? choices.stream.between(2_000, 3_500) : 4_000 + outageMsOf(at);
+  // Logs often keep five to ten thousand entries for that.
+  const isShort = choices.share("short lag", 0.6);
+  const durationMs = isShort
+    ? choices.stream.between(2_000, 3_500)
+    : choices.stream.between(12_000, 18_000);
   const lag = { fault, target: hasLeaders ? "followers" : "one", delayMs: 500, durationMs };
   const next = { target: SAME_NODE, delayMs: choices.stream.between(1_000, 2_000), durationMs: 0 };
   const leads = hasLeaders && choices.share(`leads after ${fault}`, 1 / 3);
   const promotion: ChainStep = has(at, ["hand-over"])
     ? { ...next, fault: "hand-over" }
     : { ...next, fault, target: "leader", awaitsFailover: true };
-  const restarts = has(at, ["kill"]) && choices.share(`restarts after ${fault}`, 1 / 2);
+  const restarts = has(at, ["kill"]) && choices.share(`restarts after ${fault}`, 2 / 3);
   return [
     lag,
+    // A second outage can interrupt the catching up.
+    ...(isShort
+      ? [{ ...lag, target: SAME_NODE, delayMs: choices.stream.between(500, 1_200) }]
+      : []),
     ...(leads ? [promotion] : []),
     ...(restarts ? [{ ...next, fault: "kill" } as const] : []),
   ];

@@ -144,6 +144,14 @@ describe("the search on real nodes", () => {
     );
   });
 
+  it("rarely aims at the leader of a deployment that has none", async () => {
+    const aimsWith = async (leaderHits) =>
+      stepsOf(await runsOf(varied, {}, { count: 30, observe: () => ({ leaderHits }) })).filter(
+        (it) => it.target === "leader",
+      ).length;
+    expect(await aimsWith([false, false])).toBeLessThan((await aimsWith([false, true])) / 2);
+  });
+
   it.each(["raft-kv", "two-phase-commit", "quorum-kv", "etcd", "redis", "kafka"])(
     "makes plans for %s that can be stored and injected",
     async (name) => {

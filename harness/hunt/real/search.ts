@@ -61,6 +61,7 @@ export class Search {
   readonly #knowledge: Knowledge;
   readonly #firstSeed: number;
   readonly #restartsMs: number[] = [];
+  readonly #leaderHits: boolean[] = [];
   /** A fault that has left a node down ends its run, so it comes only in a last phase from then on. */
   readonly #fatal = new Set<string>();
   #count = 0;
@@ -136,6 +137,7 @@ export class Search {
     for (const fault of observation.unhealed)
       this.#fatal.add(fault === "crash-point" ? "power-loss" : fault);
     this.#restartsMs.push(...observation.restartsMs);
+    this.#leaderHits.push(...observation.leaderHits);
     for (const atMs of learnFrom(this.#knowledge, run, observation))
       this.curve.push({
         atMs: Math.max(
@@ -220,6 +222,8 @@ export class Search {
     const { length } = plan.nodes;
     const known = this.#knowledge.sites;
     const sites = (feedback && (known[length] ?? Object.values(known)[0])) || [];
+    // Some deployments of a system have no leader. A few phases still look for one.
+    const seemsLeaderless = this.#leaderHits.length > 1 && !this.#leaderHits.includes(true);
     const at: Situation = {
       ...plan,
       faults: plan.faults.filter((it) => isLast || !this.#fatal.has(it)),
@@ -227,7 +231,7 @@ export class Search {
       choices,
       failoverMs,
       sites,
-      hasLeaders: hasLeaders && length > 1,
+      hasLeaders: hasLeaders && length > 1 && (!seemsLeaderless || choices.share("leader", 0.1)),
     };
     const pattern =
       (feedback && variation(this.#knowledge, at)) ||
