@@ -127,7 +127,8 @@ function faultSteps(data: RunData, finding: ReportFinding, fromUs: number): read
       ) ?? {};
     const healed = toNs === null ? "" : `, ${end} ${durationText(toNs - fromNs)}`;
     const text = `${start}${forcedKill(record)}${healed}`;
-    const isOfNodes = nodes.length > 0 && (VERBS.has(fault) || nodes.length === 1);
+    const isLocal = VERBS.has(fault) || /^(crash-point|disk-|clock)/.test(fault);
+    const isOfNodes = nodes.length > 0 && (isLocal || nodes.length === 1);
     const step = stepAt(
       fromNs,
       isOfNodes ? nodes.join(",") : "network",
