@@ -33,12 +33,12 @@ test("docs/learn.md has a verdict after each command", () => {
   expect(steps).toHaveLength(EXPECTED.length);
 });
 
-/** This challenge's 25 nodes need the whole machine, so it runs in only one language. */
-const LARGE = "challenge 3d";
+/** A challenge takes long, and only repeats the program of an earlier step, so it runs in one language. */
+const SLOW = "challenge";
 
 test.concurrent.for(
   steps.flatMap(({ command, files }, nth) =>
-    (command.startsWith(LARGE) ? ["py"] : ["py", "mjs"]).map((language) => [
+    (command.startsWith(SLOW) ? ["py"] : ["py", "mjs"]).map((language) => [
       command.replace(".py", `.${language}`),
       files,
       EXPECTED[nth],

@@ -32,7 +32,7 @@ test("an Express service that acknowledges before it syncs", { timeout: TIMEOUT_
   expect(passing.exitCode, passing.all).toBe(0);
 });
 
-test("a quorum read without a write-back", { timeout: TIMEOUT_MS }, async () => {
+test("a quorum read without a write-back", { tags: ["nightly"], timeout: TIMEOUT_MS }, async () => {
   const register = tutorial("simulate-your-service.md", "register");
   // The page's hunt, without the 47 seeds that pass.
   expect((await register.find("--no-shrink", "--seed", "48")).fingerprint).toBe(

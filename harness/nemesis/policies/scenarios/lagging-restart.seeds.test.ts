@@ -45,9 +45,9 @@ test.each([
   [false, true],
 ])(
   "in a hunt's seed with the scenario, a Raft with forgetting=%s has the result %s",
+  { tags: ["nightly"], timeout: 600_000 },
   async (forgets, valid) => {
     const result = await hunt({ system: raft(forgets), seed: 4, seeds: 1, shrink: false, out });
     expect(result.valid).toBe(valid);
   },
-  600_000,
 );
