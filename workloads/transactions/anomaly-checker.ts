@@ -2,6 +2,7 @@ import type { AnomalyName } from "../../harness/checkers/transactions/anomalies/
 import { TRANSACTION_ANOMALIES } from "../../harness/checkers/transactions/anomalies/meanings.ts";
 import {
   forbiddenFirst,
+  isForbidden,
   modelsBrokenBy,
   modelsImpliedBy,
   verdictOn,
@@ -68,9 +69,11 @@ export function anomalyChecker(
           reason: `${violated.join(", ")} cannot hold. Found: ${found}.`,
         }),
         ...(findings.length > 0 && {
-          findings: findings
-            .slice(0, MAX_SHOWN)
-            .map(({ violates: _, ...draft }) => renderFinding(draft, history)),
+          findings: findings.slice(0, MAX_SHOWN).map(({ violates, ...draft }) => {
+            const isAllowed =
+              violated.length > 0 && !violates && !isForbidden(draft.anomaly, models);
+            return { ...renderFinding(draft, history), ...(isAllowed && { isAllowed }) };
+          }),
         }),
         details: {
           anomalies,

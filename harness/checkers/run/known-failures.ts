@@ -28,7 +28,8 @@ export function withoutKnownFailures(
   const results = { ...all };
   for (const [checker, result] of Object.entries(all)) {
     if (result.valid !== false) continue;
-    const { findings = [], lostWrites: _, ...rest } = result;
+    const { findings: found = [], lostWrites: _, ...rest } = result;
+    const findings = found.filter((it) => !it.isAllowed);
     const left = findings.filter((finding) => isNew(groupName(checker, finding)));
     if (findings.length === 0 ? isNew(groupName(checker)) : left.length === findings.length)
       continue;

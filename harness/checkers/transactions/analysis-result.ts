@@ -11,6 +11,7 @@ import type { WorkBudget } from "./complete/work-budget.ts";
 import { CYCLE_NAMES } from "./cycles/classify.ts";
 import {
   forbiddenFirst,
+  isForbidden,
   type ModelVerdict,
   modelsBrokenBy,
   modelsImpliedBy,
@@ -45,9 +46,11 @@ export function resultOf(
     requested,
     ({ name }) => name,
   );
-  const searched = reported.map((each) =>
-    "edges" in each ? proveCycle(reasons, each) : provePlain(history, each),
-  );
+  const searched = reported.map((each): Proven => {
+    const proven = "edges" in each ? proveCycle(reasons, each) : provePlain(history, each);
+    const isAllowed = violated.length > 0 && !isForbidden(each.name, requested);
+    return isAllowed ? { ...proven, finding: { ...proven.finding, isAllowed } } : proven;
+  });
   const decided = [...new Set(open.flatMap((model) => counterexampleTo(model, decisions) ?? []))];
   const isFoundBySearch = open.length < requested.length;
   const proven = isFoundBySearch ? [...searched, ...decided] : [...decided, ...searched];

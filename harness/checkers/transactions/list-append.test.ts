@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { Json } from "../../core/values/json.ts";
+import { failuresIn } from "../../core/verdicts/named-failure.ts";
 import { transactionProofsIn } from "../../core/verdicts/transaction-proof.ts";
 import type { CheckerResult } from "../../core/verdicts/verdict.ts";
+import { withoutKnownFailures } from "../run/known-failures.ts";
 import { type ListAppendOptions, listAppend } from "./list-append.ts";
 import { modelNamed } from "./models.ts";
 import { type TxnLine, txnHistory } from "./testing/txn-lines.ts";
@@ -65,6 +67,13 @@ describe("listAppend", () => {
     ]);
     expect(result.details).toMatchObject({ anomalies: { "lost-update": 1, "G-single": 1 } });
     expect(result.findings?.[0]).toMatchObject({ key: "x", ops: [0, 1, 2, 3] });
+  });
+
+  it("counts no anomaly that the model allows as a failure, also once the others are known", async () => {
+    const result = await checkFor(["read-committed"], ...WRITE_SKEW, ...read("z", [9]));
+    expect(anomalies(result)).toContain("G2-item");
+    expect(failuresIn(result).map((it) => it.anomaly)).toEqual(["garbage-read"]);
+    expect(withoutKnownFailures({ result }, ["garbage-read"]).results.result.valid).toBe(true);
   });
 
   it("returns each counterexample as data: transactions, edges with reasons, and a DOT graph", async () => {

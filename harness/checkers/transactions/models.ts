@@ -57,13 +57,14 @@ export function forbiddenFirst<T>(
   models: readonly TransactionModel[],
   nameOf: (each: T) => AnomalyName,
 ): readonly T[] {
-  const isForbidden = (each: T): boolean => {
-    const broken = modelsBrokenBy([nameOf(each)]);
-    return models.some((model) => broken.has(model));
-  };
   const [forbidden, permitted]: [T[], T[]] = [[], []];
-  for (const each of found) (isForbidden(each) ? forbidden : permitted).push(each);
+  for (const each of found) (isForbidden(nameOf(each), models) ? forbidden : permitted).push(each);
   return [...forbidden, ...permitted];
+}
+
+export function isForbidden(anomaly: AnomalyName, models: readonly TransactionModel[]): boolean {
+  const broken = modelsBrokenBy([anomaly]);
+  return models.some((model) => broken.has(model));
 }
 
 /** All models that a model implies, excluding itself. */

@@ -23,7 +23,8 @@ export function failuresIn({
   valid,
 }: CheckerResult): readonly Finding[] {
   const only = (anomaly: string) => [{ anomaly, message: reason, ops: [] }];
-  if (valid === false) return findings.length > 0 ? findings : only("invalid");
+  const forbidden = findings.filter((it) => !it.isAllowed);
+  if (valid === false) return forbidden.length > 0 ? forbidden : only("invalid");
   if (valid === true) return [];
   return details?.didNotRecover ? only("no-recovery") : details?.exited ? only("exit") : [];
 }

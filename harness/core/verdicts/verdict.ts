@@ -26,6 +26,8 @@ export interface Finding {
   readonly group?: string;
   /** The `group` of a crash that came first, and so may have caused this failure. */
   readonly afterCrash?: string;
+  /** In an invalid result: the claimed models allow this anomaly, so it is not one of the failures. */
+  readonly isAllowed?: true;
   /** A short definition of the anomaly. Absent for system-specific anomalies. */
   readonly meaning?: string;
   /** The explanation, one step per line. */
