@@ -98,14 +98,16 @@ function faultsBefore(
   );
   const blamed = earlier.filter((it) => suspects.some(({ atNs }) => atNs === it.fromNs));
   const ordinary = operations.filter(({ invoke }) => invoke.index < finalPhaseIndex(history));
-  const sinceNs = (ordinary[0]?.invoke.time ?? 0) - RECENT_NS;
-  const recent = earlier.filter(({ toNs }) => (toNs ?? Infinity) >= sinceNs);
+  const firstNs = ordinary[0]?.invoke.time ?? 0;
+  const recent = earlier.filter(({ toNs }) => (toNs ?? Infinity) >= firstNs - RECENT_NS);
   // A final read only reveals a loss, which most likely happened soon after the write.
   const isRevealed = ordinary.length > 0 && ordinary.length < operations.length;
-  return [...new Set([...blamed, ...(isRevealed ? recent : recent.reverse())])].slice(
-    0,
-    MAX_FAULTS,
-  );
+  const distanceOf = ({ fromNs, toNs }: FaultWindow): number =>
+    Math.max(0, fromNs - firstNs, firstNs - (toNs ?? Infinity));
+  const likely = isRevealed
+    ? recent.sort((a, b) => distanceOf(a) - distanceOf(b))
+    : recent.reverse();
+  return [...new Set([...blamed, ...likely])].slice(0, MAX_FAULTS);
 }
 
 /** The last lines of the node that exited, or else did not restart, or else failed the last request. */
