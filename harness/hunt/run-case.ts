@@ -85,7 +85,9 @@ export async function runCase(
   const unfollow = flags.logStderr ? followStderr(folder.nodesPath, plan.nodes, show) : null;
   const messageLog = logMessages(flags, process.stderr, show);
   let testCase = planned;
+  let isReady = false;
   const onReady = (): void => {
+    isReady = true;
     if (driver.versions) {
       testCase = {
         ...planned,
@@ -112,7 +114,7 @@ export async function runCase(
     .finally(() => unfollow?.())
     .catch((thrown) => {
       // The run never started (for example, the program does not exist). Other errors leave the logs that explain them.
-      if (thrown instanceof UsageError) folder.discard();
+      if (thrown instanceof UsageError || (interrupt.aborted && !isReady)) folder.discard();
       throw thrown;
     });
   messageLog?.end();

@@ -199,15 +199,16 @@ function crashAfter(at: Situation, after: string): ChainStep {
 /** What a node did wrong while it caught up may show only when it leads, or when it starts from its own disk. */
 function lagging(at: Situation): readonly ChainStep[] {
   const { choices, hasLeaders } = at;
-  // A paused node also has a backlog of old messages to handle while it catches up.
-  const outages = OUTAGES.filter((it) => has(at, [it]));
-  const fault = choices.pick("lag", outages, (it) => (it === "pause" ? 2 : 1));
   // A node catches up from the log after a short lag, and from a snapshot after a long one.
   // Logs often keep five to ten thousand entries for that.
   const isShort = choices.share("short lag", 0.6);
   const durationMs = isShort
     ? choices.stream.between(2_000, 3_500)
     : choices.stream.between(12_000, 18_000);
+  // A paused node also keeps its clients, and has a backlog of old messages to handle while it catches up.
+  const outages = OUTAGES.filter((it) => has(at, [it]));
+  const topic = isShort ? "fault of a short lag" : "fault of a long lag";
+  const fault = choices.pick(topic, outages, (it) => (it === "pause" ? 3 : 1));
   const lag = { fault, target: hasLeaders ? "followers" : "one", delayMs: 500, durationMs };
   const next = { target: SAME_NODE, delayMs: choices.stream.between(1_000, 2_000), durationMs: 0 };
   const leads = hasLeaders && choices.share(`leads after ${fault}`, 1 / 3);

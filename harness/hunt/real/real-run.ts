@@ -1,11 +1,13 @@
 import { relative } from "node:path";
 import { z } from "zod";
+import type { Driver } from "../../cluster/driver.ts";
 import { FaultlineError, messageOf } from "../../core/errors.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
 import { assertionMarks } from "../../core/history/sometimes.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { harmless } from "../../core/text/visible.ts";
 import { membersOf } from "../../core/values/json.ts";
+import { overridden } from "../../core/values/overridden.ts";
 import { groupName } from "../../core/verdicts/failure-groups.ts";
 import { failuresIn } from "../../core/verdicts/named-failure.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
@@ -13,6 +15,7 @@ import { openDriver } from "../../drivers/drivers.ts";
 import { hasTrait } from "../../nemesis/faults/registry.ts";
 import type { RunData } from "../../report/run-data.ts";
 import { serverStoryOf, storyDocument, storyLines } from "../../report/stories.ts";
+import { traitsOf } from "../../system/node-traits.ts";
 import { excessLoad } from "../detection/quiet-machine.ts";
 import { fingerprintOf, groupOf } from "../fingerprint.ts";
 import { runCase } from "../run-case.ts";
@@ -76,7 +79,10 @@ export async function runReal(
   let observation = NOTHING_OBSERVED;
   try {
     const cluster = { on: plan.driver, nodeCount: plan.nodes.length, settings: plan.settings };
-    const driver = await openDriver(subject.system, { ...job, ...cluster, printStatus() {} });
+    const opened = await openDriver(subject.system, { ...job, ...cluster, printStatus() {} });
+    // Only new processes and containers can be removed at any moment of their start.
+    const isRemovable = plan.driver !== "kubernetes" && !traitsOf(subject.system).server?.existing;
+    const driver = isRemovable ? withInterruptibleStart(opened, interrupt) : opened;
     const { data, folder } = await runCase(caseFor(plan, subject), driver, job, {
       interrupt,
       log() {},
@@ -100,6 +106,24 @@ export async function runReal(
   } catch (thrown) {
     return unfinishedRun(thrown);
   }
+}
+
+/** When a run fails, the next cluster is already starting, which can take a minute. */
+function withInterruptibleStart(driver: Driver, interrupt: AbortSignal): Driver {
+  return {
+    ...driver,
+    stage(...parts) {
+      const setup = driver.stage(...parts);
+      // The run stops the cluster again, and reports any error.
+      const stop = () => setup.cluster.stop().catch(() => {});
+      const start = async (): Promise<void> => {
+        interrupt.throwIfAborted();
+        interrupt.addEventListener("abort", stop);
+        await setup.cluster.start().finally(() => interrupt.removeEventListener("abort", stop));
+      };
+      return { ...setup, cluster: overridden(setup.cluster, { start }) };
+    },
+  };
 }
 
 export function unfinishedRun(thrown: unknown): RealRun {

@@ -2,6 +2,7 @@
 
 import type { Capabilities } from "../../cluster/cluster.ts";
 import type { Chain, ChainStep } from "../../core/faults/chains.ts";
+import { isClientFault } from "../../core/faults/fault-types.ts";
 import type { FaultName } from "../../core/faults/faults.ts";
 import { KEYS_PER_GROUP, withGroups } from "../../core/plans/client-groups.ts";
 import type { Plan } from "../../core/plans/plan.ts";
@@ -44,8 +45,8 @@ const RUN_MS = {
   least: 3_000,
   first: 24_000,
   usual: 40_000,
-  most: 80_000,
-  perOverhead: 6,
+  most: 100_000,
+  perOverhead: 8,
 } as const;
 const PHASE_MS = 6_000;
 const RECOVERY_MS = 1_000;
@@ -241,7 +242,8 @@ export class Search {
       .map((it) => ({ ...it, durationMs: Math.min(it.durationMs, toleratedOutageMs) }));
     const restartMs = median(this.#restartsMs) ?? failoverMs / 2;
     const roundMs = steps.reduce((sum, it) => sum + stepMsOf(it, restartMs, failoverMs), 0);
-    const lengthMs = Math.round(Math.max(PHASE_MS, roundMs + RECOVERY_MS + rejoinMs));
+    const restMs = RECOVERY_MS + (steps.every((it) => isClientFault(it.fault)) ? 0 : rejoinMs);
+    const lengthMs = Math.round(Math.max(PHASE_MS, roundMs + restMs));
     return {
       pattern: pattern.name,
       needsBurst: pattern.needsBurst === true,
