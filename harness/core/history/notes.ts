@@ -159,6 +159,8 @@ const noteSchema = z.discriminatedUnion("note", [
     node: z.string(),
     ranges: z.array(auditRangeSchema),
     error: z.string().exactOptional(),
+    /** With an error: the node is not running. */
+    isDown: z.literal(true).exactOptional(),
   }),
   /** All replicas have been audited. */
   z.object({ note: z.literal("audit-end") }),

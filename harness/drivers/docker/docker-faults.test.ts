@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { capabilitiesOf } from "../../cluster/fault-table.ts";
 import { unmetTrafficNeeds } from "../network/traffic-faults.ts";
-import { causeOf, DOCKER_FAULTS } from "./docker-faults.ts";
+import { causeOf, DOCKER_FAULTS, restartIfCrashed } from "./docker-faults.ts";
 
 const AGENT = {
   iptables: null,
@@ -73,4 +73,18 @@ test("a clock counts as healed if another fault kills the node during the reset"
   };
   const member = { clock: { reset }, injected: new Set(["clock"]), node };
   expect(await DOCKER_FAULTS.clock.heal(member)).toMatchObject({ holds: true });
+});
+
+test("a fault that crashed a node is healed only once the node starts again", async () => {
+  const starts = [false, false, true];
+  const node = {
+    state: "down",
+    endedBy: "disk-error",
+    async restart() {
+      node.endedBy = null;
+      return { holds: starts.shift() };
+    },
+  };
+  const heal = async () => (await restartIfCrashed(node, "disk-error", { holds: true })).holds;
+  expect([await heal(), await heal(), await heal()]).toEqual([false, false, true]);
 });

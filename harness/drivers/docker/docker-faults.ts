@@ -169,13 +169,18 @@ function unverified(thrown: unknown): Verification {
   return { holds: false, evidence: { error: messageOf(thrown) } };
 }
 
-async function restartIfCrashed(
+/** A failed start replaces a node's `endedBy`, but the fault is not healed until the node is back. */
+const failedRestarts = new WeakMap<DockerNode, FaultName>();
+
+export async function restartIfCrashed(
   node: DockerNode,
   fault: FaultName,
   healed: Verification,
 ): Promise<Verification> {
-  if (node.state !== "down" || node.endedBy !== fault) return healed;
+  const isRetry = failedRestarts.get(node) === fault && failedRestarts.delete(node);
+  if (node.state !== "down" || (node.endedBy !== fault && !isRetry)) return healed;
   const restart = await node.restart();
+  if (!restart.holds) failedRestarts.set(node, fault);
   const evidence = { lifted: healed.evidence, restart: restart.evidence };
   return { holds: healed.holds && restart.holds, evidence };
 }

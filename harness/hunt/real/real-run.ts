@@ -2,17 +2,13 @@ import { relative } from "node:path";
 import { z } from "zod";
 import type { Driver } from "../../cluster/driver.ts";
 import { FaultlineError, messageOf } from "../../core/errors.ts";
-import { faultRecords } from "../../core/faults/faults.ts";
 import { assertionMarks } from "../../core/history/sometimes.ts";
 import type { Plan } from "../../core/plans/plan.ts";
-import { harmless } from "../../core/text/visible.ts";
-import { membersOf } from "../../core/values/json.ts";
 import { overridden } from "../../core/values/overridden.ts";
 import { groupName } from "../../core/verdicts/failure-groups.ts";
 import { failuresIn } from "../../core/verdicts/named-failure.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import { openDriver } from "../../drivers/drivers.ts";
-import { hasTrait } from "../../nemesis/faults/registry.ts";
 import type { RunData } from "../../report/run-data.ts";
 import { serverStoryOf, storyDocument, storyLines } from "../../report/stories.ts";
 import { traitsOf } from "../../system/node-traits.ts";
@@ -21,6 +17,7 @@ import { fingerprintOf, groupOf } from "../fingerprint.ts";
 import { runCase } from "../run-case.ts";
 import { isIdle, lostRun, type RunSummary, runSummarySchema } from "../run-summary.ts";
 import { caseFor, type Subject } from "../subject.ts";
+import { failedRestarts } from "./failed-restarts.ts";
 import { NOTHING_OBSERVED, type Observation, observationSchema, observe } from "./observe.ts";
 
 /** One run of a hunt on real nodes, as data that another process can execute. */
@@ -30,8 +27,6 @@ export interface RealJob {
   readonly context?: string | undefined;
   readonly registry?: string | undefined;
 }
-
-const LOG_LINES = 6;
 
 const failureSchema = z.object({
   group: z.string(),
@@ -162,26 +157,6 @@ export function failuresOf(data: RunData): readonly RealFailure[] {
     }
   const isFirst = ({ group }: RealFailure) => Number(group === groupOf(data.verdict));
   return [...failures.values()].sort((a, b) => isFirst(b) - isFirst(a));
-}
-
-/** A node that stays down after a fault has not recovered, even if the other nodes serve the clients. */
-function failedRestarts({ history, nodeLogs = [] }: RunData): readonly RealFailure[] {
-  const heals = faultRecords(history).filter(({ record }) => record.phase === "stop");
-  const latest = new Map(heals.map(({ record }) => [record.fault, record]));
-  const failed = [...latest.values()].find(
-    ({ fault, outcome }) => outcome === "failed" && hasTrait(fault, "isCrash"),
-  );
-  const node = Object.keys(membersOf(failed?.evidence)).find((it) => !failed?.nodes.includes(it));
-  if (!failed || node === undefined) return [];
-  const log = nodeLogs.find((it) => it.node === node)?.tail.split("\n") ?? [];
-  // Indented lines are stack frames.
-  const storyLines = log
-    .filter((it) => /^\S/.test(it))
-    .slice(-LOG_LINES)
-    .map((it) => `  ${node}  log: ${harmless(it)}`);
-  const group = "nodes/no-restart";
-  const reason = `${node} did not start again after the fault ${failed.fault}.`;
-  return [{ group, fingerprint: group, reason, isViolation: false, storyLines, story: null }];
 }
 
 function summaryOf(

@@ -48,8 +48,9 @@ export async function auditReplicas(options: Options, journal: Journal): Promise
       const ranges = await awaitCatchUp(options, node, writes, () => nextMarker--);
       journal.note({ note: "audit", node, ranges });
     } catch (thrown) {
-      if (!interrupt.aborted)
-        journal.note({ note: "audit", node, ranges: [], error: messageOf(thrown) });
+      const isDown = cluster.processes.state(node) === "down";
+      const failure = { error: messageOf(thrown), ...(isDown && { isDown }) };
+      if (!interrupt.aborted) journal.note({ note: "audit", node, ranges: [], ...failure });
       // With this node unavailable, another restart could cost the quorum.
       return;
     }
