@@ -45,8 +45,8 @@ const RUN_MS = {
   least: 3_000,
   first: 24_000,
   usual: 40_000,
-  most: 100_000,
-  perOverhead: 8,
+  most: 110_000,
+  perOverhead: 10,
 } as const;
 const PHASE_MS = 6_000;
 const RECOVERY_MS = 1_000;

@@ -77,9 +77,10 @@ export class GroupClients {
         facts,
       );
       const reads = workload.finalGenerator(options, own);
-      return reads
-        ? this.#onThreadsOf(group, this.#readersOf(group), shiftKeys(firstKey, reads))
-        : [];
+      // Each reader reads every key, which takes minutes after a heavy load.
+      const most = workload.keys === "any" ? options.nodes.length : Infinity;
+      const readers = Math.min(most, this.#readersOf(group));
+      return reads ? this.#onThreadsOf(group, readers, shiftKeys(firstKey, reads)) : [];
     });
     return all.length === 0 ? null : any(...all);
   }
@@ -119,7 +120,7 @@ export class GroupClients {
     return untilMs >= this.#plan.timeLimitMs;
   }
 
-  /** The number of clients that do the final reads. After a window, one for each node remains. */
+  /** The number of clients that stay open for the final reads. After a window, one for each node remains. */
   #readersOf(group: ClientGroup): number {
     const nodeCount = this.#parts.get(group)?.options.nodes.length ?? 1;
     return this.#isLasting(group) ? group.concurrency : Math.min(group.concurrency, nodeCount);
