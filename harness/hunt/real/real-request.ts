@@ -44,6 +44,8 @@ export async function realHuntOf(
     throw new UsageError(`${system.name} is one running cluster, so its runs cannot overlap`, {
       hint: "Remove --jobs and --redis.",
     });
+  if (jobs > 1 && isInThisProcess(subject))
+    printStatus(`Using one job, not ${jobs}: several need a system from faultline.config.ts.`);
   const ofRuns = Object.entries(values).filter(([name]) => name in RUN_FLAGS);
   const run = runFlagsOf({ ...Object.fromEntries(ofRuns), on }, system);
   const changed = argumentsOf(
