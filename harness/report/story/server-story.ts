@@ -110,7 +110,7 @@ function faultsBefore(
   return [...new Set([...blamed, ...likely])].slice(0, MAX_FAULTS);
 }
 
-/** The last lines of the node that exited, or else did not restart, or else failed the last request. */
+/** The last lines of the node that exited, or else did not restart, or else failed the last request, or else has a log. */
 function logEnd(
   { history, nodeLogs }: RunData,
   count: number,
@@ -123,9 +123,9 @@ function logEnd(
   const node =
     told.find(({ kind }) => kind === "crash")?.who ??
     harnessNotes(history).findLast((it) => it.note === "incident")?.node ??
-    unhealed?.record.nodes[0] ??
-    (failed && nodeOf(failed));
-  const log = nodeLogs.find((it) => it.node === node && it.tail.trim() !== "");
+    unhealed?.record.nodes[0];
+  const logs = nodeLogs.filter((it) => it.tail.trim() !== "" && it.node === (node ?? it.node));
+  const log = logs.find((it) => failed && it.node === nodeOf(failed)) ?? logs[0];
   if (log === undefined) return [];
   const lines = log.tail.split("\n").filter((line) => !STACK_FRAME.test(line));
   const remarks = lines.slice(-count).map((line) => ({ text: messageIn(line), ...NO_CODE }));

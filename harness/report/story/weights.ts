@@ -9,6 +9,8 @@ const POINTS = {
   ofNamedOperation: 6,
   ofOtherOperation: 4,
   onSharedRow: 14,
+  /** It made the last change to a file that a failed operation then read. */
+  wroteWhatFailed: 18,
   /** Operations with very many statements share a row, and this step is not about that row. */
   onOtherRow: -12,
   /** It has a rare id from one of the operations' steps. */
@@ -39,6 +41,7 @@ const ROUTINE_COUNT = 12;
 const MAX_SHARED_ID_COUNT = 8;
 const MANY_STEPS = 100;
 const NEIGHBORS = 2;
+const FILE_CHANGES = ["write", "truncate", "rename"];
 const LOST_OR_LATE = /\((?:never |no response|response lost|arrives after)|→ (?:ERROR|5\d\d)/;
 const SETUP =
   /^(?:connect|login|close|PREPARE|EXECUTE|AUTH|HELLO|CLIENT|INFO|SCRIPT|PING\w*|ws p[io]ng|open|mkdir|B\w*(?:POP|MOVE)\w*)$/;
@@ -65,6 +68,12 @@ export function weighed(
   const sharing = sharingIds(all, ({ step }) => operations.has(step.operation), index);
   const named = all.filter(({ step }) => operations.get(step.operation) === WEIGHTS.named);
   const shared = onSharedRows(named);
+  const failed = new Set(told.filter((it) => LOST_OR_LATE.test(it.text)).map((it) => it.operation));
+  const writes = new Set(
+    named.flatMap(({ event, step }) =>
+      failed.has(step.operation) ? changesReadBy(event, all) : [],
+    ),
+  );
   const repeats = repetitions(
     all.filter((it) => countOf(it) <= ROUTINE_COUNT),
     index,
@@ -80,11 +89,12 @@ export function weighed(
     const { event, step } = candidate;
     const count = countOf(candidate);
     const ofOperation = operations.get(step.operation);
-    if (step.operation !== null && ofOperation === undefined) return [];
+    if (step.operation !== null && ofOperation === undefined && !writes.has(event)) return [];
     const holds: Readonly<Record<keyof typeof POINTS, boolean>> = {
       ofNamedOperation: ofOperation === WEIGHTS.named,
       ofOtherOperation: ofOperation === WEIGHTS.otherOperation,
       onSharedRow: shared.has(event.id),
+      wroteWhatFailed: writes.has(event),
       onOtherRow: named.length > MANY_STEPS && shared.size > 0 && !shared.has(event.id),
       sharesId: ofOperation === undefined && sharing.has(candidate),
       toOtherService: event.kind === "sent" && event.type.includes(" /") && count <= RARE_COUNT,
@@ -111,6 +121,24 @@ export function weighed(
       ? []
       : [{ ...step, text: `${step.text}${isAgain ? ", again" : ""}`, weight }];
   });
+}
+
+/** For a read of a file, the last change to that file. A rename comes with the last change to the file under its old name. */
+export function changesReadBy(
+  read: TraceEvent,
+  all: readonly Pick<Candidate, "event">[],
+): readonly TraceEvent[] {
+  if (read.kind !== "local" || read.of !== "file" || read.type !== "read") return [];
+  const changes = all.flatMap(({ event }) =>
+    event.kind === "local" && event.lane === read.lane && FILE_CHANGES.includes(event.type)
+      ? event
+      : [],
+  );
+  const lastChange = (path: string | undefined, beforeId: number) =>
+    changes.findLast(({ detail, id }) => id < beforeId && detail.split(" ", 1)[0] === path);
+  const last = lastChange(read.detail.split(" ", 1)[0], read.id);
+  const source = last?.type === "rename" && lastChange(last.detail.split(" ").at(-1), last.id);
+  return [source, last].flatMap((it) => it || []);
 }
 
 /** The steps that have a rare id in common with one of the chosen ones. */
