@@ -10,10 +10,9 @@ test("the README's commands find a planted bug, repeat it and check its history"
   const cwd = mkdtempSync(join(tmpdir(), "faultline-readme-"));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   const readme = readFileSync(join(packageRoot(), "README.md"), "utf8");
-  // The hunt of a real server is left to the benchmark, because its outcome depends on chance.
-  const commands = [...readme.matchAll(/^ {4}npx faultline (.*?) +#/gm)]
-    .map(([, it]) => it.split(" "))
-    .filter(([, target]) => target === "raft-kv" || target === "results/latest");
+  const commands = [...readme.matchAll(/^ {4}npx faultline (.*?) +#/gm)].map(([, it]) =>
+    it.split(" "),
+  );
   expect(commands.map(([name]) => name)).toEqual(["hunt", "replay", "check"]);
   for (const command of commands) {
     // A number of seeds, unlike the default time limit, gives the same result on a busy machine.
