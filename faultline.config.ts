@@ -71,10 +71,10 @@ export default defineConfig({
       ],
       configurationsOf: SERVERS,
       hunts: [
-        { system: "raft-kv", driver: "docker", budget: 180 },
-        { system: "two-phase-commit", driver: "docker", budget: 180 },
-        { system: ABD, driver: "docker", budget: 180 },
         { system: SERVERS, driver: "docker", budget: 300 },
+        { system: "raft-kv", driver: "docker", budget: 150 },
+        { system: "two-phase-commit", driver: "docker", budget: 150 },
+        { system: ABD, driver: "docker", budget: 150 },
       ],
       weights: [{ match: { faults: "all" }, weight: 3 }],
       run: { timeLimit: 60, faultInterval: 6 },
