@@ -1,7 +1,7 @@
 // The ways in which a phase combines faults. They describe what is hard for any replicated or durable system.
 
 import { type ChainStep, SAME_NODE } from "../../core/faults/chains.ts";
-import { CLIENT_FAULTS } from "../../core/faults/fault-types.ts";
+import { CLIENT_FAULTS, isClientFault } from "../../core/faults/fault-types.ts";
 import type { FaultName } from "../../core/faults/faults.ts";
 import type { IoSite } from "../../core/faults/io-sites.ts";
 import type { Plan } from "../../core/plans/plan.ts";
@@ -45,7 +45,7 @@ export const PATTERNS: readonly Pattern[] = [
   {
     name: "one fault",
     weight: ({ faults }) => (faults.length > 0 ? 4 : 0),
-    steps: (at) => [stepOf(at, faultAmong(at, "one fault", at.faults))],
+    steps: (at) => [stepOf(at, at.choices.pick("one fault", at.faults, weightAlone))],
   },
   {
     name: "two faults at once",
@@ -142,6 +142,12 @@ export const PATTERNS: readonly Pattern[] = [
 export function withCrash(at: Situation, steps: readonly ChainStep[], trigger: string | null) {
   if (!has(at, CRASHES)) return steps;
   return [...steps, trigger === null ? crashOf(at, "variation") : crashAfter(at, trigger)];
+}
+
+/** Other patterns have many crashes and retries, so the phases with one fault favor the remaining faults. */
+function weightAlone(fault: FaultName): number {
+  if (faultNamed(fault).isCrash || isClientFault(fault)) return 0.5;
+  return [...MAIN_FAULTS, "clock", "disk-full"].includes(fault) ? 3 : 1;
 }
 
 /** A single node has only its disk to keep what it has acknowledged. */
