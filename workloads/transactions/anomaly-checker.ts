@@ -2,7 +2,6 @@ import type { AnomalyName } from "../../harness/checkers/transactions/anomalies/
 import { TRANSACTION_ANOMALIES } from "../../harness/checkers/transactions/anomalies/meanings.ts";
 import {
   forbiddenFirst,
-  isForbidden,
   modelsBrokenBy,
   modelsImpliedBy,
   verdictOn,
@@ -70,8 +69,8 @@ export function anomalyChecker(
         }),
         ...(findings.length > 0 && {
           findings: findings.slice(0, MAX_SHOWN).map(({ violates, ...draft }) => {
-            const isAllowed =
-              violated.length > 0 && !violates && !isForbidden(draft.anomaly, models);
+            const isForbidden = violated.some((it) => modelsBrokenBy([draft.anomaly]).has(it));
+            const isAllowed = violated.length > 0 && !violates && !isForbidden;
             return { ...renderFinding(draft, history), ...(isAllowed && { isAllowed }) };
           }),
         }),
