@@ -44,6 +44,8 @@ export interface NotTested {
   readonly kind: NotTestedKind;
   /** The fault type that this is about, if any. */
   readonly fault?: string;
+  /** A hunt does not list this entry if one of its runs covered this subject. See `CheckerResult.covered`. */
+  readonly subject?: string;
   /** One sentence. */
   readonly message: string;
   /** How to get it tested. */

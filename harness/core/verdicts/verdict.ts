@@ -88,12 +88,33 @@ export interface Measurement {
   readonly text: string;
 }
 
+/** A reason for UNKNOWN that no other run can remove, such as a failed recovery or a checker that timed out. */
+export interface Doubt {
+  readonly reason: string;
+  /** Present if the system failed, as in `nodes/exit: out of memory`. Only such a doubt can be a known failure. */
+  readonly name?: string;
+  /** The node whose log explains the failure. */
+  readonly node?: string;
+}
+
+/** Something that had to be tested and was not. It makes a run UNKNOWN, and a hunt too, unless another run covers its subject. */
+export interface Gap {
+  /** The same in every run, such as `fault kill`. */
+  readonly subject: string;
+  readonly reason: string;
+}
+
 /** The result of one checker on one history. */
 export interface CheckerResult {
   readonly valid: Validity;
   /** One sentence; present whenever `valid` is not true. */
   readonly reason?: string;
   readonly findings?: readonly Finding[];
+  /** Doubts and gaps are listed in an invalid result too, so that a known failure cannot hide them. See `withDoubts`. */
+  readonly doubts?: readonly Doubt[];
+  readonly gaps?: readonly Gap[];
+  /** The subjects that this run did test, which closes the gaps of other runs. */
+  readonly covered?: readonly string[];
   /** The parts of the history that were not checked. See `withSkipped` for the effect on the verdict. */
   readonly setAside?: readonly SkippedItem[];
   /** Present in an invalid result if writes were lost. */
@@ -103,6 +124,23 @@ export interface CheckerResult {
   readonly measurements?: readonly Measurement[];
   /** Checker-specific data. */
   readonly details?: JsonObject;
+}
+
+/** Sets the doubts and gaps of a result. Unless it is invalid, they decide whether it is valid or unknown, and why. */
+export function withDoubts(
+  result: CheckerResult,
+  doubts: readonly Doubt[],
+  gaps: readonly Gap[] = [],
+): CheckerResult {
+  const { doubts: _doubts, gaps: _gaps, ...rest } = result;
+  const listed = {
+    ...rest,
+    ...(doubts.length > 0 && { doubts }),
+    ...(gaps.length > 0 && { gaps }),
+  };
+  if (result.valid === false) return listed;
+  const first = doubts[0] ?? gaps[0];
+  return first ? { ...listed, valid: "unknown", reason: first.reason } : { ...listed, valid: true };
 }
 
 /**
