@@ -1,6 +1,8 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { expect, test } from "vitest";
+import { openRunFolder } from "../run/folder/run-folder.ts";
+import { readTimedLines } from "../run/logs/timed-lines.ts";
 import { unpack } from "./fixtures/releases/unpack.ts";
 import { startServer } from "./serve/server.ts";
 
@@ -13,6 +15,13 @@ function newestRun(results) {
   return join(results, dirname(plan));
 }
 
+function jsonLines(file) {
+  return readFileSync(file, "utf8")
+    .trimEnd()
+    .split("\n")
+    .map((line) => JSON.parse(line));
+}
+
 const RUNS = [
   ["v0.1.0", "valid-local", true],
   ["v0.1.0", "failing-sim", false],
@@ -23,6 +32,8 @@ const RUNS = [
   ["d6c5ec4", "commit-run", true],
   ["d6c5ec4", "raft-hunt", false],
   ["d6c5ec4", "shop-hunt", false],
+  ["0b58d5d", "raft-hunt", false],
+  ["0b58d5d", "etcd-hunt", false],
 ];
 
 test.each(RUNS)("%s %s can be indexed, served and checked", async (release, name, valid) => {
@@ -74,6 +85,7 @@ test.each([
   ["216e046", "raft-hunt"],
   ["216e046", "service-hunt"],
   ["d6c5ec4", "raft-hunt"],
+  ["0b58d5d", "raft-hunt"],
 ])("%s: replay reproduces the violation of %s", async (release, name) => {
   const replay = await unpack(release).json("replay", `${name}/latest`);
   expect(replay).toMatchObject({ exitCode: 1, sameFingerprint: true });
@@ -101,3 +113,24 @@ test.each(["v0.1.0", "2d5d99e"])(
     expect(continued.cells).not.toEqual(fresh.cells);
   },
 );
+
+test("0b58d5d: diff compares a simulated hunt's run with a real one", async () => {
+  const diff = await unpack("0b58d5d").json("diff", "raft-hunt/latest", "etcd-hunt/latest");
+  expect(diff.differences).toContainEqual({ name: "plan.system", left: "raft-kv", right: "etcd" });
+});
+
+test("0b58d5d: the names in finds.jsonl still accept the failures of their run", async () => {
+  const { cwd, json } = unpack("0b58d5d");
+  const finds = jsonLines(join(cwd, "etcd-hunt/hunts/etcd/finds.jsonl"));
+  const file = join(cwd, "etcd-hunt/latest/plan.json");
+  const plan = JSON.parse(readFileSync(file, "utf8"));
+  writeFileSync(file, JSON.stringify({ ...plan, knownFailures: finds.map((it) => it.group) }));
+  const { checkers } = await json("check", "etcd-hunt/latest");
+  for (const name of ["watch-streams", "list-append", "linearizable", "audit"])
+    expect(checkers[name].valid, name).toBe(true);
+});
+
+test("0b58d5d: every timed log line is read", () => {
+  const run = join(unpack("0b58d5d").cwd, "etcd-hunt/latest");
+  expect(readTimedLines(openRunFolder(run))).toEqual(jsonLines(join(run, "log-lines.jsonl")));
+});
