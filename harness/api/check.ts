@@ -7,6 +7,7 @@ import {
   checkHistory,
   chosenText,
   selectsCheckers,
+  timeoutMsOf,
 } from "../checkers/check-history.ts";
 import { UsageError } from "../core/errors.ts";
 import { skippedItemText } from "../core/history/skipped.ts";
@@ -49,10 +50,10 @@ export interface CheckResult {
  * change the verdict.
  */
 export async function check(recorded: string, options: CheckOptions = {}): Promise<CheckResult> {
-  const { checkerTimeout = 1 } = options;
-  if (!(checkerTimeout > 0 && checkerTimeout <= MOST.timeLimitS))
-    throw new UsageError(`checkerTimeout ${checkerTimeout} is out of range`, {
-      hint: `Give a number of seconds above 0 and up to ${MOST.timeLimitS}.`,
+  const timeoutMs = timeoutMsOf(options);
+  if (!(timeoutMs > 0 && timeoutMs <= 1_000 * MOST.timeLimitS))
+    throw new UsageError(`checkerTimeout ${options.checkerTimeout} is out of range`, {
+      hint: `Give a number of seconds above 0 and up to ${MOST.timeLimitS}, or a time such as "30s".`,
     });
   const named = {
     ...withNamedModel(options),

@@ -1,4 +1,5 @@
 import { unmetGoals } from "../core/history/sometimes.ts";
+import type { Duration } from "../core/time/duration.ts";
 import type { Validity } from "../core/verdicts/verdict.ts";
 import { huntReport, neverOccurred } from "../hunt/hunt-report.ts";
 import { huntFlagsOf } from "../hunt/hunt-request.ts";
@@ -24,7 +25,7 @@ export interface HuntOptions<
 > extends CodeOptions<Roles, Key, Target>,
     Omit<InputOf<typeof HUNT_OPTIONS>, keyof CodeOptions> {
   /** @deprecated Use `budget`. */
-  readonly timeLimit?: number;
+  readonly timeLimit?: Duration;
 }
 
 /** The result of a hunt. */

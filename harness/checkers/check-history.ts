@@ -11,6 +11,7 @@ import { givenIn, type HistoryOptions, timeoutMsOf } from "./file/check-options.
 import { checkStream } from "./file/check-stream.ts";
 import { REGISTERS } from "./file/data-type.ts";
 import { namesOf } from "./file/given-options.ts";
+import { namesObjectModels, withObjectModels } from "./file/object-models.ts";
 import { type HistoryReport, namedCheckers, selectCheckers } from "./file/selected-checkers.ts";
 import { type CheckedHistory, surveyFile, surveyFor } from "./file/survey-file.ts";
 import { LINEARIZABLE } from "./linearizability/linearizable.ts";
@@ -70,7 +71,8 @@ async function checkReading(
   const { history, warnings } = await withPollResults(recorded, path);
   const ops = commandNames(history, options);
   if (!ops) {
-    const report = await (await selectCheckers(history, options, path)).check(history);
+    const { check } = await selectCheckers(history, withObjectModels(history, options), path);
+    const report = await check(history);
     return { ...report, warnings: [...report.warnings, ...warnings] };
   }
   const report = await checkFile(path, name, { ...options, ops });
@@ -95,6 +97,7 @@ function readingOf({ fields, format, keyIn, ops }: HistoryOptions): ReadOptions 
  * @throws UsageError for invalid options, before a long file is read.
  */
 function mayStream(options: HistoryOptions): boolean {
+  if (namesObjectModels(options)) return false;
   const named = namedCheckers(options);
   if (options.checkers !== undefined)
     return options.checkers.length === 1 && named[0] === LINEARIZABLE;

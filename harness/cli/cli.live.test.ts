@@ -457,3 +457,7 @@ test("help has examples", async () => {
   expect(exitCode).toBe(0);
   expect(stdout).toMatch(/Examples:\n.*faultline run raft-kv/);
 });
+
+test.each(["hunt raft-kv --version 3.5.0", "list --version"])("%s is refused", async (line) => {
+  expect(await faultline(...line.split(" "))).toMatchObject({ exitCode: 254, stdout: "" });
+});

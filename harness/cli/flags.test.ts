@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import yargs from "yargs";
+import { SYSTEMS } from "../../systems-under-test/registry.ts";
 import { huntPlans } from "../hunt/hunt-plan.ts";
 import { HUNT_FLAGS } from "../options/hunt-options.ts";
 import { flagOf } from "../options/option.ts";
@@ -11,10 +12,11 @@ import { replayCommand } from "./commands/replay.ts";
 import { runCommand } from "./commands/run.ts";
 import { parseHuntFlags } from "./hunt/hunt-flags.ts";
 import { parseRunFlags } from "./run-flags.ts";
+import { withServerVersion } from "./server-version.ts";
 
 const argvOf = (command, line) => {
   const argv = command
-    .builder(yargs(line).wrap(null))
+    .builder(yargs(line).version(false).wrap(null))
     .strictOptions()
     .exitProcess(false)
     .parseSync();
@@ -114,8 +116,22 @@ test.each([
   ["hunt", huntCommand],
   ["replay", replayCommand],
 ])("%s --help puts every flag of the command in a group", async (_, command) => {
-  const help = await command.builder(yargs([]).wrap(null)).getHelp();
+  const help = await command.builder(yargs([]).version(false).wrap(null)).getHelp();
   const ungrouped = /^Options:\n((?: .*\n)+)/m.exec(help)[1];
-  expect(ungrouped.match(/--[\w-]+/g)).toEqual(["--help", "--version"]);
+  expect(ungrouped.match(/--[\w-]+/g)).toEqual(["--help"]);
   expect(help).toMatch(/^Output:\n +--out/m);
 });
+
+const versionWith = (name, line) => {
+  const system = SYSTEMS.find((it) => it.name === name);
+  return parseRunFlags(withServerVersion("run", argvOf(runCommand, line), system)).settings;
+};
+
+test.each(["--version 3.10", "--version=3.10", "--server-version 3.10"])(
+  "%s selects a version of the server, or is refused",
+  (flag) => {
+    expect(versionWith("etcd", `${flag} --set a=b`)).toEqual({ a: "b", version: "3.10" });
+    expect(() => versionWith("raft-kv", flag)).toThrow("has no versions");
+    expect(() => versionWith("etcd", `${flag} --set version=3.4`)).toThrow("contradicts");
+  },
+);

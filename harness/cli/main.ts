@@ -118,7 +118,6 @@ await exitSoon();
 async function main(args: readonly string[]): Promise<void> {
   const cli: Argv = yargs([...args])
     .scriptName("faultline")
-    .version(packageVersion())
     .parserConfiguration({ "populate--": true, "duplicate-arguments-array": true })
     .command([...COMMANDS])
     .demandCommand(1, "No command given")
@@ -137,6 +136,10 @@ async function main(args: readonly string[]): Promise<void> {
         hint: usageOf(args[0]),
       });
     });
+  // yargs would answer `hunt etcd --version 3.5.0` with Faultline's version and exit code 0.
+  if (args.every((it) => ["--version", "--help", "help"].includes(it)))
+    cli.version(packageVersion());
+  else cli.version(false);
   // yargs formats the help before every command in case it fails. Wrapping that text takes a fifth of startup time.
   cli.middleware(({ help }) => {
     if (!help) cli.wrap(null);

@@ -7,6 +7,7 @@ test.each([
   ["Unknown argument: seed", "Unknown argument: seed"],
   ["Unknown argument: something-else", "Unknown argument: something-else"],
   ["Unknown argument: fault", "Unknown argument: fault. Did you mean --faults?"],
+  ["Unknown argument: duration", "Unknown argument: duration. Did you mean --time-limit?"],
   ["No command given", "No command given"],
 ])("%s", (printed, explained) => {
   expect(explainUnknownFlags(printed, ["time-limit", "faults", "seed"])).toBe(explained);

@@ -3,10 +3,17 @@ import { UsageError } from "../core/errors.ts";
 import { storedFaultName } from "../core/faults/fault-types.ts";
 import { FAULT_NAMES } from "../core/faults/faults.ts";
 
+/** What other tools call `--time-limit`. */
+const TIME_LIMIT_NAMES = ["duration", "time", "timeout"];
+
 /** Adds the closest of the command's flags to the error that yargs gives for an unknown flag. */
 export function explainUnknownFlags(message: string, flags: readonly string[]): string {
   const unknown = /^Unknown arguments?: (.+)$/.exec(message)?.[1]?.split(", ")[0];
   if (unknown === undefined) return message;
+  if (unknown === "version" || unknown === "server-version")
+    return `${message}. Only run, hunt and doctor take a server's version. For Faultline's own, run: faultline --version`;
+  if (TIME_LIMIT_NAMES.includes(unknown) && flags.includes("time-limit"))
+    return `${message}. Did you mean --time-limit?`;
   const match = closest(unknown, flags);
   const steps = distance(unknown, match);
   const isNear = steps > 0 && steps <= Math.min(3, Math.round(unknown.length / 5));

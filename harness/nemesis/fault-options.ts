@@ -5,8 +5,8 @@ import { durationMs } from "../core/plans/thresholds.ts";
 export type FaultOptions = z.infer<typeof faultOptionsSchema>;
 
 /** An option whose text is an integer within these bounds. */
-export function numberOption(min: number, max: number): z.ZodType<number> {
-  const error = `Use an integer from ${min} to ${max}.`;
+export function numberOption(min: number, max: number, noun = "an integer"): z.ZodType<number> {
+  const error = `Use ${noun} from ${min} to ${max}.`;
   return z.coerce.number({ error }).int({ error }).min(min, { error }).max(max, { error });
 }
 

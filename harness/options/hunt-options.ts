@@ -1,7 +1,7 @@
 // The options of a hunt: those of its search, and those that it shares with a run.
 
 import { MOST } from "../core/plans/limits.ts";
-import { integer, number, oneOf, positive, text } from "./kinds.ts";
+import { integer, oneOf, seconds, text } from "./kinds.ts";
 import { inGroup, mapOptions, type Option, option, toggle } from "./option.ts";
 import { COMMON, DRIVER, JSON_FLAG, RUN_FLAGS, SUBJECT, VARIED } from "./run-options.ts";
 
@@ -14,15 +14,15 @@ export const SEARCH = inGroup("Search", {
   seeds: option(integer(1, MOST.runs), "number of runs", {
     defaultText: "as many as fit in the budget",
   }),
-  budget: option(positive(MOST.timeLimitS, "a number of seconds"), "seconds to search", {
+  budget: option(seconds(), "seconds to search", {
     formerly: "timeLimit",
     defaultText: `${DEFAULT_BUDGET_S}; ${REAL_BUDGET_S} on real nodes; unlimited with --seeds`,
   }),
-  runTime: option(number(0.1, 3_600, "a number of seconds"), "maximum seconds of faults per run", {
+  runTime: option(seconds(0.1, 3_600), "maximum seconds of faults per run", {
     defaultText: "8; 4 for Node.js services; about a minute on real nodes",
   }),
   seedTimeout: option(
-    positive(MOST.timeLimitS, "a number of seconds"),
+    seconds(),
     "real seconds for one simulated seed, without the one-time setup",
     {
       defaultText: `${DEFAULT_SEED_TIMEOUT_S}`,
@@ -84,11 +84,7 @@ export const HUNT_OPTIONS = {
     feedback: toggle("on real nodes: aim at the I/O sites and log lines of earlier runs", {
       default: true,
     }),
-    shrinkBudget: option(
-      positive(MOST.timeLimitS, "a number of seconds"),
-      "on real nodes: seconds to shrink",
-      { defaultText: "300" },
-    ),
+    shrinkBudget: option(seconds(), "on real nodes: seconds to shrink", { defaultText: "300" }),
   }),
 };
 

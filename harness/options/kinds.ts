@@ -1,4 +1,7 @@
 import { z } from "zod";
+import { MOST } from "../core/plans/limits.ts";
+import type { Duration } from "../core/time/duration.ts";
+import { amountIn, type Unit } from "../core/values/units.ts";
 
 /** The values that an option accepts, from the command line and from code. */
 export interface Kind<Input, Value> {
@@ -46,21 +49,52 @@ export function integer(min: number, max = NO_MAXIMUM): Kind<number, number> {
   return { expected: `a whole number ${range(min, max)}`, schema };
 }
 
-export function number(min: number, max: number, noun = "a number"): Kind<number, number> {
+export function number(min: number, max: number): Kind<number, number> {
   const schema = numberSchema.pipe(z.number().min(min).max(max));
-  return { expected: `${noun} ${range(min, max)}`, schema };
+  return { expected: `a number ${range(min, max)}`, schema };
 }
 
-export function positive(max = NO_MAXIMUM, noun = "a number"): Kind<number, number> {
+export function positive(max = NO_MAXIMUM): Kind<number, number> {
   const schema = numberSchema.pipe(z.number().positive().max(max));
   return {
-    expected: `${noun} above 0${max === NO_MAXIMUM ? "" : ` and up to ${max}`}`,
+    expected: `a number above 0${max === NO_MAXIMUM ? "" : ` and up to ${max}`}`,
     schema,
   };
 }
 
+/** How an error describes each unit: a bare number, and one with a suffix. */
+const UNIT_TEXTS = {
+  seconds: ["number of seconds", "a time such as 30s or 10m"],
+  milliseconds: ["number of milliseconds", "a time such as 10ms or 1s"],
+  bytes: ["number of bytes", "a size such as 1kB or 4MiB"],
+  percent: ["percentage", "the same with its sign, such as 5%"],
+  fraction: ["fraction", "a percentage such as 90%"],
+} as const satisfies Record<Unit, unknown>;
+
+type Amount<Of extends Unit> = Of extends "seconds" | "milliseconds"
+  ? Duration
+  : number | `${number}${Of extends "bytes" ? SizeSuffix | Lowercase<SizeSuffix> : "%"}`;
+type SizeSuffix = "B" | "kB" | "KB" | "MB" | "KiB" | "MiB";
+
+/** A number in this unit, or a text with a unit of its own, which is converted. */
+export function inUnit<Of extends Unit>(
+  unit: Of,
+  { expected, schema }: Kind<number, number>,
+): Kind<Amount<Of>, number> {
+  const [noun, example] = UNIT_TEXTS[unit];
+  return {
+    expected: `${expected.replace("number", noun)}, or ${example}`,
+    schema: z.preprocess((given) => amountIn(unit, given) ?? given, schema),
+  };
+}
+
+/** @param min Default: any time above 0. */
+export function seconds(min?: number, max: number = MOST.timeLimitS): Kind<Duration, number> {
+  return inUnit("seconds", min === undefined ? positive(max) : number(min, max));
+}
+
 function range(min: number, max: number): string {
-  if (max === NO_MAXIMUM) return `of at least ${min}`;
+  if (max >= NO_MAXIMUM) return `of at least ${min}`;
   return `from ${min} to ${max}`;
 }
 

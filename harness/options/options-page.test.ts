@@ -6,7 +6,15 @@ import { RUN_OPTIONS, SUITE_OPTIONS } from "./run-options.ts";
 const INTRODUCTION = `# Options
 
 An option has the same meaning as a flag, in \`run()\` and \`hunt()\`, and in the \`run\` field of a [suite](configuration.md#suites).
-Times are in seconds unless the description gives another unit. [Command line](cli.md) also has the flags that are not options.
+[Command line](cli.md) also has the flags that are not options.
+
+A bare number has the unit in the option's description. You can also write the unit, as in \`--budget 10m\` or \`budget: "10m"\`:
+
+| quantity | examples |
+|---|---|
+| time, also in a setting whose name ends in \`-ms\` | \`500ms\`, \`30s\`, \`10m\`, \`1.5h\` |
+| size | \`100B\`, \`1kB\` (1,000 bytes), \`1KiB\` (1,024 bytes), \`2MB\`, \`2MiB\`, in upper or lower case |
+| percentage or fraction | \`5%\` |
 
 \`\`\`ts
 await run({ system: "raft-kv", faults: ["kill"], faultInterval: 2, settings: { "heartbeat-ms": 40 } });
@@ -14,7 +22,7 @@ await run({ system: "raft-kv", faults: ["kill"], faultInterval: 2, settings: { "
 \`\`\`
 
 In code, a repeatable flag is a list, and \`key=value\` pairs are an object. Where a hunt's default varies by seed, a value that you give
-applies to all seeds. One of \`minTxnLength\`, \`maxTxnLength\`, \`maxWritesPerKey\` and \`keyDist\` fixes all four.
+applies to all seeds. If you set \`minTxnLength\`, \`maxTxnLength\`, \`maxWritesPerKey\` or \`keyDist\`, a hunt varies none of the four.
 
 <!-- Generated. To update: npx vitest run options-page --update -->
 `;

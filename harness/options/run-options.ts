@@ -7,24 +7,25 @@ import { MOST } from "../core/plans/limits.ts";
 import { DEFAULT_TRANSACTION_SHAPE, KEY_DISTRIBUTIONS } from "../core/plans/plan.ts";
 import { durationMs, THRESHOLD_NAMES, type ThresholdName } from "../core/plans/thresholds.ts";
 import { TOPOLOGY_NAMES } from "../core/plans/topology.ts";
+import { amountIn } from "../core/values/units.ts";
 import type { ClaimedModel } from "../core/verdicts/consistency.ts";
 import {
   BOOLEAN,
   commaSeparated,
   integer,
+  inUnit,
   type Kind,
   listOf,
   number,
   oneOf,
   pairs,
-  positive,
+  seconds,
   text,
 } from "./kinds.ts";
 import { inGroup, option, toggle } from "./option.ts";
 
 const SHAPE = DEFAULT_TRANSACTION_SHAPE;
-const seconds = (min: number) => number(min, MOST.timeLimitS, "a number of seconds");
-const percent = number(0, 100, "a percentage");
+const percent = inUnit("percent", number(0, 100));
 const logPatterns = listOf<RegExp | string, string>({
   expected: "a regular expression",
   schema: logPatternSchema,
@@ -33,7 +34,19 @@ const logPatterns = listOf<RegExp | string, string>({
 const settings = pairs<
   Readonly<Record<string, string | number | boolean>>,
   Readonly<Record<string, string>>
->("key=value, such as election-timeout-ms=500", z.record(z.string(), z.string()));
+>(
+  "key=value, such as election-timeout-ms=500",
+  z.record(z.string(), z.string()).transform(withBareMilliseconds),
+);
+
+/** Nodes get settings as text, and expect a bare number if the name has the unit. */
+function withBareMilliseconds(given: Record<string, string>): Record<string, string> {
+  const entries = Object.entries(given).map(([name, text]) => [
+    name,
+    name.endsWith("-ms") ? String(amountIn("milliseconds", text) ?? text) : text,
+  ]);
+  return Object.fromEntries(entries);
+}
 
 type Durations = Readonly<Partial<Record<ThresholdName, string>>>;
 const thresholds = pairs<Durations, Durations>(
@@ -50,9 +63,9 @@ const bugs: Kind<readonly string[], readonly string[]> = {
   isRepeatable: true,
 };
 
-const availability: Kind<number | "total", number> = {
-  expected: "a fraction from 0 to 1, or total",
-  schema: z.union([z.literal("total").transform(() => 1), number(0, 1).schema]),
+const availability: Kind<number | `${number}%` | "total", number> = {
+  expected: "a fraction from 0 to 1, a percentage such as 90%, or total",
+  schema: z.union([z.literal("total").transform(() => 1), inUnit("fraction", number(0, 1)).schema]),
 };
 
 /** What is tested. For `run` and `hunt`; a suite has its axes instead. */
@@ -154,9 +167,13 @@ export const VARIED = {
     }),
   }),
   ...inGroup("Network", {
-    latency: option(number(0, MOST.latencyMs), "mean delay between nodes, in milliseconds", {
-      default: 0,
-    }),
+    latency: option(
+      inUnit("milliseconds", number(0, MOST.latencyMs)),
+      "mean delay between nodes, in milliseconds",
+      {
+        default: 0,
+      },
+    ),
     latencyDist: option(
       oneOf(["constant", "uniform", "exponential"]),
       "delay distribution: constant, uniform or exponential",
@@ -181,10 +198,13 @@ export const COMMON = {
       { defaultText: "grid" },
     ),
     statementPause: option(
-      integer(1, 60_000),
+      inUnit("milliseconds", integer(1, 60_000)),
       "pause for up to this many milliseconds between some statements of a transaction",
     ),
-    valueSize: option(integer(1, 16_000_000), "pad written values to this many bytes"),
+    valueSize: option(
+      inUnit("bytes", integer(1, 16_000_000)),
+      "pad written values to this many bytes",
+    ),
     burst: option(
       seconds(0.1),
       "send as fast as the system responds for this many seconds, then at --rate for twice as long",
@@ -252,11 +272,9 @@ export const COMMON = {
       "seconds that the audit waits for an incomplete replica that makes no progress",
       { defaultText: "20" },
     ),
-    checkerTimeout: option(
-      positive(MOST.timeLimitS, "a number of seconds"),
-      "seconds allowed for checking the history of a run",
-      { default: 60 },
-    ),
+    checkerTimeout: option(seconds(), "seconds allowed for checking the history of a run", {
+      default: 60,
+    }),
     allowUndecided: toggle(
       "call transactions valid if no anomaly was found, as Elle does, even if a model is undecided at the checker timeout",
     ),

@@ -22,6 +22,7 @@ import type { NodeDefinition, SystemDefinition } from "./definition.ts";
 import { definitionSchema } from "./definition-schema.ts";
 import { strictOptions } from "./strict-options.ts";
 import type { System } from "./system.ts";
+import { secondsSchema } from "./system-fields.ts";
 import { systemOf } from "./system-of.ts";
 
 const name = z.string().min(1);
@@ -33,7 +34,6 @@ const faultList = z.custom<string | AimedFault | readonly (string | AimedFault)[
     return storedFaultList(text);
   }),
 );
-const seconds = z.number().positive().max(MOST.timeLimitS);
 const settings = z.record(z.string(), z.coerce.string());
 
 /** A value of the `system` axis: a name, or a name with settings. */
@@ -109,7 +109,7 @@ const canarySchema = strictOptions({
   nemesis: faultList.optional(),
   driver: driverSchema.default("sim"),
   nodeCount: z.number().int().positive().default(5),
-  timeLimit: seconds.optional(),
+  timeLimit: secondsSchema.optional(),
   testCount: z.number().int().positive().default(20),
 }).transform(withStoredFaults);
 
@@ -131,7 +131,7 @@ const huntSchema = strictOptions({
   system: z.union([systemSchema.transform((it) => [it]), z.array(systemSchema).min(1)]),
   driver: driverSchema.exclude(["sim"]),
   /** Seconds to search. */
-  budget: seconds,
+  budget: secondsSchema,
   /** Other options of `hunt`. */
   options: z
     .custom<InputOf<typeof OF_HUNTS>>(
@@ -167,7 +167,7 @@ const quarantineSchema = strictOptions({
 
 const suiteSchema = strictOptions({
   /** The time budget, in wall-clock seconds. */
-  budget: seconds,
+  budget: secondsSchema,
   /** Number of jobs to run in parallel on one machine. */
   jobs: z.number().int().positive().max(MOST.jobs).optional(),
   axes: strictOptions({

@@ -9,9 +9,10 @@ import type {
 } from "../cluster/server/server.ts";
 import type { OldConfigurationOptions } from "../compat/old-names.ts";
 import type { AcceptedFaultName } from "../core/faults/fault-types.ts";
+import type { Duration } from "../core/time/duration.ts";
 import type { ClaimedModel } from "../core/verdicts/consistency.ts";
 import type { MethodsOf, SettingNames, WorkloadFor, WorkloadName } from "./checked-names.ts";
-import type { Configuration, PlantedBug, Setting, Settings, System } from "./system.ts";
+import type { Configuration, PlantedBug, RunDefaults, Setting, Settings } from "./system.ts";
 
 /**
  * A client of one node, with a method for each request that it supports. Built-in workloads call the methods of {@link
@@ -84,13 +85,13 @@ export interface NodeDefinition<
   /** Start a node again when it exits, as a supervisor would. Default: a run in which a node exits is not valid. */
   readonly restartOnExit?: boolean;
   /** Seconds between SIGTERM and SIGKILL. Default: 10 in the simulator and for existing pods, 2 on `local`, otherwise 3. */
-  readonly gracePeriod?: number;
+  readonly gracePeriod?: Duration;
   /** Polled until it returns true, which means that the node is up. Default: its port, if it has one, is open. */
   readonly ready?: (
     endpoint: ServerEndpoint<Name, Key> & { readonly signal: AbortSignal },
   ) => unknown;
   /** Maximum time for a node to become ready. Default: 10. */
-  readonly readyTimeout?: number;
+  readonly readyTimeout?: Duration;
   /** Whether the node is the leader, so that faults can target leaders. */
   readonly isLeader?: (endpoint: ServerEndpoint<Name, Key>) => boolean | Promise<boolean>;
   /** @deprecated Use `isLeader`. */
@@ -100,9 +101,9 @@ export interface NodeDefinition<
     readonly handOver?: ServerAdministration["transferLeadership"];
   };
   /** Maximum time to elect a new leader. Faults that remove a leader last longer than this. Default: 1. */
-  readonly failoverTime?: number;
+  readonly failoverTime?: Duration;
   /** Maximum time for a node to rejoin after a fault. The next fault waits this long. Default: 0. */
-  readonly rejoinTime?: number;
+  readonly rejoinTime?: Duration;
   /** Instantiated once per client. If a method throws anything but a `DefiniteFailure`, the outcome is unknown. */
   readonly client?:
     | (new (
@@ -179,11 +180,11 @@ export interface OverloadDefinition {
   /** The rate of requests during the overload, as a multiple of the usual rate. Default: 5. */
   readonly factor?: number;
   /** Default: 1. */
-  readonly duration?: number;
+  readonly duration?: Duration;
   /** How long throughput is measured, before and after. Default: 2. */
-  readonly window?: number;
+  readonly window?: Duration;
   /** How long the system may take to recover from the overload and the faults. Default: 5. */
-  readonly recoveryTime?: number;
+  readonly recoveryTime?: Duration;
   /** The fraction of the earlier throughput that counts as recovered. Default: 0.8. */
   readonly minThroughput?: number;
 }
@@ -243,9 +244,9 @@ export interface SystemDefinition<
   /** The faults under which those guarantees hold. Default: all faults. */
   readonly tolerates?: readonly AcceptedFaultName[];
   /** The longest fault under which they hold, in seconds. It limits the long outages of a hunt. Default: any. */
-  readonly toleratedOutage?: number;
+  readonly toleratedOutage?: Duration;
   /** How long the simulator waits for the system to recover, in seconds. Default: between 10 minutes and 5 hours. */
-  readonly recoveryTimeout?: number;
+  readonly recoveryTimeout?: Duration;
   /** The system may stay down until an operator helps, so that is UNKNOWN and not INVALID. Default: whether it has a `recover` hook. */
   readonly needsOperator?: boolean;
   /** The numbers of nodes that a hunt on real nodes may choose. Default: only `count`. */
@@ -257,7 +258,7 @@ export interface SystemDefinition<
   /** A replica may lack writes until an operator starts a repair, so the audit requires only that some replica has each write. Default: false. */
   readonly repairsOnRequest?: boolean;
   /** The time that a client waits for a response, after which the outcome is unknown. Default: 1. */
-  readonly callTimeout?: number;
+  readonly callTimeout?: Duration;
   /** Log lines that make a run invalid, in addition to panics and failed assertions. */
   readonly failOnLog?: RegExp | string | readonly (RegExp | string)[];
   /** Log lines that never make a run invalid, such as a known panic. */
@@ -265,7 +266,7 @@ export interface SystemDefinition<
   /** Failures that do not make a run invalid, each by its name as a hunt prints it, or by a part of that name. */
   readonly knownFailures?: readonly string[];
   /** Defaults for the options of a run. */
-  readonly runDefaults?: System["runDefaults"];
+  readonly runDefaults?: RunDefaults<Duration>;
   /** Overloads the system once in each run, and adds the `recovery` checker. Default: no overload. */
   readonly overload?: OverloadDefinition | undefined;
   /** Known ways to run the system, with their expected results, for `configurationsOf` in a suite. */

@@ -5,12 +5,25 @@ import { storedFaultName } from "../core/faults/fault-types.ts";
 import { FAULT_NAMES, type FaultName } from "../core/faults/faults.ts";
 import { IN_PLAIN_ENGLISH } from "../core/plain-issues.ts";
 import { MOST } from "../core/plans/limits.ts";
+import type { Duration } from "../core/time/duration.ts";
+import { amountIn } from "../core/values/units.ts";
 import { CONSISTENCY_MODELS, TRANSACTION_MODELS } from "../core/verdicts/consistency.ts";
 import { strictOptions } from "./strict-options.ts";
 import type { PlantedBug } from "./system.ts";
 
 export const nameSchema = z.string().min(1);
-export const secondsSchema = z.number().positive().max(MOST.timeLimitS);
+export const secondsSchema = z.preprocess(
+  (given: Duration) => amountIn("seconds", given) ?? given,
+  z
+    .number({
+      error: ({ code }) =>
+        code === "invalid_type"
+          ? 'expected a number of seconds, or a time such as "30s"'
+          : undefined,
+    })
+    .positive()
+    .max(MOST.timeLimitS),
+);
 export const modelsSchema = z.array(z.enum([...CONSISTENCY_MODELS, ...TRANSACTION_MODELS]));
 export const faultsSchema = z.array(
   z.enum([...FAULT_NAMES, "leader-transfer"]).transform((it) => storedFaultName<FaultName>(it)),

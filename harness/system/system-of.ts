@@ -38,8 +38,7 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
   const listed = typeof workloads === "object" ? workloads : undefined;
   const [first] = listed ?? [];
   const rate = typeof first === "object" ? first.rate : undefined;
-  const hasVersions = rolesOf(nodes).some((it) => it.image ?? isPackaged(it));
-  const implied = hasVersions ? ["version", "upgrade"] : [];
+  const implied = hasVersions(nodes) ? ["version", "upgrade"] : [];
   const table =
     declared &&
     defineSettings(name, {
@@ -91,6 +90,11 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
     ...(longestMs("failoverTime") > 0 && { failoverMs: longestMs("failoverTime") }),
     ...(longestMs("rejoinTime") > 0 && { rejoinMs: longestMs("rejoinTime") }),
   };
+}
+
+/** Whether the setting `version` can select a package or an image. */
+export function hasVersions(server: Server): boolean {
+  return rolesOf(server).some((it) => it.image ?? isPackaged(it));
 }
 
 /** What a hunt on real nodes may vary. */

@@ -184,15 +184,7 @@ export interface System {
   /** The parts of `endpoint.load` that the system's client honors. Default: none. */
   readonly loadShapes?: readonly LoadShape[] | undefined;
   /** Defaults for the run flags. For example, a system with slow failure detection needs long faults. */
-  readonly runDefaults?: {
-    readonly concurrency?: string;
-    /** In seconds, like `timeLimit`. */
-    readonly faultInterval?: number;
-    /** @deprecated Use `faultInterval`. */
-    readonly nemesisInterval?: number;
-    readonly timeLimit?: number;
-    readonly rate?: number;
-  };
+  readonly runDefaults?: RunDefaults;
   /** Each run overloads the system once, and checks that its throughput recovers. Default: no overload. */
   readonly overload?: Overload;
   /** Maximum time to elect a new leader. Faults that remove a leader last longer than this. Default: 1 second. */
@@ -240,3 +232,14 @@ export type BuiltIn = System & {
   readonly nodes: Program;
   readonly workloads: readonly string[];
 };
+
+/** Defaults for the options of a run. */
+export interface RunDefaults<Time = number> {
+  readonly concurrency?: string;
+  /** In seconds, like `timeLimit`. */
+  readonly faultInterval?: Time;
+  /** @deprecated Use `faultInterval`. */
+  readonly nemesisInterval?: Time;
+  readonly timeLimit?: Time;
+  readonly rate?: number;
+}

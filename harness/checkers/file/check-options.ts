@@ -1,5 +1,7 @@
+import type { Duration } from "../../core/time/duration.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import type { Json } from "../../core/values/json.ts";
+import { amountIn } from "../../core/values/units.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
 import { CONSISTENCY_MODELS, type ConsistencyModel } from "../../core/verdicts/consistency.ts";
 import type { KeyIn } from "../../history/reading/keys.ts";
@@ -27,7 +29,7 @@ export interface CheckSettings {
   /** Whether to check or skip a read of null from a register that never holds null. Default: `"unknown"`, which skips it. */
   readonly nilReads?: "unknown" | "value" | undefined;
   /** The time limit of each checker, in seconds. Default: the run's limit, or 60. */
-  readonly checkerTimeout?: number | undefined;
+  readonly checkerTimeout?: Duration | undefined;
   /** For `list-append` and `rw-register`: valid means that no anomaly was found, even if a model is undecided. Default: false. */
   readonly allowUndecided?: boolean | undefined;
   /** The format of the file, as for `--format`. Default: detected. */
@@ -73,7 +75,7 @@ export function givenIn(options: HistoryOptions): GivenOptions {
 }
 
 export function timeoutMsOf({ checkerTimeout = 60 }: CheckSettings): number {
-  return Math.ceil(checkerTimeout * 1_000);
+  return Math.ceil((amountIn("seconds", checkerTimeout) ?? Number(checkerTimeout)) * 1_000);
 }
 
 /** The consistency models that a history must satisfy. */

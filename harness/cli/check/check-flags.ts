@@ -1,7 +1,6 @@
 import { z } from "zod";
 import type { HistoryOptions } from "../../checkers/check-history.ts";
 import { UsageError } from "../../core/errors.ts";
-import { MOST } from "../../core/plans/limits.ts";
 import type { Json } from "../../core/values/json.ts";
 import { FORMAT_NAMES, jsonIn, KEY_PLACES } from "../../history/histories.ts";
 import {
@@ -10,7 +9,7 @@ import {
   commaSeparated,
   type Kind,
   oneOf,
-  positive,
+  seconds,
   text,
 } from "../../options/kinds.ts";
 import { inGroup, option, toggle, type ValuesOf } from "../../options/option.ts";
@@ -63,7 +62,7 @@ export const CHECK_FLAGS = {
       { defaultText: "unknown" },
     ),
     allowDuplicates: option(BOOLEAN, "set-full: allow duplicates in a read, as Maelstrom does"),
-    checkerTimeout: option(positive(MOST.timeLimitS), "time limit for the checker, in seconds", {
+    checkerTimeout: option(seconds(), "time limit for the checker, in seconds", {
       defaultText: "the run's limit, or 60",
     }),
   }),
@@ -82,9 +81,13 @@ export const CHECK_FLAGS = {
     ),
   }),
   ...inGroup("Transactions", {
-    consistencyModels: option(models, "transaction models that must hold", {
-      defaultText: "strict-serializable",
-    }),
+    consistencyModels: option(
+      models,
+      "transaction models that must hold; without transactions, the same as --claims",
+      {
+        defaultText: "strict-serializable",
+      },
+    ),
     allowUndecided: toggle(
       "call transactions valid if no anomaly was found, as Elle does, even if a model is undecided at the checker timeout",
     ),

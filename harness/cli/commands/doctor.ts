@@ -27,6 +27,7 @@ export const doctorCommand: Command = {
         default: false,
       })
       .option("server-version", {
+        alias: "version",
         describe:
           "a version of the named server, or a prefix such as 3.5, instead of its default (repeatable)",
         type: "string",

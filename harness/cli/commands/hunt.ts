@@ -28,13 +28,15 @@ import {
 import { parseHuntFlags } from "../hunt/hunt-flags.ts";
 import { huntWithProgress } from "../hunt/hunt-search.ts";
 import { print, printStatus } from "../output.ts";
+import { VERSION_FLAG, withServerVersion } from "../server-version.ts";
 
 export const huntCommand: Command = {
   builder: (yargs) => buildHunt(yargs),
-  handler: async (argv) => {
+  handler: async (given) => {
+    const args = [given["--"] ?? []].flat().map(String);
+    const found = await findSystem({ ...flagsOf("hunt")(HUNT_FLAGS, given), args }, SYSTEMS);
+    const argv = withServerVersion("hunt", given, found);
     const values = flagsOf("hunt")(HUNT_FLAGS, argv);
-    const args = [argv["--"] ?? []].flat().map(String);
-    const found = await findSystem({ ...values, args }, SYSTEMS);
     const real = await realHuntOf(values, { system: found }, printStatus, args);
     if (real) {
       process.exitCode = await (await import("../hunt/hunt-real-nodes.ts")).huntRealNodes(real);
@@ -46,7 +48,7 @@ export const huntCommand: Command = {
 };
 
 function buildHunt(yargs: Argv): Argv {
-  return declareFlags(yargs, HUNT_FLAGS)
+  return declareFlags(yargs, { ...HUNT_FLAGS, ...VERSION_FLAG })
     .example("$0 hunt zookeeper --set version=3.8.0", "search a real cluster for ten minutes")
     .example("$0 hunt my-cluster --on docker", "search your own system, in any language")
     .example("$0 hunt raft-kv", "simulate for a minute on all cores; should find nothing")

@@ -31,3 +31,7 @@ test("list systems shows third-party servers, and keeps the group's name in JSON
   const { systems } = JSON.parse(await list("systems", true));
   expect(systems.find(({ name }) => name === "etcd").group).toBe("servers that people run");
 });
+
+test("a --config that does not load is an error", async () => {
+  await expect(listCommand.handler({ config: "absent.ts" })).rejects.toThrow("absent.ts");
+});

@@ -71,6 +71,11 @@ export const listCommand: Command = {
   builder: (yargs) =>
     yargs
       .positional("kind", { describe: Object.keys(catalog()).join(", "), type: "string" })
+      .option("config", {
+        describe: `the file that defines your own systems (default: ${CONFIG_FILE})`,
+        type: "string",
+        requiresArg: true,
+      })
       .option("json", { type: "boolean", default: false, describe: "print JSON on stdout" })
       .example("$0 list bugs", "the planted bugs of every system")
       .example("$0 list systems", "the systems, and the settings that --set accepts for each"),
@@ -78,7 +83,10 @@ export const listCommand: Command = {
     const kind = argv.kind as string | undefined;
     // `nemeses` is the earlier name of `faults`, and remains its key in the JSON of all kinds.
     const isOldName = kind === "nemeses" || (kind === undefined && argv.json);
-    const all = catalog(await ownSystems(), isOldName ? "nemeses" : "faults");
+    const all = catalog(
+      await ownSystems(argv.config?.toString()),
+      isOldName ? "nemeses" : "faults",
+    );
     if (kind !== undefined && !(kind in all)) throw unknownName("kind", kind, Object.keys(all));
     const shown = kind === undefined ? all : { [kind]: all[kind] ?? [] };
     const text = kind === "systems" ? { ...shown, settings: all.settings ?? [] } : shown;
@@ -86,11 +94,12 @@ export const listCommand: Command = {
   },
 };
 
-/** The systems in this folder's configuration. If it fails to load, prints the error and lists the rest. */
-async function ownSystems(): Promise<readonly Entry[]> {
-  if (!existsSync(CONFIG_FILE)) return [];
+/** The systems in a configuration. If the default file fails to load, prints the error and lists the rest. */
+async function ownSystems(given?: string): Promise<readonly Entry[]> {
+  const file = given ?? CONFIG_FILE;
+  if (given === undefined && !existsSync(file)) return [];
   try {
-    const { systems } = await loadConfig();
+    const { systems } = await loadConfig(file);
     return Object.entries(systems).map(([name, { nodes, summary }]) => {
       const { command, image, packages } = nodes;
       const isInPods = nodes.existing !== undefined && "kubernetes" in nodes.existing;
@@ -100,10 +109,11 @@ async function ownSystems(): Promise<readonly Entry[]> {
       return {
         name,
         group: "your own",
-        summary: `${summary}, in ${CONFIG_FILE}: --on ${drivers.join(" or ")}`,
+        summary: `${summary}, in ${file}: --on ${drivers.join(" or ")}`,
       };
     });
   } catch (thrown) {
+    if (given !== undefined) throw thrown;
     printStatus(messageOf(thrown));
     return [];
   }

@@ -17,17 +17,19 @@ import { declareFlags } from "../flags.ts";
 import { print, printStatus } from "../output.ts";
 import { parseRunFlags } from "../run-flags.ts";
 import { printSkippedFaults, type Run, runOnce } from "../run-once.ts";
+import { VERSION_FLAG, withServerVersion } from "../server-version.ts";
 
 export const runCommand: Command = {
   builder: (yargs) => buildRun(yargs),
   handler: async (argv) => {
     const system = await findSystem(parseRunFlags(argv), SYSTEMS);
-    process.exitCode = await runTests(system, parseRunFlags(argv, system), parseMeasureFlags(argv));
+    const flags = parseRunFlags(withServerVersion("run", argv, system), system);
+    process.exitCode = await runTests(system, flags, parseMeasureFlags(argv));
   },
 };
 
 function buildRun(yargs: Argv): Argv {
-  return declareFlags(yargs, { ...RUN_FLAGS, ...MEASURE_FLAGS })
+  return declareFlags(yargs, { ...RUN_FLAGS, ...VERSION_FLAG, ...MEASURE_FLAGS })
     .example("$0 run raft-kv", "five nodes with the default faults, for 20 s")
     .example(
       "$0 run raft-kv --bug stale-read --test-count 20",

@@ -1,6 +1,6 @@
 import { UsageError } from "../../core/errors.ts";
 import { MOST } from "../../core/plans/limits.ts";
-import { integer, positive } from "../../options/kinds.ts";
+import { integer, inUnit, positive } from "../../options/kinds.ts";
 import { inGroup, option, toggle, type ValuesOf } from "../../options/option.ts";
 import { flagsOf, type Given } from "../../options/parse-options.ts";
 
@@ -12,9 +12,13 @@ export const MEASURE_FLAGS = inGroup("Measuring bug detection", {
   jobs: option(integer(1, MOST.jobs), "with --every-bug: number of parallel runs", {
     defaultText: "one per core",
   }),
-  budget: option(positive(), "with --every-bug: start no new run after this many seconds", {
-    defaultText: "no limit",
-  }),
+  budget: option(
+    inUnit("seconds", positive()),
+    "with --every-bug: start no new run after this many seconds",
+    {
+      defaultText: "no limit",
+    },
+  ),
   resume: toggle("with --every-bug: resume the last measurement of this system"),
 });
 export type MeasureFlags = ValuesOf<typeof MEASURE_FLAGS>;

@@ -1,10 +1,9 @@
 import type { Argv } from "yargs";
 import { UsageError } from "../../core/errors.ts";
-import { MOST } from "../../core/plans/limits.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { SERVICE_SHRINK_BUDGET, SHRINK_BUDGET } from "../../hunt/shrink/shrink-run.ts";
 import { SEARCH } from "../../options/hunt-options.ts";
-import { commaSeparated, integer, number, oneOf, text } from "../../options/kinds.ts";
+import { commaSeparated, integer, oneOf, seconds, text } from "../../options/kinds.ts";
 import { inGroup, option, toggle, type ValuesOf } from "../../options/option.ts";
 import { flagsOf, type Given } from "../../options/parse-options.ts";
 import { DRIVER, JSON_FLAG, SUBJECT } from "../../options/run-options.ts";
@@ -12,7 +11,7 @@ import { declareFlags } from "../flags.ts";
 
 export const LIVE_SHRINK_SECONDS = 300;
 
-const REPLAY_FLAGS = {
+export const REPLAY_FLAGS = {
   run: option(text("a path"), "a run folder (results/latest) or a plan.json", {
     isPositional: true,
     isRequired: true,
@@ -33,7 +32,7 @@ const REPLAY_FLAGS = {
       budget("events"),
     ),
     shrinkTime: option(
-      integer(1, MOST.timeLimitS),
+      seconds(1),
       "maximum number of seconds to spend on shrinking on real nodes",
       { defaultText: `${LIVE_SHRINK_SECONDS}` },
     ),
@@ -43,8 +42,8 @@ const REPLAY_FLAGS = {
   ...inGroup("Debugging", {
     trace: toggle("print every event of the run, with its number and its line of code"),
     node: option(commaSeparated("api1,db1"), "with --trace: print only the events of these nodes"),
-    from: option(number(0, Infinity), "with --trace: omit the events before this second"),
-    to: option(number(0, Infinity), "with --trace: omit the events after this second"),
+    from: option(seconds(0, Infinity), "with --trace: omit the events before this second"),
+    to: option(seconds(0, Infinity), "with --trace: omit the events after this second"),
     breakAt: option(
       integer(0),
       "wait for a debugger, and stop just before the event with this number",

@@ -1,6 +1,6 @@
 import { MOST } from "../../core/plans/limits.ts";
 import { STORED_RUN_NAME } from "../../core/suites/stored-keys.ts";
-import { integer, oneOf, positive, text } from "../../options/kinds.ts";
+import { integer, oneOf, seconds, text } from "../../options/kinds.ts";
 import { option, type ValuesOf } from "../../options/option.ts";
 import { flagsOf, type Given } from "../../options/parse-options.ts";
 import { JSON_FLAG } from "../../options/run-options.ts";
@@ -39,7 +39,7 @@ export const MERGE_FLAGS = {
     formerly: STORED_RUN_NAME,
     defaultText: "the interrupted run, or today's date",
   }),
-  budget: option(positive(MOST.timeLimitS), "override the time budget, in seconds"),
+  budget: option(seconds(), "override the time budget, in seconds"),
   shard: option(shard, "run one shard, such as 2/8", { default: { index: 1, count: 1 } }),
   ...JSON_FLAG,
 };

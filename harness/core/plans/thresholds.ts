@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { amountIn } from "../values/units.ts";
 
 /** Performance limits that a run can be required to meet. */
 export const THRESHOLD_NAMES = [
@@ -17,12 +18,7 @@ export const thresholdsSchema = z
   .readonly();
 export type Thresholds = z.infer<typeof thresholdsSchema>;
 
-const MS_BY_UNIT = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
-
 /** Parses `50ms`, `2s` or `1.5m` to milliseconds. Null if the text is invalid. */
 export function durationMs(text: string): number | null {
-  const [, number, unit] = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(text) ?? [];
-  if (number === undefined) return null;
-  const ms = Number(number) * MS_BY_UNIT[unit as keyof typeof MS_BY_UNIT];
-  return ms > 0 ? ms : null;
+  return amountIn("milliseconds", text) || null;
 }

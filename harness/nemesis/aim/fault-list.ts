@@ -58,7 +58,7 @@ export interface AimedFault<Fault = AcceptedFaultName, Target extends string = s
   /** The delay of each sync for `disk-slow`, or of a `late-request`, such as `"200ms"`. Default: random, from 50 ms to 1 s. */
   readonly latency?: string;
   /** For `lost-response` and `late-request`: the share of requests that they affect. Default: random, from 5 to 25. */
-  readonly percent?: number;
+  readonly percent?: number | `${number}%`;
   /** For the same faults: whether the client's connection is reset at once, or hangs. Default: Faultline varies it. */
   readonly connection?: (typeof CONNECTION_ENDS)[number];
   /** For the same faults: a text that a request must contain, such as `"COMMIT"`. Default: any request. */

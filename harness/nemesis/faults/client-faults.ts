@@ -1,11 +1,14 @@
 import { z } from "zod";
 import { type ClientFault, CONNECTION_ENDS } from "../../core/faults/fault-types.ts";
 import type { Random } from "../../core/random.ts";
+import { amountIn } from "../../core/values/units.ts";
 import { durationOption, numberOption, wordOption } from "../fault-options.ts";
 import { defineNodeFault } from "../node-faults/define-node-fault.ts";
 
 const lostOptions = z.strictObject({
-  percent: numberOption(1, 100).optional(),
+  percent: z
+    .preprocess((it) => amountIn("percent", it) ?? it, numberOption(1, 100, "a whole percentage"))
+    .optional(),
   connection: wordOption(CONNECTION_ENDS).optional(),
   match: z
     .string()

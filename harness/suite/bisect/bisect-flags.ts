@@ -1,4 +1,4 @@
-import { positive, text } from "../../options/kinds.ts";
+import { inUnit, positive, text } from "../../options/kinds.ts";
 import { option, type ValuesOf } from "../../options/option.ts";
 import { JSON_FLAG } from "../../options/run-options.ts";
 
@@ -9,10 +9,14 @@ export const BISECT_FLAGS = {
   job: option(text("a job ID"), "a job ID or a fingerprint", REQUIRED),
   good: option(text("a commit"), "a passing commit", { isRequired: true }),
   bad: option(text("a commit"), "a failing commit", { default: "HEAD" }),
-  reproductionRate: option(positive(1), "how often the violation reproduces, 0 to 1", {
-    formerly: "rate",
-    defaultText: "as measured by the suite",
-  }),
+  reproductionRate: option(
+    inUnit("fraction", positive(1)),
+    "how often the violation reproduces, 0 to 1",
+    {
+      formerly: "rate",
+      defaultText: "as measured by the suite",
+    },
+  ),
   build: option(
     text("a command", /^/),
     "command that builds a checkout; a commit is skipped if it fails",
