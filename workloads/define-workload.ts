@@ -168,6 +168,10 @@ function assertValid(definition: WorkloadOfRequests): void {
   const unknown = Object.keys(definition).find((option) => !OPTIONS.includes(option));
   if (unknown !== undefined) throw unknownName("workload option", unknown, OPTIONS);
   const { finalCheck, name, requests } = definition;
+  if ("init" in requests)
+    throw new UsageError(`Workload ${name}: Faultline uses the request 'init' to start a node`, {
+      hint: "Give your request another name.",
+    });
   if (finalCheck === undefined) return;
   if (typeof finalCheck.request !== "string" || typeof finalCheck.check !== "function")
     throw new UsageError(`Workload ${name}: finalCheck needs a request and a check`, {

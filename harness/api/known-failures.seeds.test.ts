@@ -94,7 +94,7 @@ const checkedBy = (check) =>
     workloads: [
       defineWorkload({
         name: "checked",
-        requests: { add: () => 1 },
+        requests: { add: { argument: () => 1, fields: (element) => ({ element }) } },
         finalCheck: { request: "read", check },
       }),
     ],

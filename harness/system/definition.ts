@@ -19,7 +19,9 @@ import type { Configuration, PlantedBug, RunDefaults, Setting, Settings } from "
  * ServerClient}. Your own workloads can call others.
  */
 export type ClientOf<Methods> = Methods & {
-  readonly [Name in keyof Methods & keyof ServerClient]?: ServerClient[Name];
+  readonly [Name in keyof Methods & keyof ServerClient]?:
+    | ServerClient[Name]
+    | ((argument: never) => Promise<unknown>);
 };
 
 type Awaitable<Value> = Value | Promise<Value>;

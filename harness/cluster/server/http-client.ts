@@ -90,9 +90,12 @@ export function httpClient<Routes extends HttpRoutes>(
           throw new UsageError(`The route ${name} of httpClient is not a function`, {
             hint: `Write ${name}: (value) => ({ method: "POST", path: "/${name}", json: { value } }).`,
           });
-        Reflect.set(Client.prototype, name, function (this: Client, ...values: Json[]) {
+        const method = function (this: Client, ...values: Json[]) {
           return call(name, route(...values), options, this.#endpoint, this.#agent);
-        });
+        };
+        // The number of parameters tells `write(key, value)` from a user-defined `write(argument)`.
+        Object.defineProperty(method, "length", { value: route.length });
+        Reflect.set(Client.prototype, name, method);
       }
     }
   }

@@ -4,7 +4,7 @@ import type { Json } from "../../core/values/json.ts";
 import type { Body } from "../../node/message.ts";
 import { addressOf, DefiniteFailure, reachedAt, type Server, type ServerClient } from "./server.ts";
 import { ServerAdapter } from "./server-adapter.ts";
-import { requestsOf } from "./server-requests.ts";
+import { callClient, requestsOf } from "./server-requests.ts";
 
 const ENDPOINT = {
   ...reachedAt(addressOf("n1", "127.0.0.1", { client: 8_080 }), "127.0.0.1", 8_080),
@@ -305,4 +305,18 @@ test("a client gets the session's token before a request, and its own goes into 
     },
   });
   expect(await ask({ type: "read", key: 1, seen: 5 })).toMatchObject({ value: 5, seen: 6 });
+});
+
+test.each(["read", "write", "cas", "txn", "add", "remove", "enqueue", "dequeue", "generate"])(
+  "a user-defined request named %s keeps its argument and its result",
+  async (type) => {
+    const client = { [type]: async (...values) => JSON.stringify(values) };
+    expect(await callClient(client, { type, value: 12 })).toMatchObject({ value: "[12]" });
+  },
+);
+
+test("a standard client serves user-defined reads and writes under one key", async () => {
+  const { ask } = adapterOf({});
+  await ask({ type: "write", value: 12 });
+  expect(await ask({ type: "read", value: null })).toMatchObject({ value: 12 });
 });

@@ -86,12 +86,13 @@ export async function callClient(client: ServerClient, body: Body): Promise<Body
     const fields = (await method.call(client, body)) as JsonObject | undefined;
     return { ...fields, type: `${type}_ok` };
   }
-  const isUserDefined = ALWAYS_KEYED.includes(type) && body.key === undefined;
-  if (isUserDefined || !REQUEST_NAMES.some((name) => name === type))
+  if (isUserDefined(client, body))
     return { type: `${type}_ok`, value: (await method.call(client, operand(body.value))) ?? null };
   switch (type as RequestName) {
-    case "generate":
-      return { type: "generate_ok", id: (await method.call(client, null)) ?? null };
+    case "generate": {
+      const id = (await method.call(client, operand(body.value))) ?? null;
+      return { type: "generate_ok", id, ...("value" in body && { value: id }) };
+    }
     case "read": {
       const value = (await client.read?.(key)) ?? null;
       if (value === null) return errorReply(KEY_DOES_NOT_EXIST, "the key does not exist");
@@ -128,10 +129,9 @@ export async function callClient(client: ServerClient, body: Body): Promise<Body
     case "dequeue":
       return { type: "dequeue_ok", value: (await client.dequeue?.(key)) ?? null };
     case "add":
-    case "remove": {
-      await client[type as "add" | "remove"]?.(key, operand(body.element ?? body.delta));
+    case "remove":
+      await method.call(client, key, operand(body.element ?? body.delta ?? body.value));
       return { type: `${type}_ok` };
-    }
     case "acquire": {
       const grant = await client.acquire?.(key);
       if (!grant) return errorReply(PRECONDITION_FAILED, "another client holds the lock");
@@ -151,6 +151,22 @@ export async function callClient(client: ServerClient, body: Body): Promise<Body
       return { type: "watch_ok", value: changes };
     }
   }
+}
+
+/** `defineWorkload` sends a value and no key, which no standard request does. */
+function isUserDefined(client: ServerClient, body: Body): boolean {
+  const { key, type } = body;
+  if (!REQUEST_NAMES.some((name) => name === type)) return true;
+  if (key !== undefined || type === "generate") return false;
+  return ALWAYS_KEYED.includes(type) || ("value" in body && !takesKey(client, body));
+}
+
+/** A client with the standard `write(key, value)` or `enqueue(key, element)` serves user-defined requests under one key. */
+function takesKey(client: ServerClient, { type, value }: Body): boolean {
+  const hasTwoParameters = (name: string) => (methodOf(client, name)?.length ?? 0) > 1;
+  if (!["write", "enqueue"].some(hasTwoParameters)) return false;
+  if (type === "read" || type === "dequeue") return value === null;
+  return ["write", "enqueue", "add", "remove"].includes(type) && hasTwoParameters(type);
 }
 
 type Method = (...values: Json[]) => Promise<Json | undefined> | Json | undefined;
