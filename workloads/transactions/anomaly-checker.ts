@@ -1,3 +1,4 @@
+import { unlessUnread } from "../../harness/checkers/no-read-succeeded.ts";
 import type { AnomalyName } from "../../harness/checkers/transactions/anomalies/anomaly.ts";
 import { TRANSACTION_ANOMALIES } from "../../harness/checkers/transactions/anomalies/meanings.ts";
 import {
@@ -62,7 +63,7 @@ export function anomalyChecker(
       const anomalies: Record<string, number> = {};
       for (const { anomaly } of findings) anomalies[anomaly] = (anomalies[anomaly] ?? 0) + 1;
       const found = Object.keys(anomalies).join(", ");
-      return {
+      return unlessUnread(history, {
         valid: violated.length === 0,
         ...(violated.length > 0 && {
           reason: `${violated.join(", ")} cannot hold. Found: ${found}.`,
@@ -81,7 +82,7 @@ export function anomalyChecker(
           strongest,
           models: Object.fromEntries([...broken].map((model) => [model, false])),
         },
-      };
+      });
     },
   };
 }

@@ -1,5 +1,6 @@
 import { UsageError } from "../../core/errors.ts";
 import type { History } from "../../core/history/history.ts";
+import type { Op } from "../../core/history/op.ts";
 import type { Names } from "../../history/reading/format.ts";
 import { UnclearFields } from "../../history/reading/unclear-fields.ts";
 import type { HistoryOptions } from "./check-options.ts";
@@ -52,22 +53,38 @@ function wordFor({ valid }: HistoryReport): string {
   return valid === "unknown" ? "UNKNOWN" : valid ? "VALID" : "INVALID";
 }
 
-const OF_REGISTERS = { set: "write", get: "read", del: "delete" };
+const OF_REGISTERS = { set: "write", put: "write", get: "read", del: "delete" };
 const OF_STRINGS = { set: "put", get: "get", del: "delete" };
 
-/** Faultline's names for the commands `SET`, `GET` and `DEL`. Null if the history has others, or if the user names them. */
+/** Faultline's names for the commands `SET`, `GET` and `DEL`, and for `get` and `put` on a cas-register. Null if the history has others, or if the user names them. */
 export function commandNames(
-  { columns }: History,
+  history: History,
   { checkers = [], model, ops }: HistoryOptions,
 ): Names["ops"] | null {
   if (ops !== undefined || checkers.some((it) => typeof it !== "string")) return null;
+  const { columns } = history;
   const names = new Set<string>();
   for (let row = 0; row < columns.count; row++) names.add(columns.f(row));
   const has = (pattern: RegExp) => [...names].some((name) => pattern.test(name));
-  if (!has(/^(?:set|del)$/i) || has(/^(?!(?:set|get|del|delete|read|write|cas|put|append)$)/i))
+  const needsRegisters =
+    has(/^cas$/) &&
+    has(/^(?:get|put)$/) &&
+    !has(/^append$/) &&
+    (model ? model !== "kv" : !history.ops.some(expectsEmptyString));
+  if (
+    !(needsRegisters || has(/^(?:set|del)$/i)) ||
+    has(/^(?!(?:set|get|del|delete|read|write|cas|put|append)$)/i)
+  )
     return null;
   const meant: Record<string, string> =
-    model === "kv" || has(/^(?:put|append)$/i) ? OF_STRINGS : OF_REGISTERS;
+    model === "kv" || (has(/^(?:put|append)$/i) && !needsRegisters) ? OF_STRINGS : OF_REGISTERS;
   const pairs = [...names].map((name) => [name, meant[name.toLowerCase()] ?? name.toLowerCase()]);
   return Object.fromEntries(pairs.filter(([name, other]) => name !== other));
+}
+
+/** Only in the model kv does a missing key read as "". */
+function expectsEmptyString({ f, type, value }: Op): boolean {
+  return f === "cas"
+    ? Array.isArray(value) && value[0] === ""
+    : f === "get" && type === "ok" && value === "";
 }

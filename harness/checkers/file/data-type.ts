@@ -1,5 +1,5 @@
 import type { History } from "../../core/history/history.ts";
-import { elementsOf, wholeNumberOf } from "../../core/values/exact.ts";
+import { elementsOf, wholeNumberOf, wordOf } from "../../core/values/exact.ts";
 import type { Json } from "../../core/values/json.ts";
 import type { LinearizableModelName } from "../linearizability/models.ts";
 import { type Disguised, isTransaction, RegisterShape } from "./register-shape.ts";
@@ -150,7 +150,7 @@ function transactionType({ operations }: History): DataType {
     const { value } = completion?.type === "ok" && completion.value !== null ? completion : invoke;
     for (const micro of Array.isArray(value) ? value : []) {
       if (!Array.isArray(micro)) continue;
-      kinds.add(micro[0]);
+      kinds.add(wordOf(micro[0] ?? null));
       readsLists ||= micro[0] === "r" && Array.isArray(micro[2]);
     }
   }

@@ -11,6 +11,7 @@ import { checkSafely, overall } from "../compose.ts";
 import { withoutNilReads } from "../consistency/register-history/nil-reads.ts";
 import { explained } from "../explained.ts";
 import { checkWithinLimits } from "../limits.ts";
+import { uncheckedDeletes } from "../linearizability/delete-results.ts";
 import type { NamedChecker } from "../named-checker.ts";
 import { CHECKERS } from "../registry.ts";
 import {
@@ -103,7 +104,11 @@ export async function selectCheckers(
       const history = dropsNilReads ? withoutNilReads(read, initial) : read;
       const checker = findNamed("checker", it, named).create({ ...choice, initial });
       const result = explained(checker, await checkWithinLimits(checker, history, budget));
-      return withLines(withSkipped(result, history.facts.setAside), history);
+      const isLinearizable =
+        it === "linearizable" || (claims?.models?.includes("linearizable") ?? false);
+      const deletes =
+        hasRegisters || isLinearizable ? uncheckedDeletes(history, isLinearizable) : [];
+      return withLines(withSkipped(result, [...history.facts.setAside, ...deletes]), history);
     };
     const mayInfer = hasRegisters && given.initial === undefined;
     return withInitialState(await checkFrom(choice.initial), read, it, mayInfer ? checkFrom : null);

@@ -106,6 +106,7 @@ async function checkUndecidedKeys(
   const history = new History(ops, { ...facts, provenKeyCount: keyCount - suspectCount });
   const found = await check(history);
   // These keys may merely lack a successful operation or real-time order. A search that gave up is not repeated.
+  if (found.details?.isIdle) return null;
   if (found.valid === "unknown" && (whyNothingIsProven(history) ?? whyRealTimeIsUnknown(history)))
     return null;
   const details = {

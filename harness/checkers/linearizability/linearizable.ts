@@ -18,11 +18,14 @@ import { joinText, type Text, text } from "../../core/verdicts/text.ts";
 import type { CheckerResult, Placement } from "../../core/verdicts/verdict.ts";
 import { REGISTER_ANOMALIES } from "../consistency/register-history/anomalies.ts";
 import { MOST_FINDINGS } from "../findings.ts";
+import { Deadline } from "../limits.ts";
 import type { NamedChecker } from "../named-checker.ts";
+import { unlessUnread } from "../no-read-succeeded.ts";
 import { whyNothingIsProven } from "../nothing-succeeded.ts";
 import { whyRealTimeIsUnknown } from "../real-time.ts";
 import { counterSubject } from "./counters.ts";
 import { type AnyModel, customSubject } from "./custom-model.ts";
+import { deleteResults, withDeleteResults } from "./delete-results.ts";
 import { detailsOf } from "./details.ts";
 import { kvSubject } from "./kv.ts";
 import { logSubject } from "./logs.ts";
@@ -81,6 +84,24 @@ export function checkLinearizable(
 ): CheckerResult {
   if (typeof model !== "string")
     return checkSubject(history, customSubject(history, model), budget);
+  const deadline = new Deadline(budget.timeoutMs);
+  const result = unlessUnread(history, checkModel(history, model, initial, budget));
+  if (result.valid === false || deleteResults(history).size === 0) return result;
+  // The fast algorithms take a delete for a write, so its result needs a search of its own.
+  const rest = { ...budget, timeoutMs: deadline.leftMs };
+  const again = <State, Input, Output>(subject: Subject<State, Input, Output>) =>
+    checkSubject(history, withDeleteResults(history, subject, initial), rest);
+  return model === "kv"
+    ? again(kvSubject(history))
+    : again(registerSubject(history, "cas-register", initial));
+}
+
+function checkModel(
+  history: History,
+  model: LinearizableModelName,
+  initial: Json,
+  budget: CheckBudget,
+): CheckerResult {
   switch (model) {
     case "register":
     case "cas-register":

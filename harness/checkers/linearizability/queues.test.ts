@@ -22,7 +22,7 @@ describe("fifo-queue", () => {
     ],
     ["two elements change places", false, [...queued, dequeue({ b: 1 }), dequeue("a")]],
     ["empty while there is something", false, [...queued, empty]],
-    ["a dequeue that failed otherwise says nothing", true, [...queued, unreachable]],
+    ["a dequeue that failed otherwise says nothing", "unknown", [...queued, unreachable]],
     ["lost by one that was about to take it", true, [...queued, about("a"), dequeue({ b: 1 })]],
     ["not by one that was about to take another", false, [...queued, about({ b: 1 }), empty]],
     ["lost by a dequeue that timed out", true, [...queued, lost, dequeue({ b: 1 }), empty]],

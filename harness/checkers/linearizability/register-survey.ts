@@ -60,6 +60,8 @@ export class RegisterSurvey {
   #lineCount = 0;
   #count = 0;
   #okCount = 0;
+  #triesToRead = false;
+  #hasObserved = false;
   #register = new Int32Array(4_096);
   #kind = new Uint8Array(4_096);
   #value = new Int32Array(4_096);
@@ -89,7 +91,7 @@ export class RegisterSurvey {
 
   #check(): Survey {
     const counts = { operationCount: this.#count, ...this.#countChecked() };
-    if (this.isEnough || this.#okCount === 0)
+    if (this.isEnough || this.#okCount === 0 || (this.#triesToRead && !this.#hasObserved))
       return { ...counts, suspectCount: null, work: NO_WORK };
     const rows = {
       count: this.#count,
@@ -145,6 +147,7 @@ export class RegisterSurvey {
     this.#open.set(process, row);
     this.#register[row] = this.#keys.numberOf(key);
     this.#kind[row] = kind;
+    this.#triesToRead ||= kind === read;
     this.#callAt[row] = this.#lineCount;
     this.#returnAt[row] = NEVER;
     if (kind === cas && isPair(value)) {
@@ -163,6 +166,7 @@ export class RegisterSurvey {
     this.#open.delete(line.process);
     if (line.type === "info") return;
     if (line.type === "ok") this.#okCount++;
+    this.#hasObserved ||= line.type === "ok" && this.#kind[row] !== write;
     this.#returnAt[row] = this.#lineCount;
     if (line.type === "fail") this.#fail(row, line);
     else if (this.#kind[row] === read) {

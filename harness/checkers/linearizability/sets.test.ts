@@ -18,7 +18,7 @@ describe("set", () => {
     ["an element is read twice", false, [...added, read("a", "a")]],
     ["an element is removed", true, [...added, read("a"), ["remove", "a", ok("a")], read()]],
     ["a removed element is still there", false, [...added, ["remove", "a", ok("a")], read("a")]],
-    ["a read that timed out", true, [...added, ["read", null, info]]],
+    ["a read that timed out", "unknown", [...added, ["read", null, info]]],
   ])("as a whole: %s: %s", async (_, valid, steps) => {
     expect((await checkSteps("set", steps)).valid).toBe(valid);
   });

@@ -4,6 +4,7 @@ import type { Checker } from "../../core/verdicts/checker.ts";
 import { TRANSACTION_MODELS } from "../../core/verdicts/consistency.ts";
 import { type CheckerResult, type Validity, worst } from "../../core/verdicts/verdict.ts";
 import { checkWithinLimits, Deadline, TIMED_OUT } from "../limits.ts";
+import { unlessUnread } from "../no-read-succeeded.ts";
 import { verdictOn } from "./models.ts";
 
 const MOST_SHARES = 4;
@@ -18,7 +19,7 @@ export function independently(checker: Checker): Checker {
     async check(history, budget) {
       const deadline = new Deadline(budget.timeoutMs);
       const parts = partsOf(history);
-      if (parts === null) return checker.check(history, budget);
+      if (parts === null) return unlessUnread(history, await checker.check(history, budget));
       const results: CheckerResult[] = [];
       for (const [at, part] of parts.entries()) {
         // Most keys need little time, so one key may take more than its share.
@@ -39,13 +40,13 @@ export function independently(checker: Checker): Checker {
       const { details, reason } = results[at] as CheckerResult;
       const name = `Key ${canonicalJson(parts[at]?.operations[0]?.invoke.key ?? null)}`;
       const setAside = results.flatMap((result) => result.setAside ?? []);
-      return {
+      return unlessUnread(history, {
         valid,
         ...(reason !== undefined && { reason: valid === true ? reason : `${name}: ${reason}` }),
         findings: results.flatMap((result) => result.findings ?? []),
         ...(setAside.length > 0 && { setAside }),
         ...(details !== undefined && { details: withAllModels(details, results) }),
-      };
+      });
     },
   };
 }

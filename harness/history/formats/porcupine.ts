@@ -4,7 +4,7 @@ import { canonicalJson } from "../../core/values/json.ts";
 import type { Entry, Format } from "../reading/format.ts";
 import { edn } from "./edn.ts";
 
-const OPERATIONS = ["get", "put", "append", "delete"];
+const OPERATIONS = ["get", "put", "append", "delete", "cas"];
 
 /** The key-value histories of Porcupine's test data: EDN with `:f` get, put or append, a `:key`, and strings as values. */
 export const porcupine: Format = {

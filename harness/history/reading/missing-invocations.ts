@@ -1,6 +1,7 @@
 import type { SkippedOperations } from "../../core/history/skipped.ts";
 import { NEMESIS, type Process } from "../../core/ids.ts";
-import { isJsonArray, type Json } from "../../core/values/json.ts";
+import { wordOf } from "../../core/values/exact.ts";
+import { isJsonArray, isPair, type Json } from "../../core/values/json.ts";
 import type { NamedEntry } from "./processes.ts";
 
 const MISSING_INVOCATION = {
@@ -66,12 +67,24 @@ export function withMissingInvocations(
   return { paired, hasRealTime };
 }
 
-/** Derives a transaction's request from its result by setting its reads to null. Other values are unchanged. */
+/** Derives a transaction's request from its result by removing what it read, and the offsets of its sends. Other values are unchanged. */
 export function requestFromResult(value: Json): Json {
+  if (isJsonArray(value) && value.every(isKafkaStep)) return value.map(kafkaRequest);
   if (!isJsonArray(value) || !value.every((part) => isJsonArray(part) && part.length === 3))
     return value;
   return value.map((part) => {
     const [name = null, key = null] = part as readonly Json[];
     return name === "r" ? [name, key, null] : part;
   });
+}
+
+function isKafkaStep(part: Json): part is readonly Json[] {
+  const name = isJsonArray(part) && wordOf(part[0] ?? null);
+  return name === "send" || name === "poll";
+}
+
+function kafkaRequest(step: readonly Json[]): Json {
+  if (step.length < 3) return step.slice(0, 1);
+  const sent = step[2];
+  return isPair(sent) && typeof (sent[0] ?? 0) === "number" ? step.with(2, sent[1]) : step;
 }

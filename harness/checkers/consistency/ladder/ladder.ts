@@ -11,6 +11,7 @@ import {
 import { type CheckerResult, type Finding, worst } from "../../../core/verdicts/verdict.ts";
 import { Deadline } from "../../limits.ts";
 import type { NamedChecker } from "../../named-checker.ts";
+import { whyUnread } from "../../no-read-succeeded.ts";
 import { whyNothingIsProven } from "../../nothing-succeeded.ts";
 import { healedAtNs, SETTLE_MS } from "../convergence/settling.ts";
 import { REGISTER_ANOMALIES } from "../register-history/anomalies.ts";
@@ -55,6 +56,7 @@ export function ladder(options: LadderOptions): Checker {
       const { claimed } = options;
       const inconclusive = contradictionsIn(own)[0];
       const verdict = verdictOf(results, ladderOf(results, claimed));
+      if (whyUnread(history)) return { ...verdict, details: { ...verdict.details, isIdle: true } };
       if (inconclusive === undefined || verdict.valid === false) return verdict;
       return {
         ...verdict,
@@ -95,7 +97,7 @@ function ownResults(
     const refuted = [...partial].filter(([, result]) => refutesWhole(result));
     return new Map([...allUnknown(ambiguous), ...refuted, ...begin]);
   }
-  const inconclusive = whyNothingIsProven(history);
+  const inconclusive = whyNothingIsProven(history) ?? whyUnread(history);
   if (inconclusive !== null) return new Map([...allUnknown(inconclusive), ...begin]);
   return checkAllModels(registers, settled, begin, { skipsKnown: true, limit });
 }

@@ -2,6 +2,7 @@ import type { Json } from "../../../core/values/json.ts";
 import type { Checker } from "../../../core/verdicts/checker.ts";
 import type { ConsistencyModel } from "../../../core/verdicts/consistency.ts";
 import type { CheckerResult } from "../../../core/verdicts/verdict.ts";
+import { unlessUnread } from "../../no-read-succeeded.ts";
 import { whyNothingIsProven } from "../../nothing-succeeded.ts";
 import type { SettledOptions } from "../convergence/settled-reads.ts";
 import { healedAtNs, SETTLE_MS } from "../convergence/settling.ts";
@@ -38,7 +39,9 @@ export function modelChecker(
       }
       const found = checkModel(registers, settled);
       const inconclusive = found.holds === true ? whyNothingIsProven(history) : null;
-      return inconclusive === null ? resultOf(found) : { valid: "unknown", reason: inconclusive };
+      return inconclusive === null
+        ? unlessUnread(history, resultOf(found))
+        : { valid: "unknown", reason: inconclusive };
     },
   };
 }

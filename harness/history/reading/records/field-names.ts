@@ -13,7 +13,7 @@ const SPELLINGS = {
   output: "result response ret retval returnvalue returned",
   expected: "expect old oldvalue expectedvalue",
   new: "newvalue",
-  found: "exists",
+  found: "exists existed",
   unknown: "",
   time: "timestamp ts t datetime",
   start:

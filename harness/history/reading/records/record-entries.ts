@@ -22,11 +22,13 @@ const USUAL =
 const CONDITIONAL = ["cas", "write", "put", "acquire", "release", "transfer"];
 const PLAIN_WRITES = ["write", "put", "append", "add", "delete", "enqueue", "push", "transfer"];
 
-/** Works out the operation, the outcome and the values of one record, independently of all other records. */
+/** Works out the operation, the outcome and the values of one record. */
 export class RecordEntries {
   readonly #sink: Pick<EntrySink, "skip">;
   readonly #syntax: Syntax;
   readonly #ops: ReadonlyMap<string, string>;
+  /** Whether some record had no `found`. A Go struct always has it, and it is false unless the program sets it. */
+  omitsFound = false;
 
   /** @param ops the user's renamed operations. */
   constructor(
@@ -67,6 +69,16 @@ export class RecordEntries {
     }
     const argument = record.argument(f);
     const written = record.get("output");
+    const found = type === "ok" ? record.flag("found") : undefined;
+    if (type === "ok" && f === "delete") {
+      const isStated = found === true || (found === false && this.omitsFound);
+      const result = found ?? (flagIn(written) === undefined ? undefined : written);
+      if (isStated)
+        return { ...this.#entry(record, base, type, argument ?? undefined, time), observed: found };
+      if (result !== undefined && isEmpty(argument))
+        return this.#entry(record, base, type, result, time);
+    } else if (found) this.#sink.skip(RESULT_OF_WRITE, base.line);
+    else if (type === "ok") this.omitsFound ||= found === undefined;
     // A write that returns 0 or 1 counts rows, and a cas next to a type of its own may return the old value.
     const isFlag = CONDITIONAL.includes(f) && written !== argument;
     const allowsDigits = f === "cas" && !record.layout.hasOwnNames;
@@ -155,6 +167,15 @@ export class RecordEntries {
   nameOf(record: FileRecord, line: number): string {
     const written = record.get("f");
     if (typeof written === "number") return this.#numbered(record, written, line);
+    if (typeof written === "boolean") {
+      // A spreadsheet writes TRUE, and the user may copy that.
+      const name = [...this.#ops.keys()].find((it) => it.toLowerCase() === String(written));
+      if (name !== undefined) return name;
+      throw record.error(
+        `f: it must be a name, but it is ${written}`,
+        "Say what both values mean, as in --op false=write --op true=read.",
+      );
+    }
     if (
       written === undefined &&
       !record.layout.hasOwnNames &&

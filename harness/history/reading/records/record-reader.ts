@@ -71,6 +71,7 @@ export class RecordReader {
     if (this.#shape !== "events" || (line === this.#line && !this.#sharesLines)) return false;
     if (f.charCodeAt(0) < LOWER_A || (time !== undefined && !this.#clock.isOfNumbers)) return false;
     if (value === undefined && type === "ok" && isRead(this.#entries.meant(f))) return false;
+    if (type === "ok") this.#entries.omitsFound = true;
     const arrayIndex = this.#count++;
     this.#unusualCount = 0;
     this.#line = line;
@@ -196,13 +197,20 @@ export class RecordReader {
     const type = isPending ? "info" : (stated ?? RETURNED);
     const completion = this.#entries.completion(record, base, type, end ?? start, isNested);
     const f = this.#entries.meant(base.f);
-    const asked = isRead(f)
-      ? requestOf(
-          this.#entries.value(record.get("input") ?? record.get("value") ?? completion.value),
-          record,
-          f,
-        )
-      : (this.#entries.value(record.argument(f)) ?? null);
+    // Without a field for the result, the value of a Kafka send includes its offset.
+    const holdsResult =
+      f === "send" &&
+      record.key === undefined &&
+      isEmpty(record.get("output")) &&
+      Array.isArray(record.get("value"));
+    const asked =
+      isRead(f) || holdsResult
+        ? requestOf(
+            this.#entries.value(record.get("input") ?? record.get("value") ?? completion.value),
+            record,
+            f,
+          )
+        : (this.#entries.value(record.argument(f)) ?? null);
     const invoke: Entry = { ...base, type: "invoke", value: asked };
     this.#spans.push({ invoke, completion, start, end });
     return { ...completion, value: completion.value ?? asked };
