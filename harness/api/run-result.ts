@@ -1,5 +1,6 @@
 import { relative } from "node:path";
 import type { History } from "../core/history/history.ts";
+import { shellWord } from "../core/text/shell-word.ts";
 import type { Validity } from "../core/verdicts/verdict.ts";
 import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 import { renderTerminalSummary } from "../report/report.ts";
@@ -39,5 +40,5 @@ export function testCommand(seed: number): string {
   const variable = `${SEED_VARIABLE}=${seed}`;
   if (process.env.VITEST) return `${variable} npx vitest run`;
   if (process.env.JEST_WORKER_ID) return `${variable} npx jest`;
-  return `${variable} node ${process.argv[1] ?? ""}`.trim();
+  return [variable, "node", ...process.argv.slice(1, 2).map(shellWord)].join(" ");
 }

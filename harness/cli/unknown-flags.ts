@@ -2,6 +2,7 @@ import { closest, distance } from "fastest-levenshtein";
 import { UsageError } from "../core/errors.ts";
 import { storedFaultName } from "../core/faults/fault-types.ts";
 import { FAULT_NAMES } from "../core/faults/faults.ts";
+import { shellWord } from "../core/text/shell-word.ts";
 
 /** What other tools call `--time-limit`. */
 const TIME_LIMIT_NAMES = ["duration", "time", "timeout"];
@@ -42,7 +43,7 @@ export function explainSpacedFaults(thrown: unknown, args: readonly string[]): u
   return new UsageError(
     `${flag} ${faults.join(" ")}: separate the faults with commas, not spaces`,
     {
-      hint: `Did you mean --faults ${faults.join().replaceAll(/,+/g, ",")}?`,
+      hint: `Did you mean --faults ${shellWord(faults.join().replaceAll(/,+/g, ","))}?`,
     },
   );
 }

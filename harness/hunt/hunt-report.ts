@@ -4,6 +4,7 @@ import type { Plan } from "../core/plans/plan.ts";
 import type { Seed } from "../core/random.ts";
 import { asJson } from "../core/text/as-json.ts";
 import { countOf, countText, durationText } from "../core/text/numbers.ts";
+import { shellWord } from "../core/text/shell-word.ts";
 import { spanText } from "../core/time/span-text.ts";
 import { isListedAs } from "../core/verdicts/failure-groups.ts";
 import { storyDocument, storyLines } from "../report/stories.ts";
@@ -183,7 +184,7 @@ function violationLines(
     ...(shrunk === null ? [] : [shrunkLine(shrunk)]),
     ...outageLines(run.plan),
     ...(report === null ? [] : [`  report  ${report}`]),
-    `  replay  npx faultline replay ${folder}/plan.json`,
+    `  replay  npx faultline replay ${shellWord(folder)}/plan.json`,
     ...(shrunk?.kind === "shrunk" ? [] : [`  or      ${found.plan.reproduce}`]),
     ...(isBuiltIn(subject.system) ? [] : [`  known?  ${accept}`]),
   ];
@@ -212,7 +213,7 @@ function shrunkFacts(result: ShrunkRun): object {
   const { faults, operations, nodes, runs, isMinimal } = result.shrunk;
   const elapsedMs = Math.round(result.elapsedMs);
   const outage = outageOf(result.run.plan);
-  const reproduce = `npx faultline replay ${result.run.folder}/plan.json`;
+  const reproduce = `npx faultline replay ${shellWord(result.run.folder)}/plan.json`;
   return {
     ...factsOf(result.run),
     reproduce,

@@ -1,3 +1,4 @@
+import { shellWord } from "../core/text/shell-word.ts";
 import { flagOf, type Table } from "./option.ts";
 import type { Given } from "./parse-options.ts";
 
@@ -28,7 +29,4 @@ export function faultlineCommand(args: readonly string[]): string {
   return ["npx", "faultline", ...args].map(shellWord).join(" ");
 }
 
-/** Quotes a word for the shell if necessary. */
-export function shellWord(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
-}
+export { shellWord };

@@ -1,7 +1,8 @@
 import { faultWindows } from "../core/faults/faults.ts";
 import { countOf } from "../core/text/numbers.ts";
+import { shellWord } from "../core/text/shell-word.ts";
 import { oneLine } from "../core/text/visible.ts";
-import { commandsOf, shellQuoted } from "./facts/commands.ts";
+import { commandsOf } from "./facts/commands.ts";
 import { renderGithubSummary } from "./github-summary.ts";
 import type { RunData } from "./run-data.ts";
 import { code } from "./text/markdown.ts";
@@ -109,7 +110,7 @@ function commandLines({ plan, system }: RunData): readonly string[] {
     ? [binary]
     : (system?.commands ?? []);
   const lines = commands.map(({ command, image, node }) => {
-    const words = command?.map(shellQuoted).join(" ") ?? "the image's command";
+    const words = command?.map(shellWord).join(" ") ?? "the image's command";
     return `- ${code(`${node}${image ? ` (${image})` : ""}: ${words}`, COMMAND_CHARS)}`;
   });
   return lines.length === 0 ? [] : ["Command lines:", lines.join("\n")];

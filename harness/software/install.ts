@@ -1,5 +1,6 @@
 import { delimiter, dirname, join } from "node:path";
 import { HarnessError, messageOf, UsageError } from "../core/errors.ts";
+import { shellWord } from "../core/text/shell-word.ts";
 import { addToCache, findInCache } from "./cache.ts";
 import { condaPackageNamed } from "./conda.ts";
 import { installPackages } from "./debian.ts";
@@ -34,7 +35,7 @@ export async function installVersion(
 }
 
 export function installCommand(name: string, version = "VERSION"): string {
-  return `faultline doctor ${name} --fix --server-version ${version}`;
+  return `faultline doctor ${shellWord(name)} --fix --server-version ${shellWord(version)}`;
 }
 
 /**

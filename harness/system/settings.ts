@@ -1,4 +1,5 @@
 import { UsageError } from "../core/errors.ts";
+import { shellWord } from "../core/text/shell-word.ts";
 import { meant, unknownName } from "../core/unknown-name.ts";
 import type { Setting, Settings } from "./system.ts";
 
@@ -148,8 +149,8 @@ function readOne(
   throw new UsageError(`${system}: setting '${name}' is '${given}': expected ${expected}`, {
     hint:
       near === null
-        ? `For example: --set ${name}=${initial}`
-        : `Did you mean --set ${name}=${near}?`,
+        ? `For example: --set ${shellWord(name)}=${shellWord(initial)}`
+        : `Did you mean --set ${shellWord(name)}=${shellWord(near)}?`,
   });
 }
 

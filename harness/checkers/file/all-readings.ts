@@ -1,6 +1,7 @@
 import { UsageError } from "../../core/errors.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Op } from "../../core/history/op.ts";
+import { shellWord } from "../../core/text/shell-word.ts";
 import type { Names } from "../../history/reading/format.ts";
 import { UnclearFields } from "../../history/reading/unclear-fields.ts";
 import type { HistoryOptions } from "./check-options.ts";
@@ -35,7 +36,7 @@ export async function checkAllReadings(names: Names, check: Check): Promise<Hist
       throw new UsageError(
         `${thrown.message}. The history is ${wordFor(other)} with "${name}" as the ${field}, and ${wordFor(report)} without it`,
         {
-          hint: `If it is the ${field}, add --field ${field}=${name}. Otherwise add --field ignore=${plain.extra}.`,
+          hint: `If it is the ${field}, add --field ${field}=${shellWord(String(name))}. Otherwise add --field ignore=${shellWord(String(plain.extra))}.`,
         },
       );
     }

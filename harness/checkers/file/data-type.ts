@@ -1,4 +1,5 @@
 import type { History } from "../../core/history/history.ts";
+import { shellWord } from "../../core/text/shell-word.ts";
 import { elementsOf, wholeNumberOf, wordOf } from "../../core/values/exact.ts";
 import type { Json } from "../../core/values/json.ts";
 import type { LinearizableModelName } from "../linearizability/models.ts";
@@ -120,7 +121,7 @@ export function dataTypeOf(history: History, initial: Json): DataType {
     };
   return {
     has: `the operation '${others[0]}', which no checker knows`,
-    hint: `Map it to a known operation, such as read, write, cas, add or enqueue, with --op ${others[0]}=NAME. docs/histories.md lists the operations of each checker.`,
+    hint: `Map it to a known operation, such as read, write, cas, add or enqueue, with --op ${shellWord(others[0] ?? "")}=NAME. docs/histories.md lists the operations of each checker.`,
   };
 }
 

@@ -1,5 +1,6 @@
 import { type History, type Operation, outcomeOf } from "../../core/history/history.ts";
 import { positionText } from "../../core/history/op.ts";
+import { shellWord } from "../../core/text/shell-word.ts";
 import { canonicalJson, type Json, jsonEqual } from "../../core/values/json.ts";
 import type { CheckerResult } from "../../core/verdicts/verdict.ts";
 import { STARTS_MIDWAY } from "../../history/reading/missing-invocations.ts";
@@ -23,7 +24,7 @@ export async function withInitialState(
   const first = reads.find((read) => valueSeenBy(read) !== null);
   const value = first === undefined ? null : valueSeenBy(first);
   const isCommon = first !== undefined && reads.every((it) => jsonEqual(valueSeenBy(it), value));
-  const flag = `--initial ${canonicalJson(value)}`;
+  const flag = `--initial ${shellWord(canonicalJson(value))}`;
   const isExcerpt = history.facts.setAside.some(({ what }) => what === STARTS_MIDWAY.what);
   if (!isExcerpt) {
     if (!isCommon) return result;

@@ -109,3 +109,9 @@ test.each([
   const stale = [write, on("read", { value: null })];
   expect(await check(stale, `--consistency-models ${flags}`)).toMatchObject({ exitCode });
 });
+
+test("hints quote the names and values of the file", async () => {
+  const { stdout } = await check([on("read", { value: "$(id)", "a `b`": true })]);
+  expect(stdout).toContain(`--initial '"$(id)"'`);
+  expect(stdout).toContain("--field ignore='a `b`'");
+});

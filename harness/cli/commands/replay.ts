@@ -203,7 +203,7 @@ function textOf(
     `  reason  ${kept.reason}`,
     ...storyLines(kept.story),
     ...(kept.report === null ? [] : [`  report  ${kept.report}`]),
-    `  replay  npx faultline replay ${kept.folder}`,
+    `  replay  npx faultline replay ${shellWord(kept.folder)}`,
   ];
   return `${lines.join("\n")}\n`;
 }

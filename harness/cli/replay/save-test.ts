@@ -3,6 +3,7 @@ import { dirname } from "node:path";
 import { UsageError } from "../../core/errors.ts";
 import { assertWritable } from "../../core/files/files.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { shellWord } from "../../core/text/shell-word.ts";
 import type { ScheduledPlan } from "../../hunt/regression/nearby.ts";
 import { regressionTest } from "../../hunt/regression/write-test.ts";
 import type { Recording } from "../../hunt/replay/recording.ts";
@@ -26,7 +27,7 @@ export function assertCanSaveTest(
     throw new UsageError(
       `Cannot save a test of ${run}: it ran on real nodes (${plan.driver}), whose timing does not repeat`,
       {
-        hint: `If the simulator can run ${plan.system}, find the failure there with faultline replay ${run} or faultline hunt, and save that run.`,
+        hint: `If the simulator can run ${plan.system}, find the failure there with faultline replay ${shellWord(run)} or faultline hunt, and save that run.`,
       },
     );
   if (!/\.[cm]?[jt]s$/.test(file))

@@ -1,6 +1,7 @@
 import { installationOf, requestedVersionOf, upgraded } from "../../cluster/server/roles.ts";
 import type { Role, Server, ServerNode } from "../../cluster/server/server.ts";
 import { UsageError } from "../../core/errors.ts";
+import { shellWord } from "../../core/text/shell-word.ts";
 import { matchesVersion, versionIn } from "../../core/values/version-order.ts";
 import {
   defaultVersionOf,
@@ -107,7 +108,7 @@ async function imageOf(
   if (own) {
     const install = ` Without a registry, run \`${installCommand(name, requested)}\`, and select that version.`;
     throw new UsageError(`Docker has no image '${own}'.`, {
-      hint: `Run \`docker build -t ${own} .\` or \`docker pull ${own}\`.${hasAnyVersion(role) ? install : ""}`,
+      hint: `Run \`docker build -t ${shellWord(own)} .\` or \`docker pull ${shellWord(own)}\`.${hasAnyVersion(role) ? install : ""}`,
     });
   }
   if (!isPackaged(role)) return { image: options.base, source: "project" };

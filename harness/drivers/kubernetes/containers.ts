@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { HarnessError } from "../../core/errors.ts";
+import { shellWord } from "../../core/text/shell-word.ts";
 import { hasReason, podsPath, send, withQuery } from "./api.ts";
 import { type Kubectl, KubectlError } from "./kubectl.ts";
 import { addressesOf, type ContainerStatus, isActive, type Pod, statusOf } from "./pod.ts";
@@ -83,7 +84,7 @@ export async function untilStarted(target: WatchedPod, name: string): Promise<Co
       hint,
     });
   const { kubectl, namespace, uid, watch } = target;
-  const describe = `See: kubectl --context ${kubectl.context} -n ${namespace} get events`;
+  const describe = `See: kubectl --context ${shellWord(kubectl.context)} -n ${shellWord(namespace)} get events`;
   const started = await watch.until(() => {
     const pod = activePod(target);
     const status = statusOf(pod, name);

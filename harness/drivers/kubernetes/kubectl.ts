@@ -1,5 +1,6 @@
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { HarnessError, UsageError } from "../../core/errors.ts";
+import { shellWord } from "../../core/text/shell-word.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import { isProgramHere } from "../../software/software.ts";
 
@@ -17,9 +18,9 @@ export class KubectlError extends HarnessError {
   readonly reason: string | null;
 
   constructor(context: string, args: readonly string[], stderr: string) {
-    const command = `kubectl --context ${context} ${args.slice(0, 3).join(" ")}`;
+    const command = `kubectl --context ${shellWord(context)} ${args.slice(0, 3).join(" ")}`;
     super(`'${command}' failed: ${stderr.trim().split("\n").at(-1)}`, {
-      hint: `Check the cluster with: kubectl --context ${context} get --raw /readyz`,
+      hint: `Check the cluster with: kubectl --context ${shellWord(context)} get --raw /readyz`,
     });
     this.reason = /^Error from server \((\w+)\)/m.exec(stderr)?.[1] ?? null;
   }

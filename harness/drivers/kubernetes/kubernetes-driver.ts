@@ -4,6 +4,7 @@ import type { KubernetesWorkloads, Server } from "../../cluster/server/server.ts
 import { assert } from "../../core/assert.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { shellWord } from "../../core/text/shell-word.ts";
 import type { System } from "../../system/system.ts";
 import { clusterOptionsOf } from "../cluster-options.ts";
 import { ExistingCluster } from "../existing/existing-cluster.ts";
@@ -63,7 +64,7 @@ export async function openKubernetesDriver(
   const { namespaces } = await healNamespaces(kubectl, { all: false, dryRun: true });
   if (namespaces.length > 0)
     printStatus(
-      `Crashed runs left ${namespaces.join(", ")}. Run: faultline heal --context ${context}`,
+      `Crashed runs left ${namespaces.join(", ")}. Run: faultline heal --context ${shellWord(context)}`,
     );
   const describe = (plan: Plan): readonly string[] => [
     `In the Kubernetes context ${context}, Faultline will:`,

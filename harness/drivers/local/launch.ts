@@ -4,6 +4,7 @@ import path from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { HarnessError, UsageError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
+import { shellWord } from "../../core/text/shell-word.ts";
 
 export interface Command {
   /** A program on the PATH, or a path. A relative path is resolved from Faultline's working directory. */
@@ -68,7 +69,7 @@ function cannotStart(spec: ProcessSpec, failure: NodeJS.ErrnoException): UsageEr
     case "EACCES":
       return new UsageError(`The node program '${file}' is not executable.`, {
         ...facts,
-        hint: `Check that it is a file and not a folder, then run \`chmod +x ${file}\`.`,
+        hint: `Check that it is a file and not a folder, then run \`chmod +x ${shellWord(file)}\`.`,
       });
     default:
       return new HarnessError(`${spec.node} could not be started: ${failure.message}.`, facts);

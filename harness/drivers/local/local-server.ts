@@ -16,6 +16,7 @@ import { addressOf, initTimeoutMsOf, type Role, type Server } from "../../cluste
 import { messageOf, UsageError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { shellWord } from "../../core/text/shell-word.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 import { installCommand, isPackaged, versionNotInstalled } from "../../software/software.ts";
 import { isOnlyHere } from "../../system/registry.ts";
@@ -75,7 +76,7 @@ function assertInstalled(system: System, role: Role, settings: Plan["settings"])
     throw versionNotInstalled(name, role, undefined);
   const command = installation
     ? installCommand(name, installation.version)
-    : `faultline doctor --fix ${name}`;
+    : `faultline doctor --fix ${shellWord(name)}`;
   throw new UsageError(`${name} is not installed: program '${missing}' not found`, {
     hint: `Install it${isPackaged(role) ? ` with \`${command}\`` : ""}, or run with --on docker.`,
   });

@@ -1,5 +1,6 @@
 import { UsageError } from "../../core/errors.ts";
 import { NEMESIS } from "../../core/ids.ts";
+import { shellWord } from "../../core/text/shell-word.ts";
 import { wordOf } from "../../core/values/exact.ts";
 import type { Json } from "../../core/values/json.ts";
 import type { Entry, EntrySink, SkipReason } from "./format.ts";
@@ -36,7 +37,7 @@ export class RenamingSink implements EntrySink {
     for (const [name, meant] of this.#ops) {
       if (this.#seen.has(name)) continue;
       const order = this.#seen.has(meant)
-        ? `Put the file's name first: --op ${meant}=${name}. `
+        ? `Put the file's name first: --op ${shellWord(meant)}=${shellWord(name)}. `
         : "";
       throw new UsageError(
         `--op ${name}=${meant}: no operation in ${this.file} is named "${name}"`,

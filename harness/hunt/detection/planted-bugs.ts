@@ -1,5 +1,6 @@
 import { dirname, join } from "node:path";
 import type { Plan } from "../../core/plans/plan.ts";
+import { shellWord } from "../../core/text/shell-word.ts";
 import { packageRoot } from "../../node/compiled-entry.ts";
 import type { PlantedBug } from "../../report/run-data.ts";
 import type { Case } from "../../run/case.ts";
@@ -73,9 +74,9 @@ function setupOf({ conditions }: DetectionRate, plan: Plan): string {
   const { settings, workload } = conditions;
   const set = Object.entries(settings)
     .filter(([name, value]) => plan.settings[name] !== value)
-    .map((pair) => `--set ${pair.join("=")}`);
+    .map((pair) => `--set ${shellWord(pair.join("="))}`);
   return [
-    ...(workload === plan.workload ? [] : [`-w ${workload}`]),
+    ...(workload === plan.workload ? [] : [`-w ${shellWord(workload)}`]),
     ...set,
     ...(conditions.driver === plan.driver ? [] : [`--on ${conditions.driver}`]),
   ].join(" ");

@@ -16,6 +16,7 @@ import {
   whyNotLogPattern,
 } from "../../core/history/log-lines.ts";
 import { durationMs } from "../../core/plans/thresholds.ts";
+import { shellWord } from "../../core/text/shell-word.ts";
 import { meant } from "../../core/unknown-name.ts";
 
 /** A fault with a target, a duration or a trigger. On the command line: `partition:target=db:duration=3s`. */
@@ -124,7 +125,7 @@ export function parseFaultList(text: string): readonly ListedFault[] {
 function checkSeparators(text: string, entries: readonly string[]): void {
   const slip = (problem: string, corrected: string) =>
     new UsageError(`Invalid list of faults '${text}': ${problem}`, {
-      hint: `Did you mean '${corrected}'?`,
+      hint: `Did you mean ${corrected.includes("'") ? shellWord(corrected) : `'${corrected}'`}?`,
     });
   const filled = entries.map((entry) => entry.trim()).filter((entry) => entry !== "");
   if (filled.length === 0) throw slip("it is empty", "none");

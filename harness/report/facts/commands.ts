@@ -1,3 +1,4 @@
+import { shellWord } from "../../core/text/shell-word.ts";
 import { oneLine } from "../../core/text/visible.ts";
 import type { RunData } from "../run-data.ts";
 
@@ -21,7 +22,7 @@ export function commandsOf(data: RunData): Commands {
   const how = replayOf(data);
   const reproduce = oneLine(verdict.reproduce, COMMAND_CHARS);
   const program = /^(npx )?faultline(?= )/.exec(reproduce)?.[0] ?? "faultline";
-  const folder = runFolder === undefined ? "." : shellQuoted(oneLine(runFolder, COMMAND_CHARS));
+  const folder = runFolder === undefined ? "." : oneLine(shellWord(runFolder), COMMAND_CHARS);
   return {
     reproduce,
     replay:
@@ -37,8 +38,4 @@ export function commandsOf(data: RunData): Commands {
 export function replayOf({ plan, replay }: RunData): NonNullable<RunData["replay"]> {
   if (plan === null) return "impossible";
   return replay ?? (plan.binary === null ? "simulated" : "same-driver");
-}
-
-export function shellQuoted(word: string): string {
-  return /^[\w./:@%+,=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

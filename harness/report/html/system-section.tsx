@@ -1,5 +1,5 @@
+import { shellWord } from "../../core/text/shell-word.ts";
 import { oneLine } from "../../core/text/visible.ts";
-import { shellQuoted } from "../facts/commands.ts";
 import { nodeGroups } from "../facts/node-groups.ts";
 import type { RunData, SystemFacts } from "../run-data.ts";
 import { Section } from "./parts.tsx";
@@ -27,7 +27,7 @@ export function SystemSection({ data: { plan, system } }: { readonly data: RunDa
     ],
     [
       "Program",
-      plan.binary ? [plan.binary.path, ...plan.binary.args].map(shellQuoted).join(" ") : "",
+      plan.binary ? [plan.binary.path, ...plan.binary.args].map(shellWord).join(" ") : "",
     ],
     ["Claims", claim === null ? "" : claim.models.join(", ") || "no consistency model"],
     ["Assumptions", claim?.assumptions ?? ""],
@@ -79,10 +79,7 @@ function CommandTable({ commands, roles }: CommandTableProps) {
               <th scope="row">{oneLine(node, 60)}</th>
               {roles === undefined ? null : <td>{oneLine(role ?? "", 60)}</td>}
               <td class="code whole">
-                {oneLine(
-                  command?.map(shellQuoted).join(" ") ?? "the image's command",
-                  COMMAND_CHARS,
-                )}
+                {oneLine(command?.map(shellWord).join(" ") ?? "the image's command", COMMAND_CHARS)}
                 {image === undefined ? null : <span class="muted"> in {oneLine(image, 200)}</span>}
               </td>
             </tr>

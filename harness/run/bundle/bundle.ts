@@ -20,6 +20,7 @@ import { makeFolder, writeWhole } from "../../core/files/files.ts";
 import type { History } from "../../core/history/history.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { asJson } from "../../core/text/as-json.ts";
+import { shellWord } from "../../core/text/shell-word.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import { readHistory } from "../../history/histories.ts";
 import { renderBugReport, renderRun } from "../../report/report.ts";
@@ -73,7 +74,7 @@ export async function writeBundle(
   const plan = readPlan(folder);
   if (!existsSync(folder.file("verdict.json")))
     throw new UsageError(`${folder.path} has no verdict.json`, {
-      hint: `Wait for the run to end. If it was killed, first run: faultline check ${folder.path}`,
+      hint: `Wait for the run to end. If it was killed, first run: faultline check ${shellWord(folder.path)}`,
     });
   const copy = openRunFolder(mkdtempSync(join(tmpdir(), "faultline-bundle-")));
   const partial = `${path}.${process.pid}.partial`;

@@ -14,17 +14,23 @@ const NEEDED_FIELDS =
  */
 export function redactedPlan(plan: Plan, config: string | undefined, redactor: Redactor): Plan {
   const { binary, driver, reproduce, service, settings } = plan;
+  const replay = `npx faultline replay .${driver === "sim" ? "" : ` --on ${driver}`}`;
   const command = /^(?:npx )?faultline replay /.test(reproduce)
-    ? `npx faultline replay .${driver === "sim" ? "" : ` --on ${driver}`}`
+    ? replay
     : reproduce.replace(
         `--config ${shellWord(service?.config ?? "")}`,
         () => `--config ${shellWord(config ?? "")}`,
       );
   const changed = { settings, reproduce: command, binary };
+  const redacted = JSON.parse(redactor.json(JSON.stringify(changed), "settings"));
+  // Redaction can remove a quote, which would expose the rest of the command to the shell.
+  const unquoted = redacted.reproduce.replaceAll(/'[^']*'|\\'|\[redacted\]/g, "");
+  const isExposed = redacted.reproduce !== command && /[^\w@%+=:,./ -]/.test(unquoted);
   return {
     ...plan,
     ...(config && { service: { config } }),
-    ...JSON.parse(redactor.json(JSON.stringify(changed), "settings")),
+    ...redacted,
+    ...(isExposed && { reproduce: replay }),
   };
 }
 

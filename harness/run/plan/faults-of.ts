@@ -10,6 +10,7 @@ import {
 } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { shellWord } from "../../core/text/shell-word.ts";
 import { checkAim } from "../../nemesis/aim/aim.ts";
 import { isAimed, parseFaultList, storedFaultList } from "../../nemesis/aim/fault-list.ts";
 import { FAULTS, hasTrait } from "../../nemesis/faults/registry.ts";
@@ -141,7 +142,7 @@ function whyNoUpgrade(
   { upgrade, version = INSTALLED }: Plan["settings"],
 ): string | null {
   if (upgrade === version)
-    return `the nodes already start with version '${version}': pass --set version=OTHER,upgrade=${version}`;
+    return `the nodes already start with version '${version}': pass --set version=OTHER,upgrade=${shellWord(version)}`;
   if (upgrade !== undefined) return null;
   if (isBuiltIn(system) && !system.settings.some(({ name }) => name === "upgrade"))
     return "this system has only one version";

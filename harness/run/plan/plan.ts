@@ -19,7 +19,7 @@ import {
   serverVersionOf,
 } from "../../drivers/planning.ts";
 import { packageVersion } from "../../node/compiled-entry.ts";
-import { faultlineCommand } from "../../options/command-line.ts";
+import { faultlineCommand, shellWord } from "../../options/command-line.ts";
 import { plannedEngines } from "../../simulator/engines.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import type { System } from "../../system/system.ts";
@@ -242,8 +242,8 @@ function workloadOf(flags: RunFlags, tested: System): Workload {
     {
       hint:
         set.length === 0
-          ? `Pass -w ${suitable[0] ?? "with a supported workload"}, or choose another system (see: faultline list systems).`
-          : `To run ${workload}, use settings such as --set ${set.join()}.`,
+          ? `Pass -w ${suitable[0] ? shellWord(suitable[0]) : "with a supported workload"}, or choose another system (see: faultline list systems).`
+          : `To run ${workload}, use settings such as --set ${shellWord(set.join())}.`,
     },
   );
 }

@@ -8,6 +8,7 @@ import {
   programKindOf,
 } from "../../core/history/programs.ts";
 import type { Random } from "../../core/random.ts";
+import { shellWord } from "../../core/text/shell-word.ts";
 import { compareTexts } from "../../core/values/text-order.ts";
 
 export interface Program extends ProgramFile {
@@ -55,7 +56,7 @@ export function choosePrograms(
       throw new UsageError(
         `The program ${path}${container ? ` in ${container}` : ""} is not executable`,
         {
-          hint: `Run chmod +x ${path}. If it is not meant to run, start its name with helper_.`,
+          hint: `Run chmod +x ${shellWord(path)}. If it is not meant to run, start its name with helper_.`,
         },
       );
   const templates = [...new Set(all.map(({ path }) => dirname(path)))];

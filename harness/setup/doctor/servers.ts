@@ -1,6 +1,7 @@
 import { missingProgram, requestedVersionOf, rolesOf } from "../../cluster/server/roles.ts";
 import type { Role } from "../../cluster/server/server.ts";
 import { UsageError } from "../../core/errors.ts";
+import { shellWord } from "../../core/text/shell-word.ts";
 import {
   defaultVersionOf,
   findInstallation,
@@ -65,7 +66,7 @@ export function examineServers(servers: readonly WantedServer[]): Finding {
   const others = here.length === 0 ? "" : `; installed: ${titlesOf(here)}`;
   const commands = missing.map(({ name, role, version }) =>
     version === undefined && role.packages
-      ? `\`faultline doctor ${name} --fix\``
+      ? `\`faultline doctor ${shellWord(name)} --fix\``
       : `\`${installCommand(name, version)}\``,
   );
   const first = missing.some(({ role, version }) => version && lacksConda(role))

@@ -8,6 +8,7 @@ import {
 } from "../../core/suites/job-result.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { sleep, withDeadline } from "../../core/time/waiting.ts";
+import { faultlineCommand } from "../../options/command-line.ts";
 
 export type QueuedJobState =
   | { readonly is: "open" }
@@ -106,6 +107,6 @@ function notCompleted(job: JobAttempt, why: string): JobResult {
     faultsVerified: 0,
     durationMs: 0,
     folder: null,
-    reproduce: `npx faultline ${job.args.join(" ")}`,
+    reproduce: faultlineCommand(job.args),
   };
 }

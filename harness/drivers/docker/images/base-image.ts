@@ -1,5 +1,6 @@
 import type Docker from "dockerode";
 import { HarnessError, messageOf } from "../../../core/errors.ts";
+import { shellWord } from "../../../core/text/shell-word.ts";
 import type { Daemon } from "../daemon.ts";
 import { dockerRequest } from "../docker-request.ts";
 import { type ImageOptions, imageId } from "./build-image.ts";
@@ -31,7 +32,7 @@ export async function localBase({ docker }: Daemon): Promise<BaseImage | null> {
     throw new HarnessError(
       `The Docker daemon has no image ${wanted} (from FAULTLINE_BASE_IMAGE).`,
       {
-        hint: `Run \`docker pull ${wanted}\`, or unset FAULTLINE_BASE_IMAGE.`,
+        hint: `Run \`docker pull ${shellWord(wanted)}\`, or unset FAULTLINE_BASE_IMAGE.`,
       },
     );
   }

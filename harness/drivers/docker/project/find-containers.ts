@@ -3,6 +3,7 @@ import { roleNameOf } from "../../../cluster/server/roles.ts";
 import type { Server } from "../../../cluster/server/server.ts";
 import { UsageError } from "../../../core/errors.ts";
 import type { NodeId } from "../../../core/ids.ts";
+import { shellWord } from "../../../core/text/shell-word.ts";
 import { compareTexts } from "../../../core/values/text-order.ts";
 import { dockerRequest } from "../docker-request.ts";
 
@@ -66,7 +67,7 @@ export async function findContainers(
     throw new UsageError(
       `The role ${role} has count: ${siblings.length}, but only ${replicas.length} of the service '${service}' ${replicas.length === 1 ? "is" : "are"} running`,
       {
-        hint: `Change the count, or run: docker compose -p ${project} up -d --scale ${service}=${siblings.length}`,
+        hint: `Change the count, or run: docker compose -p ${shellWord(project)} up -d --scale ${shellWord(service)}=${siblings.length}`,
       },
     );
   };
@@ -110,7 +111,7 @@ function noService(project: string, service: string, running: readonly Replica[]
   return new UsageError(`The Compose project ${project} has no running service '${service}'`, {
     hint:
       services.length === 0
-        ? `No service of ${project} is running. Start it with: docker compose -p ${project} up -d`
-        : `Running services: ${services.join(", ")}. If '${service}' is meant to exit, remove it from the system. Otherwise see: docker compose -p ${project} logs ${service}`,
+        ? `No service of ${project} is running. Start it with: docker compose -p ${shellWord(project)} up -d`
+        : `Running services: ${services.join(", ")}. If '${service}' is meant to exit, remove it from the system. Otherwise see: docker compose -p ${shellWord(project)} logs ${shellWord(service)}`,
   });
 }

@@ -14,6 +14,7 @@ import {
   STOP_FAULTS_SCRIPT,
 } from "../../../cluster/program-host.ts";
 import { HarnessError, UsageError } from "../../../core/errors.ts";
+import { shellWord } from "../../../core/text/shell-word.ts";
 import { within } from "../../common/within.ts";
 import { dockerRequest } from "../docker-request.ts";
 import { nameOf, replicasIn } from "./find-containers.ts";
@@ -88,7 +89,7 @@ export class ProjectPrograms implements ProgramHost {
         throw new HarnessError(
           `No container of ${project} wrote the antithesis_setup line within ${timeoutMs / 1_000} s`,
           {
-            hint: `See: docker compose -p ${project} logs. If the setup needs more time, raise \`timeout\` in testTemplate().`,
+            hint: `See: docker compose -p ${shellWord(project)} logs. If the setup needs more time, raise \`timeout\` in testTemplate().`,
           },
         );
       if (waitedMs % 10_000 === 0) printStatus(`Waiting for the setup line of ${project}.`);

@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import { assert } from "../../../core/assert.ts";
 import { HarnessError } from "../../../core/errors.ts";
 import type { NodeId } from "../../../core/ids.ts";
+import { shellWord } from "../../../core/text/shell-word.ts";
 import { within } from "../../common/within.ts";
 import { type PodAgent, startPodAgent } from "../agent/pod-agent.ts";
 import { type WatchedPod, watchedPod } from "../containers.ts";
@@ -72,7 +73,7 @@ export class RunPods {
     );
     if (!(await within(REMOVE_TIMEOUT_MS, deleted, () => false)))
       printStatus?.(
-        `${namespace.name} was not deleted. Run: faultline heal --context ${kubectl.context}`,
+        `${namespace.name} was not deleted. Run: faultline heal --context ${shellWord(kubectl.context)}`,
       );
   }
 

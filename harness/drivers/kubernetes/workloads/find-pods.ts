@@ -5,6 +5,7 @@ import { isNodeOf } from "../../../cluster/server/roles.ts";
 import type { KubernetesWorkloads } from "../../../cluster/server/server.ts";
 import { UsageError } from "../../../core/errors.ts";
 import type { NodeId } from "../../../core/ids.ts";
+import { shellWord } from "../../../core/text/shell-word.ts";
 import { compareTexts } from "../../../core/values/text-order.ts";
 import { podsPath, withQuery } from "../api.ts";
 import { addressesOf, isActive, type Pod, podSchema } from "../pod.ts";
@@ -43,7 +44,7 @@ export function assignPods(
   for (const [role, selector] of Object.entries(roles)) {
     const pods = podsOf(role).filter(isActive).sort(byName);
     const own = nodes.filter((node) => isNodeOf(role, node));
-    const see = `See: kubectl --context ${context} -n ${namespace} get pods --show-labels`;
+    const see = `See: kubectl --context ${shellWord(context)} -n ${shellWord(namespace)} get pods --show-labels`;
     const where = `the selector '${selector}' in the namespace ${namespace}`;
     if (pods.length === 0)
       throw new UsageError(`No pod of the role ${role} matches ${where}`, { hint: see });

@@ -3,6 +3,7 @@ import path from "node:path";
 import type { ProcessState, Verification } from "../../../cluster/cluster.ts";
 import { HarnessError, messageOf } from "../../../core/errors.ts";
 import type { NodeId } from "../../../core/ids.ts";
+import { shellWord } from "../../../core/text/shell-word.ts";
 import { waitUntil } from "../../common/process-state.ts";
 import type { ExistingEvents } from "../../existing/existing-cluster.ts";
 import { agentContainer, agentsIn } from "../agent/agent-container.ts";
@@ -238,7 +239,7 @@ export class WorkloadNode {
     if (problem !== null) throw new HarnessError(`The pod ${name} cannot be tested: ${problem}`);
     if (isFree(pod)) return pod;
     throw new HarnessError(`Another Faultline run has an agent in the pod ${name}`, {
-      hint: `Wait for that run, or end its faults with: faultline heal --context ${kubectl.context} --namespace ${namespace} --all`,
+      hint: `Wait for that run, or end its faults with: faultline heal --context ${shellWord(kubectl.context)} --namespace ${namespace} --all`,
     });
   }
 
@@ -247,7 +248,7 @@ export class WorkloadNode {
     const { events, id, kubectl } = this.#options;
     const isExpected = (): boolean => this.#isClosed || this.#agent !== agent || this.isVacant;
     if (await waitUntil(DELETION_NOTICE_MS, isExpected)) return;
-    const heal = `faultline heal --context ${kubectl.context} --namespace ${this.#pod.namespace}`;
+    const heal = `faultline heal --context ${shellWord(kubectl.context)} --namespace ${this.#pod.namespace}`;
     const hint = `It was stopped, or the connection to the API server broke. To remove any rules that are left, run: ${heal}`;
     events.onLost(id, "lost its agent", hint);
   }

@@ -1,3 +1,4 @@
+import { shellWord } from "../../../core/text/shell-word.ts";
 import { dateOf, momentOf } from "../times.ts";
 import { type Field, unitOf } from "./field-names.ts";
 import type { FileRecord } from "./record.ts";
@@ -34,7 +35,7 @@ export class Clock {
     if (time === null)
       throw record.error(
         `${name}: it must be a number or an ISO 8601 timestamp, not ${JSON.stringify(value)}`,
-        `Write times like 1250000 or 2025-01-02T10:00:01.5Z, or add --field ignore=${name}. In a spreadsheet, format the column as text.`,
+        `Write times like 1250000 or 2025-01-02T10:00:01.5Z, or add --field ignore=${shellWord(name)}. In a spreadsheet, format the column as text.`,
         field,
       );
     const ofNumber = unit === undefined ? "a number" : "a number with a unit";

@@ -1,4 +1,5 @@
 import { UsageError } from "../../../core/errors.ts";
+import { shellWord } from "../../../core/text/shell-word.ts";
 import { meant } from "../../../core/unknown-name.ts";
 
 /** Faultline's fields, each with its other spellings in the form that {@link plainName} produces. */
@@ -111,6 +112,6 @@ function notAField(target: string, name: string): UsageError {
   const near = meant(target, FIELDS);
   const fix = isReversed ? `${name}=${target}` : near === null ? null : `${near}=${name}`;
   return new UsageError(`--field ${target}=${name}: Faultline has no field "${target}"`, {
-    hint: `${fix === null ? "" : `Did you mean --field ${fix}? `}Put Faultline's name first: ${FIELDS.join(", ")}, or ignore.`,
+    hint: `${fix === null ? "" : `Did you mean --field ${shellWord(fix)}? `}Put Faultline's name first: ${FIELDS.join(", ")}, or ignore.`,
   });
 }

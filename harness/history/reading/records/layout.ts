@@ -1,5 +1,6 @@
 import { UsageError } from "../../../core/errors.ts";
 import { isOpType } from "../../../core/history/op.ts";
+import { shellWord } from "../../../core/text/shell-word.ts";
 import { wordOf } from "../../../core/values/exact.ts";
 import type { Json, JsonObject } from "../../../core/values/json.ts";
 import { type Field, fieldNamed, type Mapping, plainName } from "./field-names.ts";
@@ -206,7 +207,7 @@ export class Layouts {
     return new UsageError(
       `${this.#file}:${line}: the fields "${a}" and "${b}" both mean ${field}`,
       {
-        hint: `Ignore one of them with --field ignore=${b}, or give it another meaning with --field NAME=${b}.`,
+        hint: `Ignore one of them with --field ignore=${shellWord(b)}, or give it another meaning with --field NAME=${shellWord(b)}.`,
       },
     );
   }

@@ -1,5 +1,6 @@
 import type { OpType } from "../../../core/history/op.ts";
 import { NEMESIS } from "../../../core/ids.ts";
+import { shellWord } from "../../../core/text/shell-word.ts";
 import { wordOf } from "../../../core/values/exact.ts";
 import { canonicalJson, type Json } from "../../../core/values/json.ts";
 import { plainWords, withPlainNames } from "../../formats/edn/plain-words.ts";
@@ -101,7 +102,7 @@ export class RecordEntries {
       else if (f === "cas")
         throw record.error(
           `"${record.nameOf("output")}" does not say whether the cas succeeded`,
-          `Use true or false, or give the outcome in a status field and add --field ignore=${record.nameOf("output")}.`,
+          `Use true or false, or give the outcome in a status field and add --field ignore=${shellWord(record.nameOf("output"))}.`,
           "output",
         );
       else if (isResultOf(f, output, record)) return this.#entry(record, base, type, output, time);

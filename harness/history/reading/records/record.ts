@@ -1,5 +1,6 @@
 import { UsageError } from "../../../core/errors.ts";
 import type { OpType } from "../../../core/history/op.ts";
+import { shellWord } from "../../../core/text/shell-word.ts";
 import { wordOf } from "../../../core/values/exact.ts";
 import { canonicalJson, type Json, type JsonObject } from "../../../core/values/json.ts";
 import { UnclearFields } from "../unclear-fields.ts";
@@ -73,7 +74,7 @@ export class FileRecord {
     if (type === "ok" && (denied === "fail" || denied === "info"))
       throw this.error(
         `the fields "${this.nameOf("type")}" and "${this.nameOf("status")}" contradict each other`,
-        `Ignore the one that is not the outcome, as in --field ignore=${this.nameOf("status")}.`,
+        `Ignore the one that is not the outcome, as in --field ignore=${shellWord(this.nameOf("status"))}.`,
         "status",
       );
     if (stated !== undefined && stated !== RETURNED) return stated;
@@ -114,7 +115,7 @@ export class FileRecord {
     const [a, b] = [this.nameOf(first), this.nameOf(second)];
     throw this.error(
       `the fields "${a}" and "${b}" both hold the value, and they differ`,
-      `Ignore one of them, as in --field ignore=${a}, or give it another meaning, as in --field status=${a}.`,
+      `Ignore one of them, as in --field ignore=${shellWord(a)}, or give it another meaning, as in --field status=${shellWord(a)}.`,
       first,
     );
   }
@@ -133,13 +134,13 @@ export class FileRecord {
     if (field === "status" && flagIn(this.get(field)) !== undefined)
       return this.error(
         `${name}: 0 can mean success, as in an exit code, or failure`,
-        `If 1 means success and 0 means failure, add --field status=${name}. Otherwise write ok, fail or info.`,
+        `If 1 means success and 0 means failure, add --field status=${shellWord(name)}. Otherwise write ok, fail or info.`,
       );
     return this.error(
       `${this.nameOf(field)}: it must be invoke, ok, fail or info`,
       this.get(field) === undefined
         ? `Give each record a type, or a start and an end time. ${this.mapHint("type")}`
-        : `Use one of these words. If the field means something else, map it, as in --field f=${this.nameOf(field)}, or add --field ignore=${this.nameOf(field)}.`,
+        : `Use one of these words. If the field means something else, map it, as in --field f=${shellWord(this.nameOf(field))}, or add --field ignore=${shellWord(this.nameOf(field))}.`,
     );
   }
 
@@ -147,7 +148,7 @@ export class FileRecord {
   mapHint(field: Field): string {
     const names = this.layout.unrecognized.map((name) => wordOf(name));
     if (names.length === 0) return `If the field has another name, add --field ${field}=NAME.`;
-    const options = names.map((name) => `--field ${field}=${name}`).join(" or ");
+    const options = names.map((name) => `--field ${field}=${shellWord(name)}`).join(" or ");
     return `Unrecognized fields: ${names.join(", ")}. If one is the ${field}, add ${options}.`;
   }
 

@@ -1,4 +1,5 @@
 import { UsageError } from "../../../core/errors.ts";
+import { shellWord } from "../../../core/text/shell-word.ts";
 import { longDigitsOf, wordOf } from "../../../core/values/exact.ts";
 import { canonicalJson, type Json, type JsonObject, jsonEqual } from "../../../core/values/json.ts";
 import type { Entry, EntrySink, SkipReason } from "../format.ts";
@@ -57,7 +58,7 @@ class Survey {
     this.isMetadata = METADATA.test(this.plain) || extra.includes(this.name);
     this.note = {
       what: `field "${this.name}"`,
-      why: `Faultline does not use this field; map it with --field NAME=${this.name}, or hide this note with --field ignore=${this.name}`,
+      why: `Faultline does not use this field; map it with --field NAME=${shellWord(this.name)}, or hide this note with --field ignore=${shellWord(this.name)}`,
       mayHide: false,
     };
   }
@@ -185,14 +186,14 @@ export class UnrecognizedFields {
 
   #refusal(name: string, [line, value]: readonly [number, Json], field: string): UsageError {
     const shown = `${this.#sink.file}:${line}: the field "${name}" (${canonicalJson(value).slice(0, 60)}) is not recognized`;
-    const ignore = `If the result does not depend on it, add --field ignore=${name}.`;
+    const ignore = `If the result does not depend on it, add --field ignore=${shellWord(name)}.`;
     if (field === "argument")
       return new UsageError(`${shown}, and is part of the operation's input or output`, {
-        hint: `If it is one of Faultline's fields, map it, as in --field output=${name}. ${ignore}`,
+        hint: `If it is one of Faultline's fields, map it, as in --field output=${shellWord(name)}. ${ignore}`,
       });
     const more = field === "key" && this.#hasKey ? ",KEY (where KEY is the other key field)" : "";
     return new UsageError(`${shown}, and could be the ${field}`, {
-      hint: `If it is, add --field ${field}=${name}${more}. ${ignore}`,
+      hint: `If it is, add --field ${field}=${shellWord(name)}${more}. ${ignore}`,
     });
   }
 
