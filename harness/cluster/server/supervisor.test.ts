@@ -35,6 +35,7 @@ function supervised() {
   };
   return {
     supervisor: new Supervisor(cluster, server, clock, () => {}, { driver: "local" }),
+    cluster,
     restarts,
     exit(node) {
       down.add(node);
@@ -104,4 +105,14 @@ test("a crash loop that ended earlier in the run is no incident", async () => {
   }
   await supervisor.close();
   expect(supervisor.incidents()).toEqual([]);
+});
+
+test("an error of the driver during a supervised restart is not an exit of the node", async () => {
+  const { cluster, exit, supervisor, wait } = supervised();
+  cluster.processes.restart = () => Promise.reject(new Error("cannot mount"));
+  exit("worker1");
+  await wait(200);
+  expect(supervisor.incidents()).toMatchObject([
+    { kind: "infrastructure", message: expect.stringContaining("cannot mount") },
+  ]);
 });

@@ -1,3 +1,4 @@
+import { messageOf } from "../../core/errors.ts";
 import type { Injection } from "../../core/faults/fault-types.ts";
 import type { Incident } from "../../core/history/notes.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
@@ -220,9 +221,14 @@ export class Supervisor {
       await sleep(this.#clock, RESTART_DELAY_MS, signal);
       if (signal.aborted || this.#held.has(node) || this.#restarts.has(node)) return;
       if (processes.state(node) !== "down") return;
-      const { evidence, holds } = await processes.restart(node).catch(() => FAILED);
-      if (holds) return;
-      const { error = "", how } = evidence ?? {};
+      const restart = await processes.restart(node).catch(messageOf);
+      if (typeof restart === "string") {
+        const message = `Faultline could not restart ${node}: ${restart}`;
+        if (!signal.aborted) this.#report({ node, kind: "infrastructure", message });
+        return;
+      }
+      if (restart.holds) return;
+      const { error = "", how } = restart.evidence ?? {};
       this.#countExit({ node, kind: "exited", message: error, ...(how && { how }) });
     }
   }
@@ -252,8 +258,6 @@ export class Supervisor {
     for (const listener of this.#listeners) listener(incident);
   }
 }
-
-const FAILED: Verification = { holds: false, evidence: null };
 
 /** The longest grace period that a role sets. */
 export function longestGracePeriodMs(server: Server): number {

@@ -1,5 +1,5 @@
 import type { Verification } from "../../cluster/cluster.ts";
-import { messageOf } from "../../core/errors.ts";
+import { HarnessError } from "../../core/errors.ts";
 import type { JsonObject } from "../../core/values/json.ts";
 
 /** Runs asynchronous actions one at a time, in request order. A failed action does not block later ones. */
@@ -13,11 +13,17 @@ export class SerialQueue {
   }
 }
 
+/** The node itself did not become ready, or the cluster was stopped first. */
+export class NodeStartError extends HarnessError {
+  override name = "HarnessError";
+}
+
 /**
  * Restarts a node. Verified by its response.
  * @param running details of the running process, if the node is not down. The node is then left alone.
  * @param start resolves to what the node is still waiting for, or null when it is ready.
  * @param incarnationOf identifies the new incarnation in the evidence.
+ * @throws any error of `start` other than a {@link NodeStartError}, because that failure is Faultline's own.
  */
 export async function restartAndVerify(
   running: JsonObject | null,
@@ -32,6 +38,7 @@ export async function restartAndVerify(
     const evidence = { ...incarnationOf(), ...(notYet === null ? { readyMs } : { notYet }) };
     return { holds: true, evidence };
   } catch (thrown) {
-    return { holds: false, evidence: { error: messageOf(thrown) } };
+    if (!(thrown instanceof NodeStartError)) throw thrown;
+    return { holds: false, evidence: { error: thrown.message } };
   }
 }

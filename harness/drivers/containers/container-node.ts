@@ -1,9 +1,9 @@
 import type { ProcessState, Verification } from "../../cluster/cluster.ts";
 import { DOWN_ALREADY, NOT_RUNNING } from "../../cluster/common/process-faults.ts";
-import { HarnessError, messageOf } from "../../core/errors.ts";
+import { messageOf } from "../../core/errors.ts";
 import type { FaultName } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
-import { restartAndVerify, SerialQueue } from "../common/serial-queue.ts";
+import { NodeStartError, restartAndVerify, SerialQueue } from "../common/serial-queue.ts";
 import { within } from "../common/within.ts";
 import type { ClientLink } from "./client-link.ts";
 import type { ServerLink } from "./server-link.ts";
@@ -149,7 +149,7 @@ export abstract class ContainerNode<
 
   protected assertNotStopped(): void {
     if (this.#isStopped)
-      throw new HarnessError(`Cannot start ${this.options.id}: the cluster was stopped.`);
+      throw new NodeStartError(`Cannot start ${this.options.id}: the cluster was stopped.`);
   }
 
   /** Resolves to null when the node is ready. A restarted node may instead report that it is still catching up. */
@@ -180,7 +180,7 @@ export abstract class ContainerNode<
     } catch (thrown) {
       await this.end(incarnation, "SIGKILL").catch(() => {});
       const message = `${id} did not start: ${messageOf(thrown)}.\n${container.lastOutput()}`;
-      throw new HarnessError(message, {
+      throw new NodeStartError(message, {
         hint: "The node's full output is in its stderr.log, under `nodes` in the run folder.",
       });
     }

@@ -88,12 +88,13 @@ export const DOCKER_FAULTS: FaultTable<DockerMember, PartitionedLinks, DockerNee
       return clock.skew(skew);
     },
     async heal({ clock, injected, node }) {
-      const healed = (await clock?.reset().catch(unverified)) ?? NOTHING_TO_HEAL;
+      const reset = clock?.reset() ?? Promise.resolve(NOTHING_TO_HEAL);
+      const healed = await reset.catch(unverified);
       injected.delete("clock");
       // Another fault may be killing the node right now, and Docker reports the exit later.
       if (!healed.holds) await waitUntil(KILL_MS, () => node.state !== "running");
       // A node that is not running cannot report its time, but will have the correct time when it runs again.
-      return node.state === "running" ? healed : { ...healed, holds: true };
+      return node.state === "running" ? reset : { ...healed, holds: true };
     },
   },
   "power-loss": {
@@ -182,8 +183,9 @@ export async function restartIfCrashed(
 ): Promise<Verification> {
   const isRetry = failedRestarts.get(node) === fault && failedRestarts.delete(node);
   if (node.state !== "down" || (node.endedBy !== fault && !isRetry)) return healed;
+  failedRestarts.set(node, fault);
   const restart = await node.restart();
-  if (!restart.holds) failedRestarts.set(node, fault);
+  if (restart.holds) failedRestarts.delete(node);
   const evidence = { lifted: healed.evidence, restart: restart.evidence };
   return { holds: healed.holds && restart.holds, evidence };
 }

@@ -232,7 +232,7 @@ const NO_STATUS = { exitCode: null, oomKilled: false, isLost: false } as const;
 
 /** Ignores failures. The next incarnation reports the name conflict, and the final cleanup removes the container. */
 async function discard(container: Dockerode.Container): Promise<void> {
-  const request = container.remove({ force: true });
+  const request = container.remove({ force: true, v: true });
   await dockerRequest(`remove container ${container.id}`, request).catch(() => {});
 }
 

@@ -1,13 +1,13 @@
 import { TEMPORARILY_UNAVAILABLE } from "../../client/outcomes.ts";
 import type { ProcessState, Verification } from "../../cluster/cluster.ts";
 import { DOWN_ALREADY, NOT_RUNNING } from "../../cluster/common/process-faults.ts";
-import { HarnessError, messageOf } from "../../core/errors.ts";
+import { messageOf } from "../../core/errors.ts";
 import type { FaultName } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Message } from "../../node/message.ts";
 import { NOT_JSON, parseMessage, WITHOUT_NEWLINE } from "../../node/parse-message.ts";
 import { processExists, processState, waitUntil } from "../common/process-state.ts";
-import { restartAndVerify, SerialQueue } from "../common/serial-queue.ts";
+import { NodeStartError, restartAndVerify, SerialQueue } from "../common/serial-queue.ts";
 import { within } from "../common/within.ts";
 import type { ProcessSpec } from "./launch.ts";
 import { NodeProcess } from "./node-process.ts";
@@ -192,7 +192,7 @@ export class LocalNode implements Inlet {
   /** Resolves to null when the node is ready. A restarted node may instead report that it is still catching up. */
   async #startNow(): Promise<string | null> {
     const { id, initTimeoutMs, initLine, events, holdsUntilReady } = this.#options;
-    if (this.#stopped) throw new HarnessError(`Cannot start ${id}: the cluster was stopped.`);
+    if (this.#stopped) throw new NodeStartError(`Cannot start ${id}: the cluster was stopped.`);
     await this.#newest?.closed;
     this.#endedBy = null;
     this.#hasBadLine = false;
@@ -214,7 +214,7 @@ export class LocalNode implements Inlet {
       if (this.#options.isServer) {
         await process.kill();
         const why = hasEnded ? "it exited before it was ready" : messageOf(thrown);
-        throw new HarnessError(`${id} did not start: ${why}.\n${process.lastLog()}`, {
+        throw new NodeStartError(`${id} did not start: ${why}.\n${process.lastLog()}`, {
           hint: serverStartHint(hasEnded),
         });
       }
@@ -226,7 +226,7 @@ export class LocalNode implements Inlet {
       const message = `${id} did not start: ${messageOf(thrown)}.\n${process.lastOutput()}`;
       const hasBadLine = this.#hasBadLine;
       const known = { hasBadLine, hasEnded, isInsideLine, linesAfterwards, linesInTime };
-      throw new HarnessError(message, { hint: startHint(known) });
+      throw new NodeStartError(message, { hint: startHint(known) });
     } finally {
       this.#pendingInit = null;
     }

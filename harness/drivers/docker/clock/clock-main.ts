@@ -1,3 +1,5 @@
+import { readlinkSync } from "node:fs";
+import { errorCodeOf } from "../../../core/errors.ts";
 import { setSkew, skewOf } from "../../common/vdso/clock-skew.ts";
 import { descendantsOf } from "../../common/vdso/descendants.ts";
 import { whyNoClockSkew } from "../../common/vdso/probe-clocks.ts";
@@ -11,6 +13,22 @@ process.stdout.write(JSON.stringify(skew === "probe" ? await whyNoClockSkew() : 
 
 function skewAll(wanted: string): readonly number[] {
   const processes = descendantsOf(0).filter((pid) => pid !== process.pid);
-  for (const pid of processes) setSkew(pid, JSON.parse(wanted));
-  return processes.map((pid) => skewOf(pid).offsetMs);
+  return processes.flatMap((pid) => {
+    try {
+      setSkew(pid, JSON.parse(wanted));
+      return skewOf(pid).offsetMs;
+    } catch (thrown) {
+      // A server's child can exit at any time. Its link to the program goes away together with its memory.
+      if (isExiting(pid)) return [];
+      throw thrown;
+    }
+  });
+}
+
+function isExiting(pid: number): boolean {
+  try {
+    return readlinkSync(`/proc/${pid}/exe`) === "";
+  } catch (thrown) {
+    return errorCodeOf(thrown) !== "EACCES";
+  }
 }

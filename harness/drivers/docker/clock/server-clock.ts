@@ -4,12 +4,15 @@ import { z } from "zod";
 import type { Verification } from "../../../cluster/cluster.ts";
 import { HarnessError } from "../../../core/errors.ts";
 import { type ClockSkew, NO_SKEW, skewAfter } from "../../../node/skewed-clock.ts";
+import { waitUntil } from "../../common/process-state.ts";
 import { PTRACE_PRIVILEGES, sharingProcessesOf, startHelper } from "../helper-container.ts";
 import { type Labels, labelsOf } from "../labels.ts";
 import type { ClockFault, SkewableClock } from "./faulty-clock.ts";
 
 const PROGRAM = "harness/drivers/docker/clock/clock-main.js";
 const TOLERANCE_MS = 50;
+/** Docker reports exits with a delay. */
+const EXIT_REPORT_MS = 3_000;
 const seenSchema = z.array(z.number());
 const reasonSchema = z.string().nullable();
 
@@ -58,8 +61,17 @@ export class ServerClock implements SkewableClock {
     this.#skew = skew;
     this.#sinceMs = performance.now();
     const containerId = this.#spec.containerId();
-    if (containerId === null) return { holds: false, evidence: { ...skew, state: "down" } };
-    const seen = await output(this.#spec, [JSON.stringify(skew)], containerId);
+    const down = { holds: false, evidence: { ...skew, state: "down" } };
+    if (containerId === null) return down;
+    const seen = await output(this.#spec, [JSON.stringify(skew)], containerId).catch(
+      async (thrown) => {
+        // The helper dies with the node, which is no failure of the helper.
+        if (await waitUntil(EXIT_REPORT_MS, () => this.#spec.containerId() !== containerId))
+          return null;
+        throw thrown;
+      },
+    );
+    if (seen === null) return down;
     const aheadMs = seenSchema.parse(seen);
     // The clock keeps drifting while the result is in transit.
     const wantedMs = [skew.offsetMs, this.#now().offsetMs].toSorted((a, b) => a - b);

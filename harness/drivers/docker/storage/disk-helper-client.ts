@@ -31,7 +31,7 @@ export interface DiskHelperClient {
   close(): void;
 }
 
-/** Longer than the disk helper waits for Docker to release a disk. */
+/** Long enough for the disk helper to copy a disk. */
 const DEADLINE_MS = 35_000;
 
 export function connectDiskHelper(streams: HelperStreams): DiskHelperClient {

@@ -102,15 +102,20 @@ describe("disks", () => {
     expect(await read("killed")).toBe("not synced");
   });
 
-  it("refuses power loss under a running node, and then does not mistake the host's disk for the node's", async () => {
-    const other = disks.of("n2");
-    const node = await startProgram(docker, run, "setInterval(() => {}, 1000)", {
-      mounts: [other.mount],
-    });
-    programs.push(node);
-    await expect(other.losePower(async () => {})).rejects.toThrow(/blockdev.*busy/i);
-    await expect(other.fill()).rejects.toThrow("no disk is mounted");
-    expect(await other.losePower(() => node.kill())).toMatchObject({ holds: true });
+  it("power loss works while another mount namespace holds the disk", async () => {
+    const holder = await start(`
+      fs.writeFileSync("/data/held", "synced", { flush: true });
+      fs.appendFileSync("/data/held", " and more");
+      console.log("written");
+      setInterval(() => {}, 1000);`);
+    await holder.lines(1);
+    expect(await disk.losePower(async () => {})).toMatchObject({ holds: true });
+    const writer = await start(`fs.appendFileSync("/data/held", " twice", { flush: true })`);
+    await writer.container.wait();
+    await holder.kill();
+    expect(await disk.losePower(async () => {})).toMatchObject({ holds: true });
+    expect(await read("held")).toBe("synced twice");
+    expect(await waitUntil(10_000, () => loopDevices(run.runId).length === 2)).toBe(true);
   });
 
   it("power loss works although a server of another run started with a copy of all mounts", async () => {
@@ -198,7 +203,8 @@ describe("disks", () => {
     });
     await client.getContainer(`faultline-${other.runId}-keeper`).remove({ force: true });
     expect(loopDevices(other.runId)).toHaveLength(1);
-    await expect(doomed.of("n1").fill()).rejects.toThrow("The disk helper");
+    await expect(doomed.of("n1").losePower(async () => {})).rejects.toThrow("The disk helper");
+    expect(() => doomed.of("n1").mount).toThrow("failed power loss: The disk helper");
     await node.remove();
     expect(await waitUntil(10_000, () => loopDevices(other.runId).length === 0)).toBe(true);
     await doomed.destroy();

@@ -1,6 +1,7 @@
 import type Dockerode from "dockerode";
 import type { CorruptionVerification, Verification } from "../../../cluster/cluster.ts";
-import { HarnessError } from "../../../core/errors.ts";
+import { assert } from "../../../core/assert.ts";
+import { HarnessError, messageOf } from "../../../core/errors.ts";
 import type { JsonObject } from "../../../core/values/json.ts";
 import type { ClockFile } from "../clock/faulty-clock.ts";
 import { dockerRequest } from "../docker-request.ts";
@@ -11,13 +12,13 @@ import { volumeMount } from "./volume-mount.ts";
 
 /** The disk of one node, which outlives the containers that the node runs in. */
 export interface NodeDisk {
-  /** For `HostConfig.Mounts` of the node's container. Writable by any user. */
+  /** For `HostConfig.Mounts` of the node's next container. Writable by any user. A power loss can change it. */
   readonly mount: Dockerode.MountSettings;
   /**
    * Calls `kill`, which must stop every container that has the disk mounted, then discards all unsynced data. The
    * evidence lists the files that differ from what the node last saw.
    * @param keepsMetadata commit the journal first, so that new names survive without their unsynced data.
-   * @throws HarnessError if the disk does not support power loss or is still mounted elsewhere.
+   * @throws HarnessError if the disk does not support power loss, or the disk helper fails.
    */
   losePower(kill: () => Promise<unknown>, keepsMetadata?: boolean): Promise<Verification>;
   /**
@@ -80,25 +81,37 @@ const MEGABYTES = 64;
 export async function createDisks(spec: DisksSpec): Promise<Disks> {
   const { megabytesOf, nodes } = spec;
   const onEach = <T>(work: (node: string) => Promise<T>) => Promise.all(nodes.map(work));
+  const run: RunDisks = { ...spec, volumes: [] };
   try {
-    return await open(spec, null, null, (helper) =>
+    return await open(run, null, (helper) =>
       onEach(async (node) =>
-        createVolume(spec, node, await helper.open(node, megabytesOf?.(node) ?? MEGABYTES)),
+        createVolume(run, node, await helper.open(node, megabytesOf?.(node) ?? MEGABYTES)),
       ),
     );
   } catch (thrown) {
     if (!(thrown instanceof HarnessError)) throw thrown;
-    await onEach((node) => createVolume(spec, node, null));
-    const volumes = new Map(nodes.map((node) => [node, volumeOf(spec, node)]));
+    await onEach((node) => createVolume(run, node, null));
     const lacking = `could not create a file system on a loop device: ${thrown.message}`;
-    return open(spec, volumes, lacking, (helper) => onEach((node) => helper.open(node, null)));
+    return open(run, lacking, (helper) => onEach((node) => helper.open(node, null)));
   }
 }
 
-/** Cleans up on failure. @param lacking why power loss and disk-full are unsupported, or null. */
+interface Volume {
+  readonly node: string;
+  readonly name: string;
+  readonly device: string | null;
+  /** Why a power loss failed. The file system may be dead, and its device may even belong to another run by now. */
+  problem: string | null;
+}
+
+interface RunDisks extends DisksSpec {
+  /** In the order of creation. Docker cannot change the device of a volume, so a node can have several. */
+  readonly volumes: Volume[];
+}
+
+/** Cleans up on failure. @param lacking why the disks are plain volumes, or null. */
 async function open(
-  spec: DisksSpec,
-  volumes: ReadonlyMap<string, string> | null,
+  spec: RunDisks,
   lacking: string | null,
   openDisks: (helper: DiskHelper) => Promise<unknown>,
 ): Promise<Disks> {
@@ -110,7 +123,7 @@ async function open(
       name: `faultline-${spec.runId}-keeper`,
       labels: spec.labels,
       clocks: clocksOf(spec),
-      volumes,
+      volumes: lacking === null ? null : new Map(spec.volumes.map((it) => [it.node, it.name])),
     });
     await openDisks(helper);
     return disksOf(spec, helper, { powerLoss: lacking, diskFull: lacking, corruption: null });
@@ -121,8 +134,10 @@ async function open(
   }
 }
 
-async function createVolume(spec: DisksSpec, node: string, device: string | null): Promise<void> {
-  const name = volumeOf(spec, node);
+async function createVolume(spec: RunDisks, node: string, device: string | null): Promise<void> {
+  const earlier = spec.volumes.filter((it) => it.node === node).length;
+  const name = `faultline-${spec.runId}-${node}-data${earlier || ""}`;
+  spec.volumes.push({ node, name, device, problem: null });
   const request = spec.daemon.docker.createVolume({
     Name: name,
     Labels: { ...spec.labels },
@@ -132,12 +147,12 @@ async function createVolume(spec: DisksSpec, node: string, device: string | null
   await dockerRequest(`create volume ${name}`, request);
 }
 
-function disksOf(spec: DisksSpec, helper: DiskHelper, capabilities: StorageCapabilities): Disks {
+function disksOf(spec: RunDisks, helper: DiskHelper, capabilities: StorageCapabilities): Disks {
   const shared = volumeMount(clocksOf(spec), CLOCKS_FOLDER, { readOnly: true });
   return {
     capabilities,
     shared,
-    of: (node) => nodeDisk(volumeOf(spec, node), node, helper, capabilities),
+    of: (node) => nodeDisk(spec, node, helper, capabilities),
     clockOf: (node) => ({
       mount: shared,
       path: `${CLOCKS_FOLDER}/${node}`,
@@ -151,18 +166,33 @@ function disksOf(spec: DisksSpec, helper: DiskHelper, capabilities: StorageCapab
 }
 
 function nodeDisk(
-  volume: string,
+  spec: RunDisks,
   node: string,
   helper: DiskHelper,
   capabilities: StorageCapabilities,
 ): NodeDisk {
   return {
-    mount: volumeMount(volume, DATA_FOLDER),
+    get mount() {
+      const { name, problem } = volumeOf(spec, node);
+      if (problem)
+        throw new HarnessError(
+          `Cannot use the disk of ${node} after a failed power loss: ${problem}`,
+        );
+      return volumeMount(name, DATA_FOLDER);
+    },
     async losePower(kill, keepsMetadata) {
       assertSupported("power loss", capabilities.powerLoss);
       await kill();
-      const { changed, isProven, tookMs } = await helper.cutPower(node, keepsMetadata);
-      return { holds: isProven, evidence: { lost: changed, witnessLost: isProven, tookMs } };
+      const volume = volumeOf(spec, node);
+      try {
+        const { changed, device, isProven, tookMs } = await helper.cutPower(node, keepsMetadata);
+        if (device !== volume.device) await createVolume(spec, node, device);
+        volume.problem = null;
+        return { holds: isProven, evidence: { lost: changed, witnessLost: isProven, tookMs } };
+      } catch (thrown) {
+        volumeOf(spec, node).problem = messageOf(thrown);
+        throw thrown;
+      }
     },
     setFlushOnRename: (isOn) => helper.setFlushOnRename(node, isOn),
     snapshot: () => helper.snapshot(node),
@@ -193,8 +223,8 @@ function evidenceOf(space: Space): JsonObject {
   return { ...space };
 }
 
-async function removeVolumes(spec: DisksSpec): Promise<void> {
-  const names = [...spec.nodes.map((node) => volumeOf(spec, node)), clocksOf(spec)];
+async function removeVolumes(spec: RunDisks): Promise<void> {
+  const names = [...spec.volumes.map(({ name }) => name), clocksOf(spec)];
   await Promise.all(
     names.map((name) =>
       dockerRequest(
@@ -205,8 +235,10 @@ async function removeVolumes(spec: DisksSpec): Promise<void> {
   );
 }
 
-function volumeOf({ runId }: DisksSpec, node: string): string {
-  return `faultline-${runId}-${node}-data`;
+function volumeOf({ volumes }: RunDisks, node: string): Volume {
+  const volume = volumes.findLast((it) => it.node === node);
+  assert(volume !== undefined, `${node} has a volume`);
+  return volume;
 }
 
 function clocksOf({ runId }: DisksSpec): string {

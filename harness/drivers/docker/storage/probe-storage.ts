@@ -70,7 +70,9 @@ async function tryPowerLoss(probe: Omit<DisksSpec, "nodes">, disks: Disks): Prom
       ? null
       : `a 15-byte file with 6 synced bytes should shrink to 6 bytes, but the result was: ${lost}`;
   } finally {
-    await dockerRequest(`remove ${name}`, container.remove({ force: true })).catch(() => {});
+    await dockerRequest(`remove ${name}`, container.remove({ force: true, v: true })).catch(
+      () => {},
+    );
   }
 }
 

@@ -79,10 +79,13 @@ export class IoWatch {
       this.#trap = { remaining, reached: null, onReached: (held) => resolve(found.push(held)) };
     });
     await this.#agent?.send("hold");
-    await Promise.race([reached, giveUp(done.signal)]);
-    done.abort();
-    this.#handled = this.#handled.then(() => found.length === 0 && this.#disarm());
-    await this.#handled;
+    try {
+      await Promise.race([reached, giveUp(done.signal)]);
+    } finally {
+      done.abort();
+      this.#handled = this.#handled.then(() => found.length === 0 && this.#disarm());
+      await this.#handled;
+    }
     return found[0] ?? null;
   }
 

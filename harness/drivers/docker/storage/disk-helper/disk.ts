@@ -22,8 +22,8 @@ const IMAGES = path.join("/var/tmp", process.argv[2] ?? "faultline");
 const COMMIT_SECONDS = 600;
 /** A file written just before a power loss and never synced. The loss of its data verifies the fault. */
 const WITNESS = ".faultline-witness";
-/** How long Docker may take to release a dead container's disk. It takes many seconds during an image build. */
-const RELEASE_TIMEOUT_MS = 25_000;
+/** How long to wait for Docker to release a dead container's disk, before the data moves to a new device. */
+const RELEASE_TIMEOUT_MS = 2_000;
 /** `EXT4_IOC_SHUTDOWN`: as in a power loss, no more writes reach the disk. */
 const SHUTDOWN_SCRIPT =
   'sysopen(F, $ARGV[0], 0) or die "open: $!"; my $how = pack("L", $ARGV[1]); ioctl(F, 0x8004587d, $how) or die "ioctl: $!";';
@@ -31,14 +31,24 @@ const SHUTDOWN_SCRIPT =
 const LOGFLUSH = "1";
 const NOLOGFLUSH = "2";
 
+interface LoopDevice {
+  readonly name: string;
+  /** Keeps the device attached while it is unmounted. */
+  readonly fd: number;
+  /** The unlinked file behind the device. */
+  readonly imageFd: number;
+}
+
 /** One node's disk. The disk helper keeps it mounted, so that it persists while the node is down. */
 export class Disk {
   readonly folder: string;
   readonly ballast: Ballast;
-  #device: { readonly name: string; readonly fd: number } | null = null;
+  readonly #image: string;
+  #device: LoopDevice | null = null;
 
   constructor(folder: string) {
     this.folder = folder;
+    this.#image = path.join(IMAGES, `${path.basename(folder)}.img`);
     this.ballast = new Ballast(folder);
   }
 
@@ -49,7 +59,6 @@ export class Disk {
 
   /** Creates an ext4 file system on a loop device and returns the device, which detaches after its last user. */
   async create(megabytes: number): Promise<string> {
-    const image = path.join(IMAGES, `${path.basename(this.folder)}.img`);
     mkdirSync(IMAGES, { recursive: true });
     mkdirSync(this.folder, { recursive: true });
     // Use small blocks, because a file can still grow into its last block when the disk is full.
@@ -62,15 +71,10 @@ export class Disk {
       "0",
       "-E",
       "nodiscard",
-      image,
+      this.#image,
       `${megabytes}M`,
     );
-    // `mount` picks a free loop device and marks it autoclear atomically, so the device cannot leak.
-    await run("mount", "-o", `loop,${options}`, image, this.folder);
-    const name = await run("findmnt", "-n", "-o", "SOURCE", "--mountpoint", this.folder);
-    // Keeping the device open keeps it attached while it is unmounted.
-    this.#device = { name, fd: openSync(name, "r+") };
-    rmSync(image);
+    const name = await this.#mountImage();
     rmdirSync(path.join(this.folder, "lost+found"));
     chmodSync(this.folder, WORLD_WRITABLE);
     await run("sync", "-f", this.folder);
@@ -82,9 +86,8 @@ export class Disk {
     if (!this.#device)
       throw new Error("power loss needs a loop device, but this disk is a plain folder");
     const startMs = performance.now();
-    const device = this.#device.name;
     // An interrupted earlier attempt can leave the disk unmounted. The ioctl would then hit the parent file system.
-    if (!isMounted(this.folder)) await this.#remount(device);
+    if (!isMounted(this.folder)) await this.#remount(this.#device);
     const before = contentsOf(this.folder);
     const wasFull = this.ballast.inPlace;
     const witness = path.join(this.folder, WITNESS);
@@ -96,12 +99,12 @@ export class Disk {
     await run("perl", "-e", SHUTDOWN_SCRIPT, this.folder, keepsMetadata ? LOGFLUSH : NOLOGFLUSH);
     await this.ballast.free();
     await run("umount", this.folder);
-    await this.#remount(device);
+    const device = await this.#remount(this.#device);
     const isProven = !statSync(witness, { throwIfNoEntry: false })?.size;
     rmSync(witness, { force: true });
     const changed = changesBetween(before, contentsOf(this.folder));
     if (wasFull) await this.ballast.fill();
-    return { changed, isProven, tookMs: Math.round(performance.now() - startMs) };
+    return { changed, device, isProven, tookMs: Math.round(performance.now() - startMs) };
   }
 
   async setFlushOnRename(isOn: boolean): Promise<void> {
@@ -112,16 +115,39 @@ export class Disk {
   async close(): Promise<void> {
     await this.ballast.free();
     if (!this.#device) return;
-    closeSync(this.#device.fd);
-    this.#device = null;
+    this.#releaseDevice();
     await run("umount", this.folder).catch(() => {});
   }
 
-  async #remount(device: string): Promise<void> {
-    // This fails while the device is mounted anywhere. It also drops the device's page cache, from which a block that
-    // never reached the disk could otherwise still be read.
-    await retryUntil(RELEASE_TIMEOUT_MS, () => run("blockdev", "--setbsz", "4096", device));
-    await run("mount", "-o", options, device, this.folder);
+  /** @returns the device that now has the data. */
+  async #remount({ imageFd, name }: LoopDevice): Promise<string> {
+    try {
+      // This fails while the device is mounted anywhere. It also drops the device's page cache, from which a block that
+      // never reached the disk could otherwise still be read.
+      await retryUntil(RELEASE_TIMEOUT_MS, () => run("blockdev", "--setbsz", "4096", name));
+    } catch {
+      // Any program on the Docker host that creates a mount namespace keeps the dead file system alive, and a new mount
+      // of the device would only join it. That file system can still write old metadata, so the image is not shared.
+      await run("cp", "--sparse=always", `/proc/${process.pid}/fd/${imageFd}`, this.#image);
+      return this.#mountImage();
+    }
+    await run("mount", "-o", options, name, this.folder);
+    return name;
+  }
+
+  async #mountImage(): Promise<string> {
+    // `mount` picks a free loop device and marks it autoclear atomically, so the device cannot leak.
+    await run("mount", "-o", `loop,${options}`, this.#image, this.folder);
+    const name = await run("findmnt", "-n", "-o", "SOURCE", "--mountpoint", this.folder);
+    this.#releaseDevice();
+    this.#device = { name, fd: openSync(name, "r+"), imageFd: openSync(this.#image, "r") };
+    rmSync(this.#image);
+    return name;
+  }
+
+  #releaseDevice(): void {
+    if (this.#device) for (const fd of [this.#device.fd, this.#device.imageFd]) closeSync(fd);
+    this.#device = null;
   }
 }
 

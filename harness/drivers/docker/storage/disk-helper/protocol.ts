@@ -72,6 +72,8 @@ export type ChangedFile = z.infer<typeof changedFile>;
 export const powerCutSchema = z.strictObject({
   /** The files that differ from what the node last saw. */
   changed: z.array(changedFile).readonly(),
+  /** The loop device that has the data now. It changes if the old one is still mounted elsewhere. */
+  device: z.string(),
   /** Whether the unsynced file written just before the power loss is gone. */
   isProven: z.boolean(),
   tookMs: z.number(),

@@ -65,7 +65,7 @@ export async function startProgram(
       }
     },
     async remove() {
-      await container.remove({ force: true });
+      await container.remove({ force: true, v: true });
     },
   };
 }
