@@ -18,7 +18,7 @@ export interface Daemon extends DaemonVersion, DaemonInfo {
   readonly docker: Docker;
   /** The daemon's address, in the format of DOCKER_HOST. */
   readonly endpoint: string;
-  /** The host on which the controller can reach published container ports. */
+  /** The daemon's machine, on which a Compose service with `network_mode: host` listens. */
   readonly host: string;
   /** The daemon shares the controller's kernel, so both see the same process ids and host files. */
   readonly isLocal: boolean;

@@ -1,4 +1,5 @@
-import { PassThrough } from "node:stream";
+import { type Duplex, PassThrough } from "node:stream";
+import { promisify } from "node:util";
 import type Dockerode from "dockerode";
 import type { HelperStreams } from "../common/requests/request-line.ts";
 import { dockerRequest } from "./docker-request.ts";
@@ -71,13 +72,18 @@ export async function startAttached(
 }
 
 async function attachedStreams(container: Dockerode.Container): Promise<HelperStreams> {
-  const stream = await container.attach({
-    stream: true,
-    stdin: true,
-    stdout: true,
-    stderr: true,
+  // `container.attach` also sends its options as the request's body, which Podman and proxies pass on to stdin.
+  const request = {
+    path: `/containers/${container.id}/attach?`,
+    method: "POST",
+    options: { stream: true, stdin: true, stdout: true, stderr: true },
+    file: Buffer.alloc(0),
     hijack: true,
-  });
+    isStream: true,
+    openStdin: true,
+    statusCodes: { 200: true, 404: "no such container", 500: "server error" },
+  };
+  const stream = (await promisify(container.modem.dial).call(container.modem, request)) as Duplex;
   const output = new PassThrough();
   const errors = new PassThrough();
   container.modem.demuxStream(stream, output, errors);
@@ -90,5 +96,5 @@ async function attachedStreams(container: Dockerode.Container): Promise<HelperSt
     output.destroy(error);
     errors.end();
   });
-  return { input: stream as unknown as HelperStreams["input"], output, errors };
+  return { input: stream, output, errors };
 }

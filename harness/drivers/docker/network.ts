@@ -6,12 +6,14 @@ import { random } from "../../core/random.ts";
 import type { Daemon } from "./daemon.ts";
 import { dockerRequest } from "./docker-request.ts";
 import type { Labels } from "./labels.ts";
+import { type Route, routeTo } from "./route.ts";
 
 /** The bridge network of one run. Each node has a fixed address, which it keeps while it is down. */
 export interface PrivateNetwork {
   readonly id: string;
   /** `10.81.7.0/24` */
   readonly subnet: string;
+  readonly route: Route;
   readonly addresses: ReadonlyMap<NodeId, string>;
 }
 
@@ -42,7 +44,8 @@ export async function createNetwork(spec: NetworkSpec): Promise<PrivateNetwork> 
     const subnet = `${prefix}.0/24`;
     try {
       const id = await create(spec, subnet);
-      return { id, subnet, addresses: addressesIn(prefix, nodes) };
+      const route = await routeTo(spec.daemon, `${prefix}.1`);
+      return { id, subnet, route, addresses: addressesIn(prefix, nodes) };
     } catch (thrown) {
       if (!isOverlap(thrown)) throw thrown;
       lastRefusal = messageOf(thrown);

@@ -2,6 +2,7 @@ import type Dockerode from "dockerode";
 import { HarnessError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { AgentClient } from "../network/agent/agent-client.ts";
+import { openTunnelPort } from "../network/agent/tunnel.ts";
 import { CONNECTION_SYSCTLS } from "../network/long-lived-connections.ts";
 import { startAgent } from "./agent-container.ts";
 import type { Daemon } from "./daemon.ts";
@@ -41,7 +42,8 @@ export interface Pod {
 /** @throws HarnessError if Docker fails to start the container. */
 export async function startPod(spec: PodSpec): Promise<Pod> {
   const { daemon, node, name, image, labels, network, networkName } = spec;
-  const published = spec.clientPort === null ? [] : [portKeyOf(spec)];
+  const tunneledPort = network.route === "tunnel" ? spec.clientPort : null;
+  const published = spec.clientPort === null || tunneledPort !== null ? [] : [portKeyOf(spec)];
   const address = network.addresses.get(node) ?? "";
   const { agent, container } = await startAgent(daemon.docker, name, node, {
     Image: image,
@@ -50,8 +52,9 @@ export async function startPod(spec: PodSpec): Promise<Pod> {
     ExposedPorts: Object.fromEntries(published.map((port) => [port, {}])),
     HostConfig: {
       NetworkMode: networkName,
+      // Servers under test have no passwords, and published ports bypass most firewalls.
       PortBindings: Object.fromEntries(
-        published.map((port) => [port, [{ HostIp: publishedAt(daemon), HostPort: "" }]]),
+        published.map((port) => [port, [{ HostIp: LOOPBACK, HostPort: "" }]]),
       ),
       Sysctls: knowsRtoSysctl(daemon.kernel) ? CONNECTION_SYSCTLS : {},
     },
@@ -59,12 +62,17 @@ export async function startPod(spec: PodSpec): Promise<Pod> {
       EndpointsConfig: { [networkName]: { IPAMConfig: { IPv4Address: address } } },
     },
   });
-  return {
-    containerId: container.id,
-    address,
-    agent,
-    client: { host: publishedHost(daemon), port: await publishedPort(container, spec) },
-  };
+  const client =
+    tunneledPort === null
+      ? { host: LOOPBACK, port: await publishedPort(container, spec) }
+      : await tunnelTo(agent, address, tunneledPort);
+  return { containerId: container.id, address, agent, client };
+}
+
+async function tunnelTo(agent: AgentClient, address: string, port: number): Promise<Pod["client"]> {
+  const local = await openTunnelPort((socket) => agent.forward(socket, address, port));
+  void agent.ended.then(local.close);
+  return local;
 }
 
 async function publishedPort(container: Dockerode.Container, spec: PodSpec): Promise<number> {
@@ -80,22 +88,6 @@ async function publishedPort(container: Dockerode.Container, spec: PodSpec): Pro
 
 function portKeyOf({ clientPort }: PodSpec): string {
   return `${clientPort}/tcp`;
-}
-
-/**
- * Publishes client ports on loopback only, unless the daemon is remote. A daemon in a local virtual machine, such as
- * Docker Desktop, also forwards to this machine's loopback.
- */
-export function publishedAt({ host }: Pick<Daemon, "host">): string {
-  return isLoopback(host) ? LOOPBACK : "0.0.0.0";
-}
-
-function publishedHost({ host }: Daemon): string {
-  return isLoopback(host) ? LOOPBACK : host;
-}
-
-function isLoopback(host: string): boolean {
-  return host === "localhost" || host === "::1" || host.startsWith("127.");
 }
 
 function knowsRtoSysctl(kernel: string): boolean {

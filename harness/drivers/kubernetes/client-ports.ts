@@ -1,5 +1,3 @@
-import { once } from "node:events";
-import { type AddressInfo, createServer, type Server } from "node:net";
 import {
   type PlacedEndpoint,
   type ReachedNode,
@@ -7,6 +5,7 @@ import {
   type ServerAddress,
 } from "../../cluster/server/server.ts";
 import type { NodeId } from "../../core/ids.ts";
+import { openTunnelPort, type TunnelPort } from "../network/agent/tunnel.ts";
 import { isListening } from "../network/link-probes.ts";
 import type { PodAgent } from "./agent/pod-agent.ts";
 
@@ -18,8 +17,7 @@ type Locate = (node: NodeId) => { address: ServerAddress; agent: PodAgent | null
 /** A port on this machine's loopback for each node. It leads to the client port of the node's current pod. */
 export class ClientPorts {
   readonly #locate: Locate;
-  readonly #servers = new Map<NodeId, Server>();
-  readonly #ports = new Map<NodeId, number>();
+  readonly #ports = new Map<NodeId, TunnelPort>();
 
   constructor(locate: Locate) {
     this.#locate = locate;
@@ -27,20 +25,22 @@ export class ClientPorts {
 
   async open(nodes: readonly NodeId[]): Promise<void> {
     for (const node of nodes) {
-      const server = createServer({ allowHalfOpen: true }, (socket) => {
+      const port = await openTunnelPort((socket) => {
         const { address, agent } = this.#locate(node);
         if (agent?.isAlive()) agent.forward(socket, address.host, address.port);
         else socket.destroy();
       });
-      this.#servers.set(node, server);
-      await once(server.unref().listen(0, LOOPBACK), "listening");
-      this.#ports.set(node, (server.address() as AddressInfo).port);
+      this.#ports.set(node, port);
     }
   }
 
   reach(node: NodeId): ReachedNode {
     const { address } = this.#locate(node);
-    return reachedAt(address, LOOPBACK, address.port === 0 ? 0 : (this.#ports.get(node) ?? 0));
+    return reachedAt(
+      address,
+      LOOPBACK,
+      address.port === 0 ? 0 : (this.#ports.get(node)?.port ?? 0),
+    );
   }
 
   endpointOf(node: NodeId, settings: PlacedEndpoint["settings"]): PlacedEndpoint {
@@ -57,6 +57,6 @@ export class ClientPorts {
   }
 
   close(): void {
-    for (const server of this.#servers.values()) server.close();
+    for (const port of this.#ports.values()) port.close();
   }
 }

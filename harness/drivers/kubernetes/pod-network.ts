@@ -256,6 +256,7 @@ function absentAgent(): AgentClient {
     flood: absent,
     counters: absent,
     capabilities: absent,
+    forward: (socket) => socket.destroy(),
     close: () => {},
     ended: Promise.resolve(),
   };

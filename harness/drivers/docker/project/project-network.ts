@@ -3,6 +3,7 @@ import { type Grudge, PERFECT_LINKS, type Verification } from "../../../cluster/
 import { withDroppedTraffic } from "../../../cluster/common/dropped-traffic.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import { SerialQueue } from "../../common/serial-queue.ts";
+import { openTunnelPort, type TunnelPort } from "../../network/agent/tunnel.ts";
 import { isListening } from "../../network/link-probes.ts";
 import { type Partitionable, partitionLinks } from "../../network/partition.ts";
 import { Traffic } from "../../network/traffic.ts";
@@ -54,6 +55,7 @@ export class ProjectNetwork {
   readonly #options: ProjectNetworkOptions;
   readonly #attachments = new Map<NodeId, Attachment>();
   readonly #attaching = new Map<NodeId, SerialQueue>();
+  readonly #tunnels = new Map<NodeId, Promise<TunnelPort>>();
   readonly #changes = new SerialQueue();
   #grudge: Grudge = new Map();
   #droppedPackets = 0;
@@ -95,6 +97,22 @@ export class ProjectNetwork {
     return address === undefined || isListening(attachment.agent, address, ports);
   }
 
+  /** A local port that leads to the node's client port, also after a restart. Null if the node has no network of its own. */
+  async tunnelTo(node: NodeId, clientPort: number): Promise<TunnelPort | null> {
+    await this.#attach(node);
+    if (this.#isClosed || this.#attachments.get(node)?.networks.size === 0) return null;
+    const tunnel =
+      this.#tunnels.get(node) ??
+      openTunnelPort((socket) => {
+        const attachment = this.#attachments.get(node);
+        const [address] = [...(attachment?.networks.values() ?? [])].flat();
+        if (attachment && address) attachment.agent.forward(socket, address, clientPort);
+        else socket.destroy();
+      });
+    this.#tunnels.set(node, tunnel);
+    return tunnel;
+  }
+
   /** Removes all rules. The agents stay, so that the reaper can still find the containers. */
   async clear(): Promise<void> {
     if (this.#grudge.size > 0) await this.partition(new Map());
@@ -103,6 +121,7 @@ export class ProjectNetwork {
   /** Removes the agents and their rules. Never rejects. */
   async close(): Promise<void> {
     this.#isClosed = true;
+    await Promise.allSettled([...this.#tunnels.values()].map(async (it) => (await it).close()));
     await Promise.allSettled(
       [...this.#attaching].map(([node, queue]) =>
         queue.take(async () => this.#attachments.get(node)?.agent.remove()),

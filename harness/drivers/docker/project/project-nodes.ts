@@ -21,6 +21,7 @@ import { copyFiles, outputOf } from "../container-logs.ts";
 import type { Daemon } from "../daemon.ts";
 import { labelsOf } from "../labels.ts";
 import { type Reaper, startReaper } from "../reaper.ts";
+import { type Route, routeTo } from "../route.ts";
 import { findContainers, nameOf, type Replica, replicasIn } from "./find-containers.ts";
 import { networksOf, ProjectContainer } from "./project-container.ts";
 import { openRoutesOf, ProjectNetwork } from "./project-network.ts";
@@ -71,6 +72,7 @@ export class ProjectNodes implements ExistingNodes {
   readonly #openedMs = Date.now();
   #replicas: ReadonlyMap<NodeId, Replica> = new Map();
   #network: ProjectNetwork | null = null;
+  #route: Route = "tunnel";
   #reaper: Reaper | null = null;
   #releasing: Promise<void> | null = null;
 
@@ -101,6 +103,8 @@ export class ProjectNodes implements ExistingNodes {
     const infos = await Promise.all(
       nodes.map(async (node) => [node, await this.of(node).inspect()] as const),
     );
+    const networks = infos.flatMap(([, it]) => Object.values(it.NetworkSettings.Networks ?? {}));
+    this.#route = await routeTo(daemon, networks.find((it) => it.Gateway)?.Gateway);
     for (const replica of await replicasIn(docker, project)) {
       const name = nodes.find((it) => byNode.get(it)?.id === replica.id) ?? nameOf(replica);
       const onError = (why: string) =>
@@ -236,7 +240,7 @@ export class ProjectNodes implements ExistingNodes {
       await sleep(POLL_MS);
   }
 
-  /** Through the published port if there is one, otherwise at the container's address. */
+  /** Through the published port if there is one, otherwise at the container's address. Through a tunnel if that is out of reach. */
   async #reach(node: NodeId): Promise<ReachedNode> {
     const { daemon, server } = this.#options;
     const info = await this.of(node).inspect();
@@ -246,6 +250,10 @@ export class ProjectNodes implements ExistingNodes {
     const bound = info.NetworkSettings.Ports?.[`${address.port}/tcp`]?.find(
       ({ HostIp }) => !HostIp.includes(":"),
     );
+    const isDirect = this.#route === "address" || (this.#route === "published" && bound?.HostPort);
+    const tunnel =
+      isDirect || address.port === 0 ? null : await this.network.tunnelTo(node, address.port);
+    if (tunnel) return reachedAt(address, tunnel.host, tunnel.port);
     if (!bound?.HostPort) return reachedAt(address, host, address.port);
     const isEverywhere = bound.HostIp === "" || bound.HostIp === "0.0.0.0";
     return reachedAt(address, isEverywhere ? daemonHost : bound.HostIp, Number(bound.HostPort));

@@ -9,6 +9,7 @@ import { eachLine } from "../../../node/line-splitter.ts";
 import { serveRequests } from "../../common/requests/serve-requests.ts";
 import { createNetworkAgent } from "../../network/agent/network-agent.ts";
 import type { AgentRequest } from "../../network/agent/protocol.ts";
+import { TUNNEL_MARK, Tunnel } from "../../network/agent/tunnel.ts";
 import {
   AGENT_DATA_FOLDER,
   HEARTBEAT,
@@ -20,7 +21,6 @@ import {
 } from "./protocol.ts";
 import { answerProbes, probeService } from "./service-probe.ts";
 import { signalContainer } from "./signals.ts";
-import { TUNNEL_MARK, Tunnel } from "./tunnel.ts";
 
 /**
  * The agent in a Kubernetes pod (see protocol.ts). It removes its rules and exits when stdin closes, or when the

@@ -1,4 +1,3 @@
-import type { Socket } from "node:net";
 import { PassThrough } from "node:stream";
 import { z } from "zod";
 import { HarnessError, messageOf } from "../../../core/errors.ts";
@@ -6,6 +5,7 @@ import { eachLine } from "../../../node/line-splitter.ts";
 import { RequestLine } from "../../common/requests/request-line.ts";
 import { type AgentClient, agentOn } from "../../network/agent/agent-client.ts";
 import type { AgentRequest } from "../../network/agent/protocol.ts";
+import { TUNNEL_MARK, Tunnel } from "../../network/agent/tunnel.ts";
 import { ARCHITECTURE_HINT, untilStarted, type WatchedPod } from "../containers.ts";
 import { AGENT_COMMAND } from "./agent-container.ts";
 import {
@@ -17,7 +17,6 @@ import {
   type Signaled,
   signaledSchema,
 } from "./protocol.ts";
-import { TUNNEL_MARK, Tunnel } from "./tunnel.ts";
 
 /** The controller's client for the agent in one pod. See `protocol.ts` for its requests. */
 export interface PodAgent extends AgentClient {
@@ -32,8 +31,6 @@ export interface PodAgent extends AgentClient {
   ): Promise<readonly string[]>;
   write(files: Readonly<Record<string, string>>): Promise<unknown>;
   read(file: string): Promise<string>;
-  /** Joins `socket` to a connection that the agent opens inside the pod. */
-  forward(socket: Socket, host: string, port: number): void;
 }
 
 const DEADLINE_MS = 15_000;
@@ -88,7 +85,7 @@ async function connect(pod: WatchedPod, target: readonly string[]): Promise<PodA
     throw thrown;
   });
   return {
-    ...agentOn(line),
+    ...agentOn(line, tunnel),
     isAlive: () => isAlive,
     signal: (containerId, signal, waitMs) =>
       line.ask(signaledSchema, { op: "signal", containerId, signal, waitMs }, waitMs),
@@ -97,7 +94,6 @@ async function connect(pod: WatchedPod, target: readonly string[]): Promise<PodA
       line.ask(z.array(z.string()), { op: "probe-services", targets, timeoutMs }, timeoutMs),
     write: (files) => line.ask(z.null(), { op: "write", files }),
     read: (file) => line.ask(z.string(), { op: "read", file }),
-    forward: (socket, host, port) => tunnel.forward(socket, host, port),
     close() {
       isAlive = false;
       line.close();

@@ -4,7 +4,7 @@ import { CHAIN, PROBE_PORTS } from "../../network/agent/rules.ts";
 
 /**
  * A pod's agent is a network agent (see `network/agent/protocol.ts`) with a few more requests. Its input and output
- * also carry the lines of a tunnel (see `tunnel.ts`), so one `kubectl exec` serves a pod.
+ * also carry the lines of a tunnel (see `network/agent/tunnel.ts`), so one `kubectl exec` serves a pod.
  */
 
 /** The controller sends a heartbeat this often, and the agent echoes it. */

@@ -1,3 +1,4 @@
+import type { Socket } from "node:net";
 import type { z } from "zod";
 import { type HelperStreams, RequestLine } from "../../common/requests/request-line.ts";
 import {
@@ -18,6 +19,7 @@ import {
   type ProbeTarget,
   probeResultSchema,
 } from "./protocol.ts";
+import { Tunnel } from "./tunnel.ts";
 
 /** The controller's client for one network agent. Methods reject with a HarnessError if the agent exits. */
 export interface AgentClient {
@@ -29,6 +31,8 @@ export interface AgentClient {
   flood(measurement: Of<"flood">): Promise<Flood>;
   counters(): Promise<Counters>;
   capabilities(): Promise<AgentCapabilities>;
+  /** Joins `socket` to a connection that the agent opens in the node's network namespace. */
+  forward(socket: Socket, host: string, port: number): void;
   /** Closes the agent's input, which makes it remove its rules and exit. Never throws. */
   close(): void;
   /** Resolves when the agent's output closes, for any reason. */
@@ -53,12 +57,18 @@ export function connectAgent(
   { deadlineMs = 10_000, node }: AgentOptions,
 ): AgentClient {
   const name = `The network agent of ${node}`;
-  return agentOn(new RequestLine<AgentRequest>(streams, { name, deadlineMs }));
+  const tunnel = new Tunnel((line) => streams.input.writable && streams.input.write(line));
+  const output = tunnel.receiveFrom(streams.output);
+  return agentOn(
+    new RequestLine<AgentRequest>({ ...streams, output }, { name, deadlineMs }),
+    tunnel,
+  );
 }
 
 /** The client for an agent whose line may also carry other requests. */
 export function agentOn(
   line: Pick<RequestLine<AgentRequest>, "ask" | "close" | "ended">,
+  tunnel: Tunnel,
 ): AgentClient {
   const measure = <T>(schema: z.ZodType<T>, measurement: Measurement, extraMs = 0): Promise<T> =>
     line.ask(schema, { op: "measure", measurement }, extraMs);
@@ -71,6 +81,7 @@ export function agentOn(
     flood: (wanted) => measure(floodSchema, { kind: "flood", ...wanted }, wanted.durationMs),
     counters: () => measure(countersSchema, { kind: "counters" }),
     capabilities: () => line.ask(agentCapabilitiesSchema, { op: "capabilities" }, START_MS),
+    forward: (socket, host, port) => tunnel.forward(socket, host, port),
     close: () => line.close(),
     ended: line.ended,
   };

@@ -1,4 +1,7 @@
-import { connect, type Socket } from "node:net";
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { finished, PassThrough, type Readable } from "node:stream";
+import { eachLine } from "../../../node/line-splitter.ts";
 
 /** Starts each line of a tunnel. No request or reply starts with it. */
 export const TUNNEL_MARK = "~";
@@ -6,13 +9,15 @@ export const TUNNEL_MARK = "~";
 const BUFFER_LIMIT_BYTES = 64 * 1024 * 1024;
 
 /**
- * One end of a tunnel that carries TCP connections as lines of text. It replaces `kubectl port-forward`, which reaches
- * only a pod's loopback address, and exits when a connection is refused because the node is down.
+ * One end of a tunnel that carries TCP connections as lines of text, alongside an agent's requests and replies. It opens
+ * no port on the node's machine. `kubectl port-forward` would reach only a pod's loopback address, and exit when a
+ * connection is refused because the node is down.
  */
 export class Tunnel {
   readonly #write: (line: string) => void;
   readonly #sockets = new Map<string, Socket>();
   #count = 0;
+  #isClosed = false;
 
   constructor(write: (line: string) => void) {
     this.#write = write;
@@ -23,6 +28,21 @@ export class Tunnel {
     const id = `${this.#count++}`;
     this.#send(id, "open", host, port);
     this.#carry(id, socket);
+    if (this.#isClosed) socket.destroy();
+  }
+
+  /** Receives the tunnel's lines in `input`, and closes when it ends. @returns the other lines. */
+  receiveFrom(input: Readable): Readable {
+    const others = new PassThrough();
+    eachLine(input, (line) =>
+      line.startsWith(TUNNEL_MARK) ? this.receive(line) : others.write(`${line}\n`),
+    );
+    finished(input, { writable: false }, (error) => {
+      this.close();
+      if (error) others.destroy(error);
+      else others.end();
+    });
+    return others;
   }
 
   /** Handles a line from the other end. */
@@ -40,6 +60,7 @@ export class Tunnel {
   }
 
   close(): void {
+    this.#isClosed = true;
     for (const socket of this.#sockets.values()) socket.destroy();
   }
 
@@ -58,4 +79,18 @@ export class Tunnel {
   #send(...words: readonly (string | number)[]): void {
     this.#write(`${TUNNEL_MARK}${words.join(" ")}\n`);
   }
+}
+
+/** A port on this machine's loopback, whose connections go into a tunnel. */
+export interface TunnelPort {
+  readonly host: string;
+  readonly port: number;
+  close(): void;
+}
+
+export async function openTunnelPort(forward: (socket: Socket) => void): Promise<TunnelPort> {
+  const server = createServer({ allowHalfOpen: true }, forward).unref();
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const { address: host, port } = server.address() as AddressInfo;
+  return { host, port, close: () => server.close() };
 }
