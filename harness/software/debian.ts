@@ -1,5 +1,6 @@
 import { HarnessError } from "../core/errors.ts";
 import { matchesVersion } from "../core/values/version-order.ts";
+import { aptInstallCommand } from "./apt-install.ts";
 import { isProgramHere, outputOf, versionPrintedBy } from "./programs.ts";
 import type { Source } from "./source.ts";
 
@@ -50,23 +51,13 @@ export async function installPackages(packages: readonly string[]): Promise<void
     throw new HarnessError(`Cannot install ${packages.join(", ")}: this machine has no apt-get`, {
       hint: "Install the packages with your system's package manager.",
     });
-  await apt("update");
-  await apt("install", "-y", "--no-install-recommends", ...packages);
-}
-
-/** RUNLEVEL=1 stops Debian from starting the package's service, which it does when there is no init system. */
-const VARIABLES = ["DEBIAN_FRONTEND=noninteractive", "RUNLEVEL=1"];
-/** Waits for other installations, such as the automatic updates of a new machine. */
-const LOCK_TIMEOUT = ["-o", "DPkg::Lock::Timeout=300"];
-
-async function apt(...args: readonly string[]): Promise<void> {
-  const command = ["env", ...VARIABLES, "apt-get", ...LOCK_TIMEOUT, ...args];
+  const command = aptInstallCommand(packages);
   const [file = "", ...rest] = process.getuid?.() === 0 ? command : ["sudo", ...command];
   const { execa } = await import("execa");
   const end = await execa(file, rest, { stdio: ["inherit", 2, 2], reject: false, cleanup: false });
   if (!end.failed) return;
   const ending = `exited with status ${end.exitCode ?? end.signal ?? end.code}`;
-  throw new HarnessError(`'${[file, ...rest].join(" ")}' ${ending}`, {
-    hint: "See the output above.",
+  throw new HarnessError(`Cannot install ${packages.join(", ")}: apt-get ${ending}`, {
+    hint: "See the output above. Faultline never removes a package. If one conflicts, remove it yourself, or run with --on docker.",
   });
 }
