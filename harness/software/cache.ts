@@ -3,17 +3,32 @@
 // into the programs.
 
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, realpathSync, rmSync, symlinkSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  utimes,
+} from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { errorCodeOf } from "../core/errors.ts";
+import { hostId } from "../core/host-id.ts";
 import { isAtLeast, matchesVersion, versionIn } from "../core/values/version-order.ts";
 import type { CachedPackage, Installation, Progress } from "./source.ts";
 
 const INSTALLS = "installs";
 const POLL_MS = 200;
-/** After this time, the process id of an unfinished install probably belongs to another program. */
-const LONGEST_INSTALL_MS = 3_600_000;
+/** An install touches its folder this often, because another container or machine cannot look up its process. */
+const HEARTBEAT_MS = 5_000;
+/** After this long without a heartbeat, other installs stop waiting. */
+const STALLED_MS = 60_000;
+/** Much longer, because a suspended machine can still resume its install. */
+const ABANDONED_MS = 7 * 24 * 3_600_000;
 
 let installCount = 0;
 
@@ -51,10 +66,12 @@ export async function addToCache(
   progress: Progress,
   fill: (folder: string) => Promise<string>,
 ): Promise<void> {
-  const own = `${Date.now()}-${process.pid}-${installCount++}-${cached.tool.program}`;
+  const own = `${Date.now()}-${process.pid}-${installCount++}-${hostTag()}-${cached.tool.program}`;
   const target = join(INSTALLS, own, cached.name);
   const before = findInCache(cached, wanted)?.version;
   mkdirSync(inCache(INSTALLS, own), { recursive: true });
+  const touch = () => utimes(inCache(INSTALLS, own), new Date(), new Date(), () => {});
+  const heartbeat = setInterval(touch, HEARTBEAT_MS);
   try {
     await waitForTurn(own, cached.tool.program, progress);
     if (findInCache(cached, wanted)?.version !== before) return;
@@ -63,8 +80,11 @@ export async function addToCache(
     remove(link);
     symlinkSync(target, link);
   } finally {
+    clearInterval(heartbeat);
     // List the dead installs first: one that finishes in between is then seen with its link.
-    const ended = namesIn(inCache(INSTALLS)).filter((it) => it === own || !isRunning(it));
+    const ended = namesIn(inCache(INSTALLS)).filter(
+      (it) => it === own || !isRunning(it, ABANDONED_MS),
+    );
     for (const install of withoutLink(ended)) remove(inCache(INSTALLS, install));
   }
 }
@@ -72,7 +92,7 @@ export async function addToCache(
 /** Installs with the same tool take turns, because they share its downloads. */
 async function waitForTurn(own: string, tool: string, progress: Progress): Promise<void> {
   const earlier = namesIn(inCache(INSTALLS)).filter((it) => it < own && it.endsWith(`-${tool}`));
-  const isActive = (it: string) => existsSync(inCache(INSTALLS, it)) && isRunning(it);
+  const isActive = (it: string) => isRunning(it, STALLED_MS);
   const [first] = withoutLink(earlier).filter(isActive);
   if (first) progress.onProgress(`Waiting for another install, in process ${first.split("-")[1]}.`);
   while (withoutLink(earlier).some(isActive))
@@ -85,13 +105,20 @@ function withoutLink(installs: readonly string[]): readonly string[] {
   return installs.filter((it) => !linked.includes(it));
 }
 
-function isRunning(install: string): boolean {
-  const [startMs = 0, pid = 0] = install.split("-").map(Number);
+/** False if the install's process is known to be gone, or if it had no heartbeat for `silenceMs`. */
+function isRunning(install: string, silenceMs: number): boolean {
+  const touchedMs = statSync(inCache(INSTALLS, install), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  if (Date.now() - touchedMs > silenceMs) return false;
+  const [, pid, , host] = install.split("-");
   try {
-    return Date.now() - startMs < LONGEST_INSTALL_MS && process.kill(pid, 0);
-  } catch {
-    return false;
+    return host !== hostTag() || process.kill(Number(pid), 0);
+  } catch (thrown) {
+    return errorCodeOf(thrown) === "EPERM";
   }
+}
+
+function hostTag(): string {
+  return cacheNameOf("host", [hostId()]);
 }
 
 /** Earlier releases installed in place, and left a folder without programs when they were interrupted. */

@@ -1,5 +1,13 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
@@ -95,11 +103,21 @@ test("an unfinished install is never visible, and an interrupt removes it", asyn
   expect(installs()).toEqual([]);
 });
 
-test("the next install removes what a killed one left", async () => {
-  const left = `${Date.now() - 1}-${spawnSync("/bin/sh").pid}-0-micromamba`;
-  mkdirSync(join(home, ".cache/faultline/installs", left), { recursive: true });
+test("the next install removes what a killed one left, but no install that may be in progress", async () => {
+  await install({ condaPackage: "first" }, "1");
+  const here = installs()[0].split("-")[3];
+  const deadPid = spawnSync("/bin/sh").pid;
+  const unfinished = (pid, host, hours) => {
+    const time = new Date(Date.now() - hours * 3_600_000);
+    const name = `${time.getTime()}-${pid}-0-${host}-micromamba`;
+    mkdirSync(join(home, ".cache/faultline/installs", name));
+    utimesSync(join(home, ".cache/faultline/installs", name), time, time);
+    return name;
+  };
+  const kept = [unfinished(process.pid, here, 2), unfinished(deadPid, "elsewhere", 0.5)];
+  const dead = [unfinished(deadPid, here, 0), unfinished(deadPid, "elsewhere", 1_000)];
   await install(STORE, "1");
-  expect(installs()).not.toContain(left);
+  expect([...kept, ...dead].filter((it) => installs().includes(it))).toEqual(kept);
 });
 
 test("concurrent installs of a version download it once", async () => {

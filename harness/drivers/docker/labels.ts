@@ -1,5 +1,4 @@
-import { readFileSync, readlinkSync } from "node:fs";
-import os from "node:os";
+import { hostId } from "../../core/host-id.ts";
 import { processExists, processStartTicks } from "../common/process-state.ts";
 
 /** The run id. Every container, network and volume of a run has this label and the three below. */
@@ -40,28 +39,4 @@ function isEarlierBoot(host: string): boolean {
   const [machine, boot] = hostId().split("/");
   const [otherMachine, otherBoot] = host.split("/");
   return machine !== "" && machine === otherMachine && boot !== otherBoot;
-}
-
-function hostId(): string {
-  return [
-    textOf("/etc/machine-id"),
-    textOf("/proc/sys/kernel/random/boot_id") || os.hostname(),
-    pidNamespace(),
-  ].join("/");
-}
-
-function textOf(file: string): string {
-  try {
-    return readFileSync(file, "utf8").trim();
-  } catch {
-    return "";
-  }
-}
-
-function pidNamespace(): string {
-  try {
-    return readlinkSync("/proc/self/ns/pid").replace(/\D/g, "");
-  } catch {
-    return "";
-  }
 }
