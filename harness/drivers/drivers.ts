@@ -15,6 +15,7 @@ import { openKubernetesDriver, openWorkloadsDriver } from "./kubernetes/kubernet
 import { openLocalDriver } from "./local/local-driver.ts";
 import { managedDriver } from "./managed-driver.ts";
 import { assertStartable } from "./planning.ts";
+import { assertVersionSettings } from "./server-version.ts";
 import { openSimDriver } from "./sim-driver.ts";
 
 export interface DriverOptions {
@@ -32,6 +33,8 @@ export interface DriverOptions {
 /** @throws UsageError if the system does not run on this driver; HarnessError if the driver is unavailable. */
 export async function openDriver(system: System, options: DriverOptions): Promise<Driver> {
   assertStartable(system, options.on);
+  // A driver builds its images before there is a plan.
+  assertVersionSettings(system, options.settings, options.on);
   const { name, nodes } = system;
   if (nodes.kind !== "server") return openPlainDriver(system, options);
   for (const { clientPackages, origin } of rolesOf(nodes))

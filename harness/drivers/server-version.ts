@@ -9,6 +9,7 @@ import {
   roleNameOf,
   roleOf,
   rolesOf,
+  upgraded,
 } from "../cluster/server/roles.ts";
 import type { Role, Server } from "../cluster/server/server.ts";
 import { VERSION_REQUEST } from "../cluster/server/server-adapter.ts";
@@ -16,6 +17,7 @@ import { messageOf, UsageError } from "../core/errors.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import { isAtLeast, matchesVersion, versionIn } from "../core/values/version-order.ts";
 import {
+  assertVersion,
   debianVersionOf,
   defaultVersionOf,
   environmentOf,
@@ -96,13 +98,30 @@ export function configurationsOn(system: System, driver: Plan["driver"]): readon
   });
 }
 
-/** @throws UsageError if `--set version` would have no effect, regardless of what is installed. */
+/** @throws UsageError if a setting that selects a package or an image is not a version. */
+export function assertVersionSettings(
+  system: Versioned,
+  settings: Settings,
+  driver: Plan["driver"],
+): void {
+  for (const [name, role] of namedRolesOf(system)) {
+    if (!hasSource(role) || (ownsSetting(role) && (driver === "local" || driver === "sim")))
+      continue;
+    for (const [key, given] of Object.entries({ version: settings, upgrade: upgraded(settings) })) {
+      const version = requestedVersionOf(role, given);
+      if (version !== undefined) assertVersion(`The setting '${key}' of ${name}`, version);
+    }
+  }
+}
+
+/** @throws UsageError if `--set version` is malformed or would have no effect, regardless of what is installed. */
 export function assertVersionApplies(
   system: Versioned,
   settings: Settings,
   driver: Plan["driver"],
   engines: Plan["engines"] = {},
 ): void {
+  assertVersionSettings(system, settings, driver);
   const { name, nodes } = system;
   const version = requestedVersionOf({}, settings);
   if (version === undefined || nodes.kind !== "server") return;
@@ -134,8 +153,7 @@ export function assertLocalVersion(system: string, role: Role, settings: Setting
   const selected = requestedVersionOf(role, settings) ?? defaultVersionOf(role);
   if (selected === undefined) return;
   const found = localVersionOf(role, settings);
-  const isOwnSetting = !hasAnyVersion(role) && !role.versionCommand && declaresVersion(role);
-  if (installationOf(role, settings) || !hasSource(role) || isOwnSetting)
+  if (installationOf(role, settings) || !hasSource(role) || ownsSetting(role))
     assertStates(name, found, selected);
   else {
     const installed =
@@ -200,6 +218,11 @@ function localVersionOf(role: Role, settings: Settings): string | undefined {
 
 function hasSource(role: Role): boolean {
   return role.image !== undefined || isPackaged(role);
+}
+
+/** Outside containers, only the definition interprets the setting, which can then be any text, such as a branch. */
+function ownsSetting(role: Role): boolean {
+  return !hasAnyVersion(role) && !role.versionCommand && declaresVersion(role);
 }
 
 /** A definition that declares the setting can select a version by itself, as in its command. */

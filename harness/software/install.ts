@@ -6,7 +6,13 @@ import { condaPackageNamed } from "./conda.ts";
 import { installPackages } from "./debian.ts";
 import { isProgramHere, runWithProgress } from "./programs.ts";
 import type { CachedPackage, Installation, Progress, Software, Tool } from "./source.ts";
-import { findInstallation, hasAnyVersion, isPackaged, packagesOf } from "./sources.ts";
+import {
+  assertVersion,
+  findInstallation,
+  hasAnyVersion,
+  isPackaged,
+  packagesOf,
+} from "./sources.ts";
 
 /**
  * Installs a version from the first source that has it, and any tool that is missing.
@@ -19,6 +25,7 @@ export async function installVersion(
   version: string,
   progress: Progress,
 ): Promise<void> {
+  assertVersion(`The version of ${name}`, version);
   // A package serves every driver, so an image is pulled only if it is the one source.
   const preferred = isPackaged(software) ? { ...software, image: undefined } : software;
   const before = findInstallation(software, version)?.version;

@@ -9,6 +9,7 @@ export { installCommand, installVersion, lacksConda, versionNotInstalled } from 
 export { isProgramHere, versionPrintedBy } from "./programs.ts";
 export type { Installation, Progress, Software } from "./source.ts";
 export {
+  assertVersion,
   defaultVersionOf,
   environmentOf,
   findInstallation,

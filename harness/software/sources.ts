@@ -1,4 +1,5 @@
 import { delimiter, join } from "node:path";
+import { UsageError } from "../core/errors.ts";
 import { findInCache } from "./cache.ts";
 import { conda } from "./conda.ts";
 import { debian } from "./debian.ts";
@@ -33,6 +34,22 @@ export function hasAnyVersion(software: Software): boolean {
 /** The version that runs unless a setting selects another. Undefined for the machine's own program. */
 export function defaultVersionOf(software: Software): string | undefined {
   return cachedPackagesOf(software).find((it) => it.defaultVersion)?.defaultVersion;
+}
+
+/**
+ * A version becomes part of a Dockerfile, a POM and a path. The rarer characters are for epochs (`5:7.0`, `1!2.0`),
+ * apt's wildcard and the digest of an image.
+ * @param source where the version comes from, for the message.
+ * @throws UsageError if the text is not a version.
+ */
+export function assertVersion(source: string, version: string): void {
+  if (/^[\w*][\w.+~:!*@-]*$/.test(version)) return;
+  throw new UsageError(
+    `${source} is ${JSON.stringify(version)}: expected a version number or tag`,
+    {
+      hint: "Write it as in 3.5.0, 7.0-alpine or 5:7.0.15-1~deb12u1, without spaces, quotes or slashes.",
+    },
+  );
 }
 
 /** Whether any source has installed the version. */

@@ -3,6 +3,7 @@ import type { Role } from "../../cluster/server/server.ts";
 import { UsageError } from "../../core/errors.ts";
 import { shellWord } from "../../core/text/shell-word.ts";
 import {
+  assertVersion,
   defaultVersionOf,
   findInstallation,
   hasVersion,
@@ -48,8 +49,8 @@ export function serversInVersions(
         `--server-version ${version} needs the name of one server whose definition names a package or an image`,
         { hint },
       );
-    const pattern = servers.some(({ role }) => isPackaged(role)) ? /^v?\d[\w.+-]*$/ : /^\w[\w.-]*$/;
-    if (!pattern.test(version))
+    assertVersion("--server-version", version);
+    if (servers.some(({ role }) => isPackaged(role)) && !/^v?\d/.test(version))
       throw new UsageError(`--server-version ${version}: expected a version number`, { hint });
     // Of several roles, the version means those that have it as their default, if there are any.
     const meant = servers.filter((it) => it.version === version);
