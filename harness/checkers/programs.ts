@@ -1,8 +1,9 @@
+import type { History } from "../core/history/history.ts";
 import { harnessNotes } from "../core/history/notes.ts";
-import { isDriver, programKindOf } from "../core/history/programs.ts";
+import { isDriver, isFinal, loadPrograms, programKindOf } from "../core/history/programs.ts";
 import type { Checker } from "../core/verdicts/checker.ts";
 import type { NotTested } from "../core/verdicts/not-tested.ts";
-import type { Finding } from "../core/verdicts/verdict.ts";
+import { type Finding, withDoubts } from "../core/verdicts/verdict.ts";
 
 const MORE_TIME = "If the programs need more time, raise `timeout` in testTemplate().";
 
@@ -15,13 +16,10 @@ export function programs(): Checker {
     },
     async check(history) {
       const failures = new Map<string, Finding>();
-      const [started, completed] = [new Set<string>(), new Set<string>()];
       for (const {
         completion,
         invoke: { f, index },
       } of history.operations) {
-        started.add(f);
-        if (completion?.type === "ok") completed.add(f);
         if (completion?.type !== "fail" || failures.has(f)) continue;
         const message = `The program ${f} ${[completion.error].flat().at(-1)}`;
         failures.set(f, {
@@ -31,19 +29,18 @@ export function programs(): Checker {
           ops: [index, completion.index],
         });
       }
-      const unfinished = harnessNotes(history)
-        .flatMap((it) => (it.note === "template" ? it.programs : []))
-        .filter((name) => !completed.has(name) && !failures.has(name));
-      const notTested = unfinished.map((name): NotTested => {
-        const why =
-          programKindOf(name) === "finally"
-            ? ", because it runs only if all drivers end by themselves"
-            : "";
-        return {
+      const { unchosen, unfinished } = progressIn(history);
+      const others = unchosen.map((name) => ({
+        name,
+        reason: `The program ${name} did not run, because each seed has only one final program.`,
+      }));
+      const notTested = [...unfinished, ...others].map(
+        ({ name, reason }): NotTested => ({
           kind: "operation",
-          message: `The program ${name} ${started.has(name) ? "never completed" : `did not run${why}`}.`,
-        };
-      });
+          subject: subjectOf(name),
+          message: reason,
+        }),
+      );
       const findings = [...failures.values()];
       const reason = findings[0]?.message.split("\n")[0];
       return reason ? { valid: false, reason, findings, notTested } : { valid: true, notTested };
@@ -57,25 +54,65 @@ export function programsCompleted(): Checker {
     name: "completion",
     async check(history) {
       const { operations } = history;
-      const problem = harnessNotes(history).find((it) => it.note === "problem");
-      if (problem) return { valid: "unknown", reason: problem.message };
-      const late = operations.find(
-        ({ completion, invoke: { f } }) =>
-          completion?.type === "info" && !isDriver(f) && programKindOf(f) !== "anytime",
+      const { completed, due, unfinished } = progressIn(history);
+      const problems = harnessNotes(history).flatMap((it) =>
+        it.note === "problem" ? it.message : [],
       );
-      if (late)
-        return {
-          valid: "unknown",
-          reason: `The program ${late.invoke.f} did not complete. ${MORE_TIME}`,
-        };
-      if (
-        operations.some(({ completion, invoke }) => completion?.type === "ok" && isDriver(invoke.f))
-      )
-        return { valid: true };
-      return {
-        valid: "unknown",
-        reason: `No driver of the test template completed successfully. ${MORE_TIME}`,
+      // These programs run without faults, so one that hangs may mean that the system is down.
+      const late = operations
+        .filter(
+          ({ completion, invoke: { f } }) =>
+            completion?.type === "info" && (isFinal(f) || programKindOf(f) === "first"),
+        )
+        .map(({ invoke }) => `The program ${invoke.f} did not complete. ${MORE_TIME}`);
+      const load = loadPrograms(due);
+      const hadLoad = operations.some(
+        ({ completion, invoke }) => completion?.type === "ok" && load.includes(invoke.f),
+      );
+      const noLoad = {
+        subject: "template load",
+        reason: `No ${load.every(isDriver) ? "driver" : "anytime_ program"} of the test template completed successfully. ${MORE_TIME}`,
       };
+      const unchecked = unfinished
+        .filter(({ name }) => !isDriver(name))
+        .map(({ name, reason }) => ({
+          subject: subjectOf(name),
+          reason: `${reason} ${MORE_TIME}`,
+        }));
+      return withDoubts(
+        {
+          valid: true,
+          covered: [...completed.map(subjectOf), ...(hadLoad ? [noLoad.subject] : [])],
+        },
+        [...problems, ...late].map((reason) => ({ reason })),
+        hadLoad ? unchecked : [noLoad, ...unchecked],
+      );
     },
   };
+}
+
+/** A program has completed if it ended by itself at least once, with any exit status. */
+function progressIn(history: History) {
+  const { programs: due = [], unchosen = [] } =
+    harnessNotes(history).find((it) => it.note === "template") ?? {};
+  const executionsOf = (name: string) =>
+    history.operations.filter(({ invoke }) => invoke.f === name);
+  const completed = due.filter((name) =>
+    executionsOf(name).some(({ completion }) => completion && completion.type !== "info"),
+  );
+  const unfinished = due
+    .filter((name) => !completed.includes(name))
+    .map((name) => {
+      const why =
+        programKindOf(name) === "finally"
+          ? ", because it runs only if all other programs end by themselves"
+          : "";
+      const what = executionsOf(name).length > 0 ? "never completed" : `did not run${why}`;
+      return { name, reason: `The program ${name} ${what}.` };
+    });
+  return { completed, due, unchosen, unfinished };
+}
+
+function subjectOf(name: string): string {
+  return `program ${name}`;
 }

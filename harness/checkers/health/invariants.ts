@@ -6,7 +6,7 @@ import type { Op } from "../../core/history/op.ts";
 import { NS_PER_S } from "../../core/ids.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
 import type { NotTested } from "../../core/verdicts/not-tested.ts";
-import type { Finding } from "../../core/verdicts/verdict.ts";
+import { type Finding, withDoubts } from "../../core/verdicts/verdict.ts";
 import { invokedIndex } from "./logs.ts";
 
 type Violation = Extract<HarnessNote, { note: "invariant" }>;
@@ -65,14 +65,8 @@ export function invariants(): Checker {
       ].map((message): NotTested => ({ kind: "assertion", message }));
       const listed = notTested.length > 0 && { notTested };
       const [first] = findings.values();
-      if (first)
-        return {
-          valid: false,
-          reason: `${first.message}.`,
-          findings: [...findings.values()],
-          ...listed,
-        };
-      return gap ? { valid: "unknown", reason: gap, ...listed } : { valid: true, ...listed };
+      const failed = first && { reason: `${first.message}.`, findings: [...findings.values()] };
+      return withDoubts({ valid: !failed, ...failed, ...listed }, gap ? [{ reason: gap }] : []);
     },
   };
 }

@@ -5,6 +5,10 @@ import { join, resolve } from "node:path";
 export const SDK_FILE = "sdk.jsonl";
 /** In a node's folder. It has one folder for each start of the node. */
 export const ASSERTIONS_FOLDER = "assertions";
+/** An SDK that finds this library sends its lines there, and not to the file. */
+export const VOIDSTAR = "/usr/lib/libvoidstar.so";
+/** An empty file in a node's {@link ASSERTIONS_FOLDER}. It says that the node's container has {@link VOIDSTAR}. */
+export const VOIDSTAR_MARK = "has-libvoidstar";
 
 /**
  * How the lines get into a folder, which is named after this. `start`: the node writes them there. `copy`: they are

@@ -50,7 +50,12 @@ export type Incident = Readonly<z.infer<typeof incidentSchema>>;
 
 const noteSchema = z.discriminatedUnion("note", [
   /** The start of the run in Unix milliseconds, used to align node logs with the history. */
-  z.object({ note: z.literal("began"), realtimeMs: z.number() }),
+  z.object({
+    note: z.literal("began"),
+    realtimeMs: z.number(),
+    /** The run started the servers itself, so they have no data of earlier runs. */
+    isNewCluster: z.boolean().exactOptional(),
+  }),
   /** The clients will overload the system. The note comes first, so that it does not affect the timing of the run. */
   overloadSchema.extend({ note: z.literal("overload") }),
   incidentSchema.extend({ note: z.literal("incident") }),
@@ -115,8 +120,12 @@ const noteSchema = z.discriminatedUnion("note", [
     warnings: z.array(z.string()),
     unchecked: z.string().exactOptional(),
   }),
-  /** The programs of the test template that this run uses. */
-  z.object({ note: z.literal("template"), programs: z.array(z.string()) }),
+  /** The programs of the test template that this run uses, and the final programs that other seeds use. */
+  z.object({
+    note: z.literal("template"),
+    programs: z.array(z.string()),
+    unchosen: z.array(z.string()).exactOptional(),
+  }),
   /** The liveness phase starts: the `core` nodes are healed and must make progress, while the others stay faulty. */
   z.object({ note: z.literal("liveness"), core: z.array(z.string()) }),
   /** Progress is not required, because too many nodes are permanently corrupted. */

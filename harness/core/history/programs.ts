@@ -19,3 +19,14 @@ export function programKindOf(name: string): ProgramKind | undefined {
 export function isDriver(name: string): boolean {
   return programKindOf(name)?.endsWith("driver") ?? false;
 }
+
+/** A final program may destroy data, so a run has only one. */
+export function isFinal(name: string): boolean {
+  const kind = programKindOf(name);
+  return kind === "eventually" || kind === "finally";
+}
+
+/** Of a run's programs, those that put load on the system: the drivers, or else the `anytime_` programs. */
+export function loadPrograms(names: readonly string[]): readonly string[] {
+  return names.filter(names.some(isDriver) ? isDriver : (it) => programKindOf(it) === "anytime");
+}

@@ -139,7 +139,10 @@ async function containerSpec(
     const files = incarnation === 1 ? made.files : [];
     const dataFolder = dataFolderOf(roleInImage(server, id));
     const spec = { ...common, ...made, files: await writeToDisk(files, disks.of(id), dataFolder) };
-    return withSdkOutput(spec, daemon.isLocal && daemon.hostname === hostname());
+    return withSdkOutput(
+      { ...spec, looksForVoidstar: incarnation === 1 },
+      daemon.isLocal && daemon.hostname === hostname(),
+    );
   }
   const tcp = {
     peerPort: PEER_PORT,

@@ -11,6 +11,7 @@ import { type ContextFile, tarOf } from "./images/build-context.ts";
 import type { Labels } from "./labels.ts";
 import { NodeLogs } from "./node-logs.ts";
 import { COMPILED_ROOT } from "./options.ts";
+import { markVoidstar } from "./voidstar.ts";
 
 /** The built-in program that a node runs. */
 export interface BuiltInProgram {
@@ -37,6 +38,8 @@ export interface NodeContainerSpec {
   readonly logs: readonly string[];
   /** A file that the container can write, and the folder to copy it to at the end. Default: none. */
   readonly output?: { readonly file: string; readonly copyTo: string };
+  /** See {@link markVoidstar}. */
+  readonly looksForVoidstar?: boolean;
   /** Files to copy into the container before it starts. */
   readonly files: readonly ContextFile[];
   readonly labels: Labels;
@@ -63,6 +66,7 @@ export type ContainerState = Dockerode.ContainerInspectInfo["State"];
 
 /** An unprivileged user with no name. */
 const UNPRIVILEGED_USER = "1000:1000";
+const WRITABLE_FOLDER_MODE = 0o40777;
 const KILL_TIMEOUT_MS = 5_000;
 const RETRY_MS = 250;
 /** A daemon that is unresponsive for this long is considered dead, along with its containers. */
@@ -87,10 +91,12 @@ export class NodeContainer {
     const { docker, files, name, program, stderrFile } = spec;
     const request = docker.createContainer(creationOf(spec));
     const container = await dockerRequest(`create container ${name}`, request);
+    if (spec.looksForVoidstar) await markVoidstar(container, path.dirname(stderrFile));
     if (spec.output) {
+      // Only the folder: the C++ SDK gives up on a file that another user owns.
       const empty = await tarOf(
-        [{ path: spec.output.file.slice(1), content: Buffer.alloc(0) }],
-        0o666,
+        [{ path: path.posix.dirname(spec.output.file).slice(1), content: Buffer.alloc(0) }],
+        WRITABLE_FOLDER_MODE,
       );
       await dockerRequest(`write files of ${name}`, container.putArchive(empty, { path: "/" }));
     }

@@ -9,8 +9,8 @@ import { SdkFile } from "./sdk-file.ts";
 import { SdkLines } from "./sdk-lines.ts";
 
 /** Checks what n1 wrote, ten seconds after these fault records. */
-async function check(text, { faults = [], kind = "start" } = {}) {
-  const path = folderWith({ [`nodes/n1/assertions/${kind}-1/sdk.jsonl`]: text });
+async function check(text, { faults = [], kind = "start", files = {} } = {}) {
+  const path = folderWith({ [`nodes/n1/assertions/${kind}-1/sdk.jsonl`]: text, ...files });
   const clock = { now: () => 10e9, schedule: () => () => {} };
   const journal = new Journal(clock, () => {});
   for (const value of faults)
@@ -49,8 +49,47 @@ test("malformed lines give one warning and hide no failure, and a torn line give
     await check(`{"event":1}\n${sdkLine("x", { hit: 1 })}\nnull\noops\n${torn}${sdkLine("y")}\n`),
   ).toMatchObject({
     findings: [{ anomaly: "y" }],
-    notTested: [{ message: expect.stringMatching(/sdk.jsonl line 2.*"hit"/) }],
+    doubts: [{ reason: expect.stringContaining("line 2") }],
+    notTested: [
+      { message: expect.stringMatching(/sdk.jsonl line 2.*"hit"/) },
+      { message: expect.stringMatching(/line 3/) },
+    ],
   });
+});
+
+const withValue = (value) =>
+  sdkLine('"NaN" is rare', { details: { x: "?" } }).replace('"?"', value);
+
+test.each(["NaN", "-Infinity", "[-nan, inf]"])(
+  "a failure with %s in its details is found",
+  async (value) => {
+    expect((await check(withValue(value))).findings).toMatchObject([{ anomaly: '"NaN" is rare' }]);
+  },
+);
+
+test.each([
+  ["a missing field", `${sdkLine("x", { must_hit: undefined })}\n`, "unknown"],
+  ["broken details", `${withValue("<object>")}\n`, "unknown"],
+  [
+    "huge details",
+    `${withValue(`[${'"a",'.repeat(500_000)}0]`)}\n`,
+    expect.toBeOneOf([false, "unknown"]),
+  ],
+  ["a torn end", withValue("1").slice(0, -5), "unknown"],
+  ["another line after it", `${sdkLine("x")}${sdkLine("y", { condition: true })}\n`, false],
+])("a failure with %s is not valid", async (_, text, valid) => {
+  expect((await check(text)).valid).toEqual(valid);
+});
+
+test("plain files among the folders are skipped", async () => {
+  const files = { "nodes/shared.log": "", "nodes/n1/assertions/.DS_Store": "" };
+  expect(await check("", { files })).toEqual({ valid: true });
+});
+
+test("a silent node with libvoidstar makes the run unknown", async () => {
+  const files = { "nodes/n1/assertions/has-libvoidstar": "" };
+  expect((await check("", { files })).valid).toBe("unknown");
+  expect((await check(sdkLine("x", { condition: true }), { files })).valid).toBe(true);
 });
 
 test("a failure after a flood of assertions is found", async () => {
@@ -80,17 +119,26 @@ const full = {
   target: "one",
 };
 test.each([
-  ["log write error", [full], true],
-  ["a write is never lost", [full], false],
-  ["log write error", [{ ...full, nodes: ["n2"] }], false],
-  ["log write error", [{ ...full, fault: "partition" }], false],
-  ["log write error", [full, { ...full, phase: "stop", outcome: "healed" }], false],
-])(
-  "only an active disk fault of the node explains an I/O error: %#",
-  async (message, faults, valid) => {
-    expect((await check(sdkLine(message), { faults })).valid).toBe(valid);
-  },
-);
+  [[full], true],
+  [[{ ...full, nodes: ["n2"] }], false],
+  [[{ ...full, fault: "partition" }], false],
+  [[full, { ...full, phase: "stop", outcome: "healed" }], false],
+])("only an active disk fault of the node explains an I/O error: %#", async (faults, valid) => {
+  expect((await check(sdkLine("x", { details: { code: "ENOSPC" } }), { faults })).valid).toBe(
+    valid,
+  );
+});
+
+test.each([
+  ["no commit after fsync fails", {}, false],
+  ["no data is lost after ENOSPC or an I/O error", {}, false],
+  ["readers cannot read drafts", { index: 5, eio: false }, false],
+  ["log is broken", { err: "write /log: no space left on device" }, true],
+  ["log is broken", { err: { Op: "write", Err: 28 } }, true],
+  ["sync /log: input/output error", {}, true],
+])("only a quoted error is excused: %s %j", async (message, details, valid) => {
+  expect((await check(sdkLine(message, { details }), { faults: [full] })).valid).toBe(valid);
+});
 
 test("a file that was rewritten with the same size is read again", () => {
   const seen = [];

@@ -1,6 +1,11 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join, relative } from "node:path";
-import { ASSERTIONS_FOLDER, SDK_FILE } from "../../cluster/common/sdk-output.ts";
+import {
+  ASSERTIONS_FOLDER,
+  SDK_FILE,
+  VOIDSTAR,
+  VOIDSTAR_MARK,
+} from "../../cluster/common/sdk-output.ts";
 import type { ClusterSetup } from "../../cluster/driver.ts";
 import { messageOf } from "../../core/errors.ts";
 import type { HarnessNote } from "../../core/history/notes.ts";
@@ -34,11 +39,14 @@ export class AssertionWatch {
   /** Whether each assertion has held, by its message. */
   readonly #goals = new Map<string, boolean>();
   readonly #failures = new Set<string>();
+  /** The nodes and programs that wrote an assertion. */
+  readonly #writers = new Set<string>();
   readonly #warnings = new Map<string, string>();
   readonly #pending: HarnessNote[] = [];
   #record: ((note: HarnessNote) => void) | null = null;
   #timer: NodeJS.Timeout | undefined;
   #bytes = 0;
+  #hasPrograms = false;
   /** Why some output was not checked. */
   #unchecked: string | undefined;
 
@@ -62,6 +70,7 @@ export class AssertionWatch {
 
   /** Follows the output of a template's program, until the returned function is called. */
   follow(name: string, folder: string): () => void {
+    this.#hasPrograms = true;
     this.#add(folder, { name, kind: "program" });
     return () => this.#finish(folder);
   }
@@ -78,9 +87,19 @@ export class AssertionWatch {
     this.#findFiles();
     for (const [folder, { kind }] of this.#files) if (kind === "copy") this.#finish(folder);
     this.#recordPending();
-    for (const [, folder] of this.#nodeFolders())
-      if (namesIn(folder).every((start) => namesIn(join(folder, start)).length === 0))
+    for (const [node, folder] of this.#nodeFolders()) {
+      const starts = namesIn(folder);
+      // Go without cgo cannot load the library, and still writes to the file.
+      if (starts.includes(VOIDSTAR_MARK) && !this.#writers.has(node))
+        this.#unchecked ??= `${node} has ${VOIDSTAR}, so its SDK does not write to the file that Faultline reads. Remove the library from the image, or pass --no-invariants`;
+      if (starts.length > 0 && starts.every((start) => namesIn(join(folder, start)).length === 0))
         rmSync(folder, { recursive: true, force: true });
+    }
+    if (this.#hasPrograms && this.#writers.size === 0)
+      this.#warn(
+        "none",
+        `No node or program reported an assertion. If they use an SDK, check that it is enabled and that ${VOIDSTAR} does not exist.`,
+      );
     const unchecked = this.#unchecked;
     if (this.#goals.size + this.#warnings.size === 0 && !unchecked) return;
     const messages = [...this.#goals.keys()].sort();
@@ -106,7 +125,8 @@ export class AssertionWatch {
   #findFiles(): void {
     for (const [name, folder] of this.#nodeFolders())
       for (const start of namesIn(folder))
-        this.#add(join(folder, start), { name, kind: start.replace(/-\d+$/, "") });
+        if (/^\w+-\d+$/.test(start))
+          this.#add(join(folder, start), { name, kind: start.replace(/-\d+$/, "") });
   }
 
   #add(folder: string, source: Source): void {
@@ -142,15 +162,19 @@ export class AssertionWatch {
   #linesOf(source: Source, file: string): SdkLines {
     return new SdkLines({
       onAssertion: (assertion) => this.#onAssertion(source, assertion),
-      onMalformed: (line, problem) =>
-        this.#warn(
-          "malformed",
-          `Malformed assertion lines were skipped. The first, ${file} line ${line}, ${problem}`,
-        ),
+      onMalformed: (line, problem, isAssertion) => {
+        if (isAssertion) this.#unchecked ??= `${file} line ${line} ${problem}`;
+        else
+          this.#warn(
+            "malformed",
+            `Malformed lines of SDK output were skipped. The first, ${file} line ${line}, ${problem}`,
+          );
+      },
     });
   }
 
   #onAssertion(source: Source, assertion: SdkAssertion): void {
+    this.#writers.add(source.name);
     const name = oneLine(assertion.message, MESSAGE_CHARS);
     const outcome = outcomeOf(assertion);
     if (outcome === "failed") this.#onFailure(source, name, assertion);
@@ -208,7 +232,7 @@ function namesIn(folder: string): readonly string[] {
   try {
     return existsSync(folder) ? readdirSync(folder) : [];
   } catch {
-    // The run folder was removed, which the history's writer reports.
+    // It is a plain file. Or the run folder was removed, which the history's writer reports.
     return [];
   }
 }

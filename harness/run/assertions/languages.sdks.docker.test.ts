@@ -19,7 +19,7 @@ const PYTHON = `import os, socket, sys
 from antithesis.assertions import always, sometimes
 again = os.path.exists(sys.argv[1])
 os.makedirs(sys.argv[1], exist_ok=True)
-always(again, "has data", {"n": 1})
+always(again, "has data", {"n": 1, "mean": float("nan")})
 sometimes(again, "restarts", {})
 sometimes(False, "never", {})
 server = socket.create_server(("", int(os.environ["PORT"])))
@@ -36,7 +36,7 @@ async function expectFailureAcrossKill(folder, on, program) {
   expect(verdict.checkers.invariants.findings).toMatchObject([
     {
       anomaly: "has data",
-      message: expect.stringMatching(/on n1 at .*main\.\w+:5 with \{"n":1\}/),
+      message: expect.stringMatching(/on n1 at .*main\.\w+:5 with \{"n":1[,}]/),
     },
   ]);
 }

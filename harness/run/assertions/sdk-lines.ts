@@ -24,7 +24,8 @@ export type SdkAssertion = z.infer<typeof assertionSchema>;
 
 export interface SdkListener {
   onAssertion(assertion: SdkAssertion): void;
-  onMalformed(lineNumber: number, problem: string): void;
+  /** @param isAssertion whether the line is an assertion, and so may hide a failure. */
+  onMalformed(lineNumber: number, problem: string, isAssertion: boolean): void;
 }
 
 /** Parses one file of SDK output, which arrives in pieces. */
@@ -44,18 +45,27 @@ export class SdkLines {
     for (const line of lines) this.#parse(line);
   }
 
-  /** Skips a last line that a kill cut short. The next write starts a new file. */
+  /** Reads the last line, which a kill may have cut short. The next write starts a new file. */
   end(): void {
-    if (tryParseJson(this.#rest) !== undefined) this.#parse(this.#rest);
+    this.#parse(this.#rest, false);
     this.#rest = "";
     this.#lineNumber = 0;
   }
 
-  #parse(line: string): void {
+  #parse(line: string, hasEnd = true): void {
     this.#lineNumber++;
     if (line.trim() === "") return;
-    // A process may have appended its line to one that was cut short.
-    const json = tryParseJson(line) ?? tryParseJson(line.slice(line.lastIndexOf('{"antithesis_')));
+    const whole = jsonIn(line);
+    // A process may have appended its line to one that has no end.
+    const parts = whole === undefined ? line.split(/(?=\{"antithesis_)/) : [line];
+    for (const [at, part] of parts.entries()) {
+      const json = whole ?? jsonIn(part);
+      const isTorn = json === undefined && (!hasEnd || at < parts.length - 1);
+      if (!isTorn || looksFailed(part)) this.#report(json, part);
+    }
+  }
+
+  #report(json: unknown, text: string): void {
     const parsed = typeof json === "object" ? lineSchema.safeParse(json) : undefined;
     const assertion = parsed?.data?.antithesis_assert;
     if (assertion && assertion.message !== ABOUT_THE_BUILD) this.#listener.onAssertion(assertion);
@@ -64,8 +74,25 @@ export class SdkLines {
     const problem = field
       ? `has no valid "${String(field)}"`
       : "is not a JSON object of at most 1 MiB";
-    this.#listener.onMalformed(this.#lineNumber, `${problem}: ${oneLine(line, 80)}`);
+    const isAssertion = text.includes("antithesis_assert");
+    this.#listener.onMalformed(this.#lineNumber, `${problem}: ${oneLine(text, 80)}`, isAssertion);
   }
+}
+
+const STRING_OR_NON_FINITE = /"[^"\\]*(?:\\.[^"\\]*)*"?|-?\b(?:nan|inf|infinity)\b/gi;
+
+/** The Python and C++ SDKs write NaN and infinity as bare words, which JSON does not allow. They become strings. */
+function jsonIn(text: string): unknown {
+  const quoted = (token: string) => (token.startsWith('"') ? token : `"${token}"`);
+  return tryParseJson(text) ?? tryParseJson(text.replace(STRING_OR_NON_FINITE, quoted));
+}
+
+/** Whether the start of a line already shows a failure. */
+function looksFailed(text: string): boolean {
+  const has = (field: string, value: string) => new RegExp(`"${field}": ?${value}`).test(text);
+  if (!has("hit", "true")) return false;
+  if (has("assert_type", '"always"')) return has("condition", "false");
+  return has("assert_type", '"reachability"') && has("must_hit", "false");
 }
 
 /** `held` includes a reached `reachable`. `wanted`: the assertion should hold at some time, and has not held here. */
@@ -77,12 +104,18 @@ export function outcomeOf(assertion: SdkAssertion): "failed" | "held" | "wanted"
   return type === "always" ? "failed" : "wanted";
 }
 
-const DISK_ERROR =
-  /no space left|input\/output error|i\/o error|read-only file system|\bE(?:IO|NOSPC|ROFS)\b/i;
-const FAILED_IO =
-  /\b(?:i\/?o|disk|storage|read|write|flush|f?sync)s? (?:never )?(?:error|fail|succeed)|(?:failed to|cannot|could not) (?:read|write|flush|f?sync)|disk (?:is )?full/i;
+const ERROR_TEXT = "no space left on device|input/output error|i/o error|read-only file system";
+/** EIO, ENOSPC and EROFS as a text, a name or a number. The Go SDK before 0.5.0 writes only `"Err":5`. */
+const ERROR_IN_DETAILS = new RegExp(
+  `(?:${ERROR_TEXT}|\\bE(?:IO|NOSPC|ROFS)\\b)(?!":)|"err(?:no)?":-?(?:5|28|30)[,}]`,
+  "i",
+);
+const ERROR_AFTER_MESSAGE = new RegExp(`: (?:${ERROR_TEXT})(?: \\(os error \\d+\\))?$`, "i");
 
-/** Go serializes an error without its text, so the message counts too. */
+/**
+ * Whether a failed assertion quotes a disk error of the operating system. Its own wording proves nothing: "no commit
+ * after fsync fails" is the very bug that a disk fault should find.
+ */
 export function isAboutIo(message: string, details: string): boolean {
-  return FAILED_IO.test(message) || DISK_ERROR.test(`${message} ${details}`);
+  return ERROR_IN_DETAILS.test(details) || ERROR_AFTER_MESSAGE.test(message);
 }

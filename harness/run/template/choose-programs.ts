@@ -3,6 +3,7 @@ import type { ProgramFile } from "../../cluster/program-host.ts";
 import { UsageError } from "../../core/errors.ts";
 import {
   isDriver,
+  isFinal,
   PROGRAM_KINDS,
   type ProgramKind,
   programKindOf,
@@ -19,16 +20,17 @@ export interface Program extends ProgramFile {
 const PREFIXES = PROGRAM_KINDS.map((kind) => `${kind}_`).join(", ");
 
 /**
- * The programs of one run, by Antithesis's rules: one template, one of its `first_` programs, and either one singleton
- * driver or all other drivers.
+ * The programs of one run, by Antithesis's rules: one template, one of its `first_` programs, either one singleton
+ * driver or all other drivers, and one final program. Consecutive seeds take the final programs in turn.
+ * @returns also the names of the other final programs.
  * @throws UsageError if a program is not executable, or if a template has nothing to run under faults.
  */
 export function choosePrograms(
   files: readonly ProgramFile[],
   folder: string,
-  rng: Random,
+  { rng, seed }: { readonly rng: Random; readonly seed: number },
   log: (message: string) => void,
-): readonly Program[] {
+): { readonly chosen: readonly Program[]; readonly unchosen: readonly string[] } {
   const used = files
     .filter(
       ({ path }) =>
@@ -70,7 +72,10 @@ export function choosePrograms(
   const shuffled = rng.shuffle(own);
   const first = shuffled.find(({ kind }) => kind === "first");
   const driver = shuffled.find(({ name }) => isDriver(name));
+  const finals = own.filter(({ name }) => isFinal(name));
+  const final = finals[seed % finals.length];
   const chosen = own.filter((it) => {
+    if (isFinal(it.name)) return it === final;
     if (!isDriver(it.name)) return it.kind !== "first" || it === first;
     return driver?.kind === "singleton_driver" ? it === driver : it.kind !== "singleton_driver";
   });
@@ -78,5 +83,6 @@ export function choosePrograms(
     log(
       `This seed runs ${chosen.length} of ${all.length} programs: ${chosen.map(({ name }) => name).join(", ")}.`,
     );
-  return chosen;
+  const names = [...new Set(all.map(({ name }) => name))];
+  return { chosen, unchosen: names.filter((it) => isFinal(it) && it !== final?.name) };
 }

@@ -23,6 +23,9 @@ export interface ExecutionsOptions extends Pick<ProgramExecution, "onQuietReques
 export class Executions {
   /** Whether a program could not be run, which is an error of the test and not a finding. */
   isBroken = false;
+  wasAnyKilled = false;
+  /** The programs that have ended by themselves at least once. */
+  readonly completed = new Set<Program>();
   onOp: (op: Op) => void = () => {};
   readonly #options: ExecutionsOptions;
   readonly #running = new Map<AbortController, { program: Program; ended: Promise<unknown> }>();
@@ -85,7 +88,11 @@ export class Executions {
     }
     unfollow?.();
     this.onOp(journal.record({ ...op, ...outcomeOf(exit, op.value, output) }));
-    if (exit !== null) this.#freeProcesses.push(process);
+    if (exit === null) this.wasAnyKilled = true;
+    else {
+      this.completed.add(program);
+      this.#freeProcesses.push(process);
+    }
     return exit;
   }
 }

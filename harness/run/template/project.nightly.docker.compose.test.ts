@@ -10,7 +10,7 @@ test("a Compose project for Antithesis runs after init", { timeout: 180_000 }, a
     "main/first_a": "#!/bin/sh\nsetsid sleep 777 >/dev/null 2>&1 &\ntest -e /ready",
     "main/parallel_driver_a": "#!/bin/sh\nsleep 0.5",
     "main/anytime_a": "#!/bin/sh\nsleep 777",
-    "main/finally_a": `#!/bin/sh\n$ANTITHESIS_STOP_FAULTS 1 && ${writing(sdkLine("in a program"))}; exit 3`,
+    "main/eventually_a": `#!/bin/sh\n$ANTITHESIS_STOP_FAULTS 1 && ${writing(sdkLine("in a program"))}; exit 3`,
   });
   const service = (script) => ({
     image,
@@ -42,7 +42,7 @@ test("a Compose project for Antithesis runs after init", { timeout: 180_000 }, a
   expect(ops.byF).toMatchObject({
     first_a: { ok: 1 },
     anytime_a: { info: 1 },
-    finally_a: { fail: 1 },
+    eventually_a: { fail: 1 },
   });
   expect((await compose("top")).stdout).not.toContain("sleep 777");
 });

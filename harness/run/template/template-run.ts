@@ -1,6 +1,6 @@
 import type { Workload } from "../../../workloads/registry.ts";
 import type { ClusterSetup, RunConnections } from "../../cluster/driver.ts";
-import { isDriver, type ProgramKind } from "../../core/history/programs.ts";
+import { isDriver, loadPrograms, type ProgramKind } from "../../core/history/programs.ts";
 import { heals, RECOVERY_WAIT_MS, recoveryStatus } from "../../core/history/recovery-status.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
@@ -57,7 +57,7 @@ class TemplateRun implements ProgramPhases {
   readonly #rng: Random;
   readonly #stopped = new AbortController();
   #programs: readonly Program[] = [];
-  #wasDriverKilled = false;
+  #unchosen: readonly string[] = [];
 
   constructor(options: TemplateRunOptions) {
     this.#options = options;
@@ -69,15 +69,17 @@ class TemplateRun implements ProgramPhases {
   }
 
   async open(): Promise<void> {
-    const { host, interrupt, log, template } = this.#options;
-    this.#programs = choosePrograms(await host.list(), template.folder, this.#rng, log);
+    const { host, interrupt, log, plan, template } = this.#options;
+    const choice = { rng: this.#rng, seed: plan.seed };
+    const { chosen, unchosen } = choosePrograms(await host.list(), template.folder, choice, log);
+    [this.#programs, this.#unchosen] = [chosen, unchosen];
     await host.awaitSetup?.(template.timeoutMs ?? TIMEOUT_MS, interrupt);
   }
 
   async runFirst(): Promise<boolean> {
     const programs = [...new Set(this.#programs.map(({ name }) => name))];
-    this.#options.journal().note({ note: "template", programs });
-    return this.#runEach("first");
+    this.#options.journal().note({ note: "template", programs, unchosen: [...this.#unchosen] });
+    return this.#runAlone("first");
   }
 
   runUnder(...phase: Parameters<ProgramPhases["runUnder"]>): Promise<void> {
@@ -92,21 +94,28 @@ class TemplateRun implements ProgramPhases {
     const { clock, journal, onPhase, plan, template } = this.#options;
     const endNs = clock.now() + (template.timeoutMs ?? RECOVERY_WAIT_MS) * NS_PER_MS;
     const leftMs = (): number => (endNs - clock.now()) / NS_PER_MS;
+    const load = loadPrograms(this.#programs.map(({ name }) => name));
     const hasRecovered = (): boolean =>
       recoveryStatus(journal().history()).some(
-        ({ state, type }) => isDriver(type) && state === "served",
+        ({ state, type }) => load.includes(type) && state === "served",
       );
-    const repeats = plan.rate > 0 && this.#ofKind("parallel_driver", "serial_driver").length > 0;
+    const repeats =
+      !load.some(isDriver) ||
+      (plan.rate > 0 && this.#ofKind("parallel_driver", "serial_driver").length > 0);
     onPhase("final");
     const hasHealed = heals(journal().history()).length > 0;
     if (repeats && hasHealed) await this.#until(hasRecovered, leftMs());
     this.#stopped.abort();
-    if (!hasRecovered() || this.#ofKind("finally").length > 0)
-      await this.#until(() => this.#drivers().length === 0, leftMs());
+    const awaitsLoad = !hasRecovered();
+    const isAwaited = (program: Program): boolean =>
+      this.#ofKind("finally").length > 0 ||
+      (awaitsLoad && load.includes(program.name)) ||
+      (program.kind === "anytime" && !this.#executions.completed.has(program));
+    await this.#until(() => !this.#executions.running.some(isAwaited), leftMs());
     await this.#until(() => this.#executions.running.length === 0, GRACE_MS);
     await this.#executions.killAll();
-    await this.#runEach("eventually");
-    if (!this.#wasDriverKilled) await this.#runEach("finally");
+    await this.#runAlone("eventually");
+    if (!this.#executions.wasAnyKilled) await this.#runAlone("finally");
   }
 
   async close(): Promise<void> {
@@ -115,22 +124,20 @@ class TemplateRun implements ProgramPhases {
     await this.#options.host.close();
   }
 
-  /** Runs the programs one at a time, and returns whether all succeeded. */
-  async #runEach(kind: ProgramKind): Promise<boolean> {
+  /** Runs the run's program of this kind, if it has one. Returns false if that did not succeed. */
+  async #runAlone(kind: ProgramKind): Promise<boolean> {
     const { log, template } = this.#options;
-    let isOk = true;
-    for (const program of this.#ofKind(kind)) {
-      if (this.#isAborted()) return false;
-      log(`Running ${program.name}.`);
-      const exit = this.#executions.run(program);
-      await this.#until(
-        () => this.#executions.running.length === 0,
-        template.timeoutMs ?? TIMEOUT_MS,
-      );
-      await this.#executions.killAll();
-      isOk &&= (await exit) === 0;
-    }
-    return isOk;
+    const [program] = this.#ofKind(kind);
+    if (!program) return true;
+    if (this.#isAborted()) return false;
+    log(`Running ${program.name}.`);
+    const exit = this.#executions.run(program);
+    await this.#until(
+      () => this.#executions.running.length === 0,
+      template.timeoutMs ?? TIMEOUT_MS,
+    );
+    await this.#executions.killAll();
+    return (await exit) === 0;
   }
 
   async #runDrivers(): Promise<void> {
@@ -149,18 +156,14 @@ class TemplateRun implements ProgramPhases {
           running.length < plan.concurrency &&
           running.filter((it) => it === program).length < share
         )
-          void this.#runDriver(program);
+          void this.#executions.run(program);
       } else {
         await this.#until(() => this.#drivers().length === 0, SERIAL_WAIT_MS);
-        if (this.#drivers().length === 0 && this.#mayStart()) await this.#runDriver(program);
+        if (this.#drivers().length === 0 && this.#mayStart()) await this.#executions.run(program);
         if (program.kind === "singleton_driver") return;
       }
       await sleep(clock, 1_000 / plan.rate, this.#stopped.signal);
     }
-  }
-
-  async #runDriver(program: Program): Promise<void> {
-    if ((await this.#executions.run(program)) === null) this.#wasDriverKilled = true;
   }
 
   async #repeat(program: Program): Promise<void> {

@@ -43,15 +43,15 @@ test("programs run in their order, keep their output, and leave no process", asy
     first_a: 'echo "$URL"; sleep 600 & echo $! >child',
     parallel_driver_a: "test -e child && sleep 0.15 && test ! -e serial",
     serial_driver_a: "mkdir serial && sleep 0.15 && rmdir serial",
-    anytime_a: "sleep 600",
+    anytime_a: "sleep 0.1",
     helper_a: "exit 1",
-    eventually_a: "touch eventually",
-    finally_a: "mv eventually finally",
+    eventually_a: "rm child",
+    finally_a: "test -e child",
   });
   const { folder, verdict } = await own.run();
   expect(verdict).toMatchObject({
     valid: true,
-    ops: { byF: { anytime_a: { info: 1 }, finally_a: { ok: 1 } } },
+    ops: { byF: { anytime_a: { info: 0 }, finally_a: { ok: 1 } } },
   });
   expect(readFileSync(join(folder, "programs/1/output.log"), "utf8")).toMatch(/^http:/);
   const child = readFileSync(join(own.DIR, "child"), "utf8").trim();
@@ -63,13 +63,13 @@ test("programs run in their order, keep their output, and leave no process", asy
 test("a failed assertion, a nonzero exit and a crash are findings, unless they are known", async () => {
   const { verdict } = await project({
     singleton_driver_a: writing(sdkLine("it holds")),
-    finally_exits: "exit 3",
-    finally_known: "exit 3",
+    anytime_exits: "exit 3",
+    anytime_known: "exit 3",
     finally_signal: "kill -TERM $$",
-  }).run({ knownFailures: ["finally_known"] });
+  }).run({ knownFailures: ["anytime_known"] });
   expect(verdict.checkers).toMatchObject({
     invariants: { findings: [{ anomaly: "it holds" }] },
-    programs: { findings: [{ group: "finally_exits" }, { group: "finally_signal" }] },
+    programs: { findings: [{ group: "anytime_exits" }, { group: "finally_signal" }] },
   });
 });
 
@@ -79,6 +79,11 @@ test("a run whose drivers were all killed is unknown, and skips finally", async 
     finally_a: "exit 1",
   };
   expect((await project(scripts, 0.1).run({ invariants: false })).valid).toBe("unknown");
+});
+
+test("a killed anytime_ program also keeps finally from running", async () => {
+  const scripts = { parallel_driver_a: "", anytime_a: "sleep 600", finally_a: "exit 1" };
+  expect((await project(scripts, 0.1).run()).valid).toBe("unknown");
 });
 
 test("a quiet period heals the faults and holds new ones back", { tags: ["nightly"] }, async () => {

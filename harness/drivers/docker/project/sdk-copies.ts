@@ -9,6 +9,7 @@ import { newOutputFolder, SDK_FILE } from "../../../cluster/common/sdk-output.ts
 import { messageOf } from "../../../core/errors.ts";
 import { SerialQueue } from "../../common/serial-queue.ts";
 import { dockerRequest, statusOf } from "../docker-request.ts";
+import { markVoidstar } from "../voidstar.ts";
 
 /** Each copy transfers the whole file. */
 export const COPY_EVERY_MS = 500;
@@ -84,6 +85,7 @@ export async function copySdkOutput(
 ): Promise<SdkCopy | null> {
   const path = await sdkFileOf(container);
   if (path === null) return null;
+  await markVoidstar(container, nodeFolder);
   const copyTo = copier(container, path);
   await copyTo(newOutputFolder(nodeFolder, "earlier"));
   const folder = newOutputFolder(nodeFolder, "copy");
