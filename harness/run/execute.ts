@@ -42,7 +42,14 @@ export interface Observers
   extends SessionObservers,
     Pick<
       RunOptions,
-      "interrupt" | "memoryShort" | "sink" | "onJournal" | "onPhase" | "log" | "realtime"
+      | "interrupt"
+      | "memoryShort"
+      | "sink"
+      | "onJournal"
+      | "onPhase"
+      | "log"
+      | "realtime"
+      | "isNewCluster"
     > {
   /** The run folder, which has the logs of real nodes. Default: the run writes no files. */
   readonly folder?: RunFolder;
@@ -128,6 +135,7 @@ async function record(
     log,
     traceparentOf: telemetry?.traceparentOf,
     realtime: Date.now,
+    isNewCluster: !traitsOf(testCase.system).server?.existing,
     onSession: (process, session) => local?.onSession(process, session),
   });
   return { history, messages: recorder?.trace() ?? null };

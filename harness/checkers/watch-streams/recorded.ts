@@ -1,9 +1,12 @@
 import { z } from "zod";
 import { UsageError } from "../../core/errors.ts";
+import { faultRecords } from "../../core/faults/faults.ts";
 import { watchHeap } from "../../core/heap.ts";
 import type { History, Operation } from "../../core/history/history.ts";
+import { harnessNotes } from "../../core/history/notes.ts";
 import { type Op, positionText } from "../../core/history/op.ts";
 import { watchesSchema, watchResponsesSchema } from "../../core/history/watch-stream.ts";
+import { invokedIndex } from "../health/logs.ts";
 
 /** Keys and values that are written at one revision. A null value is a delete. */
 export const batchSchema = z.array(z.tuple([z.string(), z.string().nullable()]));
@@ -18,6 +21,8 @@ export interface Change {
   readonly key: string;
   readonly value: string | null;
   readonly op: Op;
+  /** The index of the write's invocation, if the write was acknowledged. */
+  readonly invokedAt?: number;
 }
 
 export type Watch = Polled["opened"][number] & {
@@ -32,8 +37,12 @@ export interface Recorded {
   readonly changes: ReadonlyMap<string, Change>;
   /** The same changes in order of revision. */
   readonly log: readonly Change[];
-  /** The revisions at which a compaction was requested or reported. */
-  readonly compactions: ReadonlySet<number>;
+  /** For each revision at which a compaction was requested or reported, the index of the first operation to do so. */
+  readonly compactions: ReadonlyMap<number, number>;
+  /** The indexes at which each compaction by an admin operation started and ended. Its revision is not recorded. */
+  readonly adminCompactions: readonly { readonly from: number; readonly to: number }[];
+  /** An earlier run on the same cluster may have written the revisions below this one. */
+  readonly firstOwnRevision: number;
 }
 
 const HEAP_BYTES_PER_OPERATION = 4_000;
@@ -43,15 +52,17 @@ export const idOf = (revision: number, key: string): string => `${revision} ${ke
 export function recordedIn(operations: readonly Operation[], history: History): Recorded {
   const watches = new Map<string, Watch>();
   const changes = new Map<string, Change>();
-  const compactions = new Set<number>();
+  const compactions = new Map<number, number>();
+  const addCompaction = (revision: number, { index }: Op) =>
+    compactions.set(revision, Math.min(index, compactions.get(revision) ?? index));
   const indeterminate = new Set<string>();
   for (const { completion: op, invoke } of operations) {
     if (op?.type === "fail") continue;
-    if (invoke.f === "compact") compactions.add(parsedValue(invoke, z.int(), history));
+    if (invoke.f === "compact") addCompaction(parsedValue(invoke, z.int(), history), invoke);
     else if (invoke.f === "write" && op?.type === "ok") {
       const { changes: batch, revision } = parsedValue(op, writtenSchema, history);
       for (const [key, value] of batch)
-        changes.set(idOf(revision, key), { revision, key, value, op });
+        changes.set(idOf(revision, key), { revision, key, value, op, invokedAt: invoke.index });
     } else if (invoke.f === "write")
       for (const change of parsedValue(invoke, batchSchema, history))
         indeterminate.add(JSON.stringify(change));
@@ -67,7 +78,7 @@ export function recordedIn(operations: readonly Operation[], history: History): 
   for (const { compacted, events = [], op } of [...watches.values()].flatMap(
     (it) => it.responses,
   )) {
-    if (compacted !== undefined) compactions.add(compacted);
+    if (compacted !== undefined) addCompaction(compacted, op);
     for (const [revision, key, value] of events) {
       if (acknowledged.has(revision) || changes.has(idOf(revision, key))) continue;
       const written = JSON.stringify([key, value]);
@@ -78,7 +89,33 @@ export function recordedIn(operations: readonly Operation[], history: History): 
     }
   }
   const log = [...changes.values()].sort((a, b) => a.revision - b.revision);
-  return { watches: [...watches.values()], changes, log, compactions };
+  const firstOwnRevision = mayBeReused(operations[0]?.invoke.key, history)
+    ? (log[0]?.revision ?? 0)
+    : 0;
+  const adminCompactions = faultRecords(history)
+    .filter(
+      ({ record }) =>
+        record.fault === "compaction" && record.phase === "start" && record.outcome !== "skipped",
+    )
+    .map(({ op, record }) => ({
+      from: invokedIndex(op, history),
+      // A request that timed out may take effect later.
+      to: record.outcome === "installed" ? op.index : Number.POSITIVE_INFINITY,
+    }));
+  return {
+    watches: [...watches.values()],
+    changes,
+    log,
+    compactions,
+    adminCompactions,
+    firstOwnRevision,
+  };
+}
+
+/** The workload names its folder after the seed, so a cluster that was already running may have older events in it. */
+function mayBeReused(folder: Op["key"], history: History): boolean {
+  const isNew = harnessNotes(history).some((it) => it.note === "began" && it.isNewCluster);
+  return !isNew && String(folder).startsWith("streams-");
 }
 
 function parsedValue<Value>(op: Op, schema: z.ZodType<Value>, history: History): Value {

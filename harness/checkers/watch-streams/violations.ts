@@ -39,7 +39,7 @@ export function violationsOf(watch: Watch, recorded: Recorded): readonly DraftFi
 /** Each event gets only its most specific anomaly: a repeated event is also out of order. @returns the events by ID. */
 function checkEvents(
   { from, prefix, responses }: Watch,
-  { changes, log }: Recorded,
+  { changes, firstOwnRevision }: Recorded,
   report: Report,
 ) {
   const received = new Map<string, Change>();
@@ -53,8 +53,7 @@ function checkEvents(
       const first = received.get(id);
       const wrong = (anomaly: keyof typeof ANOMALIES, why: Text, other = op) =>
         report(anomaly, text`received ${describe(event)}${why}`, [op, other]);
-      // An earlier run on the same cluster may have written the revisions before the first known change.
-      const isWritten = changes.get(id)?.value === value || revision < (log[0]?.revision ?? 0);
+      const isWritten = changes.get(id)?.value === value || revision < firstOwnRevision;
       if (!isWritten || !key.startsWith(prefix))
         wrong("unexpected-event", ", which matches no write of those keys");
       else if (first)
@@ -81,10 +80,11 @@ function checkEvents(
 /** A watch may lag without limit, so a change is missed only once the watch has reached its revision. */
 function checkGaps(
   { from, prefix, responses }: Watch,
-  { compactions, log }: Recorded,
+  recorded: Recorded,
   received: ReadonlyMap<string, Change>,
   report: Report,
 ): void {
+  const { log } = recorded;
   const [firstEvent] = received.values();
   const created = responses[0]?.created ?? Number.POSITIVE_INFINITY;
   let next = from ?? Math.min(created + 1, firstEvent?.revision ?? created + 1);
@@ -98,7 +98,7 @@ function checkGaps(
     next = Math.max(next, reached + 1);
     const [first] = gap;
     if (first === undefined) continue;
-    const group = kindOfGap(gap, position, compactions);
+    const group = kindOfGap(gap, position, op, recorded);
     const more = gap.length > 1 ? ` and ${gap.length - 1} more` : "";
     const what = text`reached revision ${reached} (${opRef(op.index)}), but skipped ${describe(first)}${more}. Kind of gap: ${group}`;
     report("missed-event", what, [first.op, op], group);
@@ -109,12 +109,20 @@ function checkGaps(
 function kindOfGap(
   gap: readonly Change[],
   position: number,
-  compactions: ReadonlySet<number>,
+  poll: Op,
+  { adminCompactions, compactions }: Recorded,
 ): string {
   const what = gap.every(({ value }) => value === null) ? "deletes" : "writes";
-  if (compactions.has(position) && gap.at(-1)?.revision === position)
+  const byAdmin = adminCompactions.some(
+    ({ from, to }) => from < poll.index && to > (gap[0]?.invokedAt ?? 0),
+  );
+  // A compaction cannot cause a gap that was seen before it. But a watch may report an admin's compaction much later.
+  const earlier = [...compactions]
+    .filter(([, index]) => index <= poll.index || byAdmin)
+    .map(([revision]) => revision);
+  if (earlier.includes(position) && gap.at(-1)?.revision === position)
     return `${what} at a compaction`;
-  return [...compactions].some((revision) => revision > position)
+  return byAdmin || earlier.some((revision) => revision > position)
     ? `${what} below a compaction`
     : what;
 }

@@ -78,6 +78,8 @@ export interface RunOptions extends RunConnections {
   readonly onJournal?: (journal: Journal) => void;
   /** The wall-clock time in milliseconds since 1970. Omitted for simulated runs. */
   readonly realtime?: (() => number) | undefined;
+  /** Whether the run starts its own servers. */
+  readonly isNewCluster?: boolean;
 }
 
 /** The steps of a test template, in their order. */

@@ -50,7 +50,12 @@ export async function runPlan(given: RunOptions): Promise<History> {
     await cluster.start();
     const isPrepared = !programs || (await programs.runFirst()) || options.interrupt.aborted;
     clock.begin();
-    if (options.realtime) journal.note({ note: "began", realtimeMs: options.realtime() });
+    if (options.realtime)
+      journal.note({
+        note: "began",
+        realtimeMs: options.realtime(),
+        ...(options.isNewCluster && { isNewCluster: true }),
+      });
     logWatch?.begin((note) => journal.note(note));
     if (options.overload) journal.note({ note: "overload", ...options.overload });
     try {
