@@ -9,6 +9,7 @@ export const DEFAULT_BUDGET_S = 60;
 /** Longer than any checker's timeout. */
 export const DEFAULT_SEED_TIMEOUT_S = 120;
 export const REAL_BUDGET_S = 600;
+export const SHRINK_BUDGET_S = 300;
 
 export const SEARCH = inGroup("Search", {
   seeds: option(integer(1, MOST.runs), "number of runs", {
@@ -84,7 +85,9 @@ export const HUNT_OPTIONS = {
     feedback: toggle("on real nodes: aim at the I/O sites and log lines of earlier runs", {
       default: true,
     }),
-    shrinkBudget: option(seconds(), "on real nodes: seconds to shrink", { defaultText: "300" }),
+    shrinkBudget: option(seconds(), "on real nodes: seconds to shrink", {
+      defaultText: String(SHRINK_BUDGET_S),
+    }),
   }),
 };
 

@@ -1,6 +1,7 @@
 import { assertNever } from "../core/assert.ts";
 import type { ResultLine } from "../core/suites/results-log.ts";
 import { median } from "../core/values/statistics.ts";
+import { SHRINK_BUDGET_S } from "../options/hunt-options.ts";
 import type { SuiteJob } from "./jobs.ts";
 
 /** Number of recent results that an estimate is based on. */
@@ -9,12 +10,22 @@ const LAST_RUNS = 7;
 /** Estimates a job's duration: the median of its recent results, or a guess from its flags. */
 export function estimateMs(job: SuiteJob, log: readonly ResultLine[]): number {
   // A hunt that ended early with a violation says nothing about the next one.
-  if (job.hunt !== undefined) return firstGuessMs({ ...job, testCount: 1 });
+  if (job.hunt !== undefined) return firstGuessMs({ ...job, testCount: 1 }) + shrinkingMs(job);
   const last = log
     .filter((line) => line.cell === job.id && line.outcome !== "not-run")
     .slice(-LAST_RUNS)
     .map(({ result }) => result.durationMs);
   return median(last) ?? firstGuessMs(job);
+}
+
+/** The time that a task needs to get its outcome. A violation counts even if no time is left to shrink it. */
+export function neededMs(task: { readonly cell: SuiteJob; readonly estimateMs: number }): number {
+  return task.estimateMs - shrinkingMs(task.cell);
+}
+
+function shrinkingMs({ hunt, options }: SuiteJob): number {
+  if (hunt === undefined || options?.shrink === false) return 0;
+  return 1_000 * Number(options?.shrinkBudget ?? SHRINK_BUDGET_S);
 }
 
 /** A canary finds its bug in about two runs. Other jobs use all their runs. */

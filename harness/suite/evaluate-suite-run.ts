@@ -1,4 +1,4 @@
-import type { ResultLine } from "../core/suites/results-log.ts";
+import { perViolation, type ResultLine } from "../core/suites/results-log.ts";
 import type {
   Objection,
   Quarantine,
@@ -39,7 +39,9 @@ export function evaluateSuiteRun(facts: SuiteRunFacts): SuiteRunResult {
     log.filter((line) => line.runName === runName).map((line) => [line.task, line]),
   );
   const jobs = tasks.map((task) => {
-    const line = lines.get(task.id) ?? null;
+    const logged = lines.get(task.id) ?? null;
+    const isOpen = (it: ResultLine) => statusOf(it, records, quarantine) !== "quarantined";
+    const line = logged && (perViolation(logged).find(isOpen) ?? logged);
     return { task, line, standing: statusOf(line, records, quarantine) };
   });
   const canaries = jobs.filter(({ task }) => task.why === "canary");

@@ -3,7 +3,7 @@
 import { cpSync, existsSync, statSync } from "node:fs";
 import { basename, relative } from "node:path";
 import { z } from "zod";
-import type { JobResult } from "../core/suites/job-result.ts";
+import { type JobFind, type JobResult, withFinds } from "../core/suites/job-result.ts";
 import { tryParseJson } from "../core/values/json.ts";
 import type { JobExit } from "./result-of.ts";
 
@@ -40,7 +40,7 @@ const huntSchema = z.object({
  */
 export function huntResultOf(ended: JobExit, unfinished: JobResult, root: string): JobResult {
   const { data: hunt } = huntSchema.safeParse(tryParseJson(ended.stdout));
-  if (!hunt) return unfinished;
+  if (!hunt) return withFinds(unfinished, announcedIn(ended.stderr, unfinished));
   const result = {
     ...unfinished,
     runs: hunt.seeds,
@@ -48,22 +48,39 @@ export function huntResultOf(ended: JobExit, unfinished: JobResult, root: string
     faultsVerified: hunt.reached.faults,
     page: relative(root, hunt.page),
   };
-  const [find] = hunt.finds;
-  if (!find)
-    return ended.isLate || ![0, 2].includes(ended.exitCode ?? -1)
-      ? result
-      : { ...result, outcome: hunt.valid === true ? "passed" : "unknown", reason: hunt.reason };
-  const { folder, reason, reproduce } = find.shrunk ?? find;
-  const [checker = "", anomaly = "invalid"] = find.fingerprint.split("/");
-  return {
-    ...result,
-    outcome: "violation",
-    reason,
+  const finds = hunt.finds.map(({ fingerprint, group, repeats, seed, shrunk, ...original }) => {
+    const { folder, reason, reproduce } = shrunk ?? original;
+    const violation = huntViolation(fingerprint, group);
+    return {
+      violation,
+      reason,
+      reproduce,
+      seed,
+      folder: relative(root, folder),
+      ...(repeats && { repeats }),
+    };
+  });
+  if (hunt.valid === false)
+    return withFinds({ ...result, outcome: "violation", reason: hunt.reason }, finds);
+  return ended.isLate || ![0, 2].includes(ended.exitCode ?? -1)
+    ? result
+    : { ...result, outcome: hunt.valid === true ? "passed" : "unknown", reason: hunt.reason };
+}
+
+/** A hunt prints each violation at once. That is the only record if its folder was lost. */
+function announcedIn(stderr: string, { reproduce, seed }: JobResult): readonly JobFind[] {
+  const lines = stderr.matchAll(/^✗ ([a-z-]+\/(?:[\w-]+$|.+(?= {2}seed (\d+), after )))/gm);
+  return [...lines].map(([, group = "", own]) => ({
+    violation: huntViolation(group.replace(/(: |, after ).*/, ""), group),
+    reason: `The hunt found ${group}, and ended before it could report the details.`,
+    seed: Number(own ?? seed),
+    folder: null,
     reproduce,
-    seed: find.seed,
-    folder: relative(root, folder),
-    // A hunt's run has several workloads, and they differ from night to night.
-    violation: { checker, anomaly, shape: find.group, workload: "hunt" },
-    ...(find.repeats && { repeats: find.repeats }),
-  };
+  }));
+}
+
+export function huntViolation(fingerprint: string, group: string): JobFind["violation"] {
+  const [checker = "", anomaly = "invalid"] = fingerprint.split("/");
+  // A hunt's run has several workloads, and they differ from night to night.
+  return { checker, anomaly, shape: group, workload: "hunt" };
 }

@@ -8,7 +8,9 @@ import type { SuiteJob } from "./jobs.ts";
 export function jobOptions(job: SuiteJob): Given {
   const { bug, driver, nemesis, nemesisInterval, options, workload, ...others } = job;
   const { hunt, settings, system, timeLimit } = job;
-  if (hunt !== undefined) return { ...options, system, settings, on: driver, budget: timeLimit };
+  // A hunt that stopped at a quarantined violation would hide all others.
+  if (hunt !== undefined)
+    return { ...options, keepGoing: true, system, settings, on: driver, budget: timeLimit };
   return {
     ...options,
     ...Object.fromEntries(Object.entries(others).filter(([name]) => name in RUN_FLAGS)),

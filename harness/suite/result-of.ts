@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { JobAttempt, JobResult } from "../core/suites/job-result.ts";
+import type { JobAttempt, JobFind, JobResult } from "../core/suites/job-result.ts";
 import { type JsonObject, tryParseJson } from "../core/values/json.ts";
 import { transactionProofsIn } from "../core/verdicts/transaction-proof.ts";
 import { fingerprintOf } from "../hunt/fingerprint.ts";
@@ -25,8 +25,11 @@ const verdictSchema = z.looseObject({
     z.string(),
     z.looseObject({
       valid: z.union([z.boolean(), z.literal("unknown")]),
+      reason: z.string().exactOptional(),
       findings: z
-        .array(z.object({ anomaly: z.string(), message: z.string(), ops: z.array(z.number()) }))
+        .array(
+          z.looseObject({ anomaly: z.string(), message: z.string(), ops: z.array(z.number()) }),
+        )
         .exactOptional(),
       details: z.custom<JsonObject>().exactOptional(),
     }),
@@ -37,7 +40,7 @@ const verdictSchema = z.looseObject({
   problems: z.array(z.string()),
   reproduce: z.string(),
 });
-type Verdict = z.infer<typeof verdictSchema>;
+export type Verdict = z.infer<typeof verdictSchema>;
 
 const STDERR_LINES = 6;
 
@@ -84,13 +87,20 @@ export function resultOf(
 }
 
 /** Returns an empty list if the process exited before printing a verdict. */
-function verdictsIn(stdout: string): readonly Verdict[] {
+export function verdictsIn(stdout: string): readonly Verdict[] {
   return z.array(verdictSchema).safeParse([tryParseJson(stdout)].flat()).data ?? [];
 }
 
-function violationIn(verdict: Verdict): JobResult["violation"] {
-  const [checker = "", anomaly = "invalid"] = (fingerprintOf(verdict) ?? "").split("/");
-  const [cycle] = transactionProofsIn(verdict.checkers[checker]?.details);
+export function violationIn(
+  verdict: Verdict,
+  fingerprint = fingerprintOf(verdict),
+): JobFind["violation"] {
+  const [checker = "", anomaly = "invalid"] = (fingerprint ?? "").split("/");
+  const proofs = transactionProofsIn(verdict.checkers[checker]?.details);
+  const cycle =
+    fingerprint === fingerprintOf(verdict)
+      ? proofs[0]
+      : proofs.find((it) => it.anomaly === anomaly);
   const shape = cycle === undefined ? "" : cycle.edges.map(({ kind }) => kind).join("-");
   return { checker, anomaly, shape, workload: verdict.workload };
 }

@@ -121,6 +121,10 @@ async function runTask(
     ...evaluated,
     ...measured,
     fingerprint: isBad && result.violation ? violationFingerprint(cell, result.violation) : null,
+    ...(isBad &&
+      result.others && {
+        otherFingerprints: result.others.map((it) => violationFingerprint(cell, it.violation)),
+      }),
     bug: cell.bug,
     isExpected: cell.expected !== null,
     system: cell.system,

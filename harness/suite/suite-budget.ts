@@ -1,5 +1,6 @@
 import { NS_PER_MS } from "../core/ids.ts";
 import type { Clock } from "../core/time/clock.ts";
+import { neededMs } from "./estimate.ts";
 import type { Task } from "./order.ts";
 
 /** Running jobs can exceed the budget by this fraction of it, up to the maximum below. */
@@ -30,8 +31,10 @@ export class SuiteBudget {
   }
 
   /** Whether to start a task. Canaries ignore their estimate, or one slow miss would exclude them for good. */
-  fits({ estimateMs, why }: Task): boolean {
-    return why === "canary" ? this.elapsedMs() < this.#budgetMs : this.hasRoomFor(estimateMs);
+  fits(task: Task): boolean {
+    return task.why === "canary"
+      ? this.elapsedMs() < this.#budgetMs
+      : this.hasRoomFor(neededMs(task));
   }
 
   /** The time left for running jobs, including overtime. */

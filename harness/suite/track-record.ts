@@ -1,4 +1,4 @@
-import type { ResultLine } from "../core/suites/results-log.ts";
+import { perViolation, type ResultLine } from "../core/suites/results-log.ts";
 import type { TrackRecord } from "../core/suites/suite-run-result.ts";
 import { wilson } from "../core/values/statistics.ts";
 import { compareRunNames } from "./suite-run-names.ts";
@@ -7,7 +7,7 @@ import { compareRunNames } from "./suite-run-names.ts";
 export function trackRecords(unsorted: readonly ResultLine[]): readonly TrackRecord[] {
   const log = unsorted.toSorted((left, right) => compareRunNames(left.runName, right.runName));
   const byFingerprint = new Map<string, ResultLine[]>();
-  for (const line of log) {
+  for (const line of log.flatMap(perViolation)) {
     if (line.fingerprint === null) continue;
     const seen = byFingerprint.get(line.fingerprint);
     if (seen) seen.push(line);
@@ -33,7 +33,9 @@ function recordOf(
       (line.outcome === "violation" || line.outcome === "passed"),
   );
   const hits = seen.reduce((sum, line) => sum + line.hits, 0);
-  const tries = conclusive.reduce((sum, line) => sum + (line.tries || line.result.runs), 0);
+  const tries = conclusive
+    .map((line) => perViolation(line).find((it) => it.fingerprint === fingerprint) ?? line)
+    .reduce((sum, line) => sum + (line.tries || line.result.runs), 0);
   const later = conclusive.filter(({ runName }) => compareRunNames(runName, last.runName) > 0);
   const { violation } = last.result;
   return {

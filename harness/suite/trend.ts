@@ -1,4 +1,4 @@
-import type { ResultLine } from "../core/suites/results-log.ts";
+import { perViolation, type ResultLine } from "../core/suites/results-log.ts";
 import type {
   SuiteRunResult,
   Trend,
@@ -53,7 +53,7 @@ function worstMark(
   lines: readonly ResultLine[],
   quarantined: ReadonlySet<string>,
 ): TrendMark | null {
-  const marks = lines.map(({ fingerprint, runName, outcome, reason }) => {
+  const marks = lines.flatMap(perViolation).map(({ fingerprint, runName, outcome, reason }) => {
     const isQuarantined = fingerprint !== null && quarantined.has(fingerprint);
     return {
       fingerprint,

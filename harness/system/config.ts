@@ -113,7 +113,7 @@ const canarySchema = strictOptions({
   testCount: z.number().int().positive().default(20),
 }).transform(withStoredFaults);
 
-/** The suite sets these options itself. A job has one result, so a hunt stops at its first violation. */
+/** The suite sets these options itself. */
 const {
   budget: _budget,
   config: _config,

@@ -1,5 +1,6 @@
 import { STORED_RUN_NAME } from "../../core/suites/stored-keys.ts";
 import { plural } from "../../core/values/plural.ts";
+import { neededMs } from "../../suite/estimate.ts";
 import { jobCommand } from "../../suite/job-command.ts";
 import type { Task } from "../../suite/order.ts";
 
@@ -18,7 +19,7 @@ export function fitting({ budgetMs, jobs, tasks }: PlannedSuiteRun): ReadonlySet
   const fit = new Set<Task>();
   for (const task of tasks) {
     const next = busyMs.indexOf(Math.min(...busyMs));
-    const endMs = (busyMs[next] ?? 0) + task.estimateMs;
+    const endMs = (busyMs[next] ?? 0) + neededMs(task);
     if (task.why !== "canary" && endMs > budgetMs) continue;
     busyMs[next] = endMs;
     fit.add(task);

@@ -95,7 +95,7 @@ async function runJobs(
     interrupt,
     remeasure: suite.remeasure,
     commit: await currentCommit(),
-    runJob: runJob,
+    runJob: (job, abort) => runJob({ ...job, suiteStartedAt: plan.startedAt }, abort),
     clock: createRealClock(),
     timestamp: () => new Date().toISOString(),
     onStart: ({ id, why }) => printStatus(`  started: ${id} (${why})`),

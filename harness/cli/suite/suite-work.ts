@@ -1,12 +1,13 @@
 import { join } from "node:path";
 import type { Job, Worker as QueueWorker } from "bullmq";
 import type { Redis } from "ioredis";
-import { type JobResult, jobResultSchema } from "../../core/suites/job-result.ts";
+import { type JobFind, type JobResult, jobResultSchema } from "../../core/suites/job-result.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
 import {
   CLOSE_MS,
   connectRedis,
+  findsKey,
   jobAttemptSchema,
   LOCK_MS,
   QUEUE,
@@ -56,10 +57,23 @@ export async function runSuiteWorker({
   const processor = async (job: Job): Promise<JobResult> => {
     const attempt = jobAttemptSchema.parse(job.data);
     printStatus(`started: ${attempt.cell} (attempt ${attempt.attempt})`);
-    const result = await childProcessRunner(join(out, attempt.suite), CONFIG_FILE)(
-      attempt,
-      interrupts.signal,
-    );
+    // If this worker dies, the next one may not have its folders.
+    const publish = (finds: readonly JobFind[]): void => {
+      const key = findsKey(attempt);
+      const members = finds.map((it) => JSON.stringify(it));
+      // The next call repeats a write that failed.
+      store
+        .multi()
+        .sadd(key, members)
+        .expire(key, KEEP_RESULT_S)
+        .exec()
+        .catch(() => {});
+    };
+    const result = await childProcessRunner(
+      join(out, attempt.suite),
+      CONFIG_FILE,
+      publish,
+    )(attempt, interrupts.signal);
     if (interrupts.signal.aborted) throw new Error("the worker was stopped");
     printStatus(`${result.outcome}: ${attempt.cell}`);
     return firstOf(store, job.id ?? "", result);

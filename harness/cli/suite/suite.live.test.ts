@@ -12,6 +12,7 @@ import { execa } from "execa";
 import { expect, test } from "vitest";
 import { readResultsLog } from "../../core/suites/results-log.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
+import { folderWith } from "../../run/template/testing/project.ts";
 
 const MAIN = compiledEntry("harness/cli/main.js");
 const CONFIG = `
@@ -105,6 +106,24 @@ test("resumes after kill -9 or Ctrl-C without rerunning finished jobs", async ()
   const over = await faultline(cwd, ...night);
   expect(over.exitCode).toBe(254);
   expect(over.stderr).toContain("2026-11-20 has already finished");
+});
+
+test("a violation in the history of a killed job counts, without a retry", async () => {
+  const cwd = folderWith({
+    "t/singleton_driver_a": "#!/bin/sh\nexit 1",
+    "t/eventually_a": "#!/bin/sh\nkill -9 $JOB",
+    "faultline.config.ts": `import { defineSystem, testTemplate } from "faultline";
+      const workloads = [testTemplate({ folder: "t", env: { JOB: process.pid } })];
+      const roles = { idle: { command: ["sleep", "60"] } };
+      const axes = { system: ["app"], workload: ["template"], faults: ["none"], driver: ["local"] };
+      export default {
+        systems: [defineSystem({ name: "app", sharesNetwork: true, roles, workloads })],
+        suites: { small: { budget: 600, remeasure: 0, axes, run: { timeLimit: 1 } } },
+      };`,
+  });
+  const { exitCode, stderr } = await faultline(cwd, "run", "small");
+  expect(exitCode, stderr).toBe(1);
+  expect(readResultsLog(resultsLogOf(cwd))).toMatchObject([{ attempts: 1, result: { runs: 0 } }]);
 });
 
 async function endWhen(

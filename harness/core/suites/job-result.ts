@@ -15,6 +15,25 @@ export const REASONS_TO_RUN = [
 ] as const;
 export type ReasonToRun = (typeof REASONS_TO_RUN)[number];
 
+const violationSchema = z.object({
+  checker: z.string(),
+  anomaly: z.string(),
+  shape: z.string(),
+  workload: z.string(),
+});
+const repeatsSchema = z.object({ failures: z.number(), runs: z.number() });
+
+/** The fields of a result that describe one violation. */
+export const jobFindSchema = z.object({
+  violation: violationSchema,
+  reason: z.string(),
+  seed: z.number(),
+  folder: z.string().nullable(),
+  reproduce: z.string(),
+  repeats: repeatsSchema.exactOptional(),
+});
+export type JobFind = Readonly<z.infer<typeof jobFindSchema>>;
+
 export const jobResultSchema = z
   .object({
     /** The raw outcome, before it is compared with the job's expected outcome. */
@@ -24,9 +43,9 @@ export const jobResultSchema = z
     isTooThin: z.literal(true).exactOptional(),
     /** For a violation, the seed of the failing run, which need not be the job's first seed. */
     seed: z.number().int().nonnegative(),
-    violation: z
-      .object({ checker: z.string(), anomaly: z.string(), shape: z.string(), workload: z.string() })
-      .nullable(),
+    violation: violationSchema.nullable(),
+    /** The job's violations after the first. */
+    others: z.array(jobFindSchema).readonly().exactOptional(),
     runs: z.number().int().nonnegative(),
     ops: z.object({ invoked: z.number(), ok: z.number(), info: z.number() }),
     faultsVerified: z.number().int().nonnegative(),
@@ -37,7 +56,7 @@ export const jobResultSchema = z
     /** A hunt's page, relative to the suite folder. */
     page: z.string().exactOptional(),
     /** How often a hunt's violation appeared again while it was shrunk. */
-    repeats: z.object({ failures: z.number(), runs: z.number() }).exactOptional(),
+    repeats: repeatsSchema.exactOptional(),
   })
   .readonly();
 
@@ -55,7 +74,29 @@ export interface JobAttempt {
   readonly attempt: number;
   /** A job that takes longer than this is considered hung. */
   readonly limitMs: number;
+  /** When the suite run first started (ISO 8601, UTC). A worker may have the folders of an older one with the same name. */
+  readonly suiteStartedAt?: string | undefined;
 }
 
 /** Runs a job locally or remotely. Rejects only when aborted: every other failure is returned as a result. */
 export type JobRunner = (job: JobAttempt, abort: AbortSignal) => Promise<JobResult>;
+
+/** Adds the violations that the result lacks. A violation counts however the job ended. */
+export function withFinds(result: JobResult, finds: readonly JobFind[]): JobResult {
+  const { isTooThin: _, others: earlier = [], ...rest } = result;
+  const distinct = new Map<string, JobFind>();
+  for (const find of [
+    ...(result.violation ? [jobFindSchema.parse(result)] : []),
+    ...earlier,
+    ...finds,
+  ]) {
+    const { anomaly, checker, shape, workload } = find.violation;
+    // A hunt's shape is the whole name of the failure.
+    const key = workload === "hunt" ? shape : `${checker}/${anomaly} ${shape}`;
+    if (!distinct.get(key)?.folder) distinct.set(key, find);
+  }
+  const [first, ...others] = distinct.values();
+  return first
+    ? { ...rest, ...first, outcome: "violation", ...(others.length > 0 && { others }) }
+    : result;
+}

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { appendLine, type LineFormat, parseLines, readLines } from "../files/json-lines.ts";
-import { jobResultSchema, OUTCOMES, REASONS_TO_RUN } from "./job-result.ts";
+import { jobFindSchema, jobResultSchema, OUTCOMES, REASONS_TO_RUN } from "./job-result.ts";
 import { storedRunNameField, withRunName, withStoredKeys } from "./stored-keys.ts";
 
 const resultLineSchema = z
@@ -16,6 +16,8 @@ const resultLineSchema = z
     /** A one-sentence explanation of the outcome. */
     reason: z.string(),
     fingerprint: z.string().nullable(),
+    /** One for each of `result.others`. */
+    otherFingerprints: z.array(z.string()).readonly().exactOptional(),
     /** The planted bug, if the job is a canary. */
     bug: z.string().nullable(),
     /** Whether the suite expects this job to find a violation. */
@@ -64,6 +66,29 @@ export function parseResultsLog(text: string, file: string): readonly ResultLine
 /** Appends a line and syncs it, so that the task never runs again. @throws HarnessError if the write fails. */
 export function appendToResultsLog(file: string, line: ResultLine): void {
   appendLine(file, withStoredKeys(line));
+}
+
+/** The line, and then the same line with each other violation of its job in first place. */
+export function perViolation(line: ResultLine): readonly ResultLine[] {
+  const { fingerprint: first, otherFingerprints = [], result } = line;
+  const { others = [], repeats: _, ...shared } = result;
+  return [
+    line,
+    ...others.flatMap((find, at) => {
+      const fingerprint = otherFingerprints[at];
+      if (!first || !fingerprint) return [];
+      const { failures = 0, runs = 0 } = find.repeats ?? {};
+      return {
+        ...line,
+        fingerprint,
+        otherFingerprints: otherFingerprints.with(at, first),
+        reason: find.reason,
+        hits: 1 + failures,
+        tries: 1 + runs,
+        result: { ...shared, ...find, others: others.with(at, jobFindSchema.parse(result)) },
+      };
+    }),
+  ];
 }
 
 function deduplicate(lines: readonly ResultLine[]): readonly ResultLine[] {

@@ -2,7 +2,7 @@ import { UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { assertStartable } from "../../drivers/planning.ts";
 import { argumentsOf, faultlineCommand } from "../../options/command-line.ts";
-import { HUNT_FLAGS, REAL_BUDGET_S } from "../../options/hunt-options.ts";
+import { HUNT_FLAGS, REAL_BUDGET_S, SHRINK_BUDGET_S } from "../../options/hunt-options.ts";
 import { mapOptions } from "../../options/option.ts";
 import { RUN_FLAGS } from "../../options/run-options.ts";
 import { runFlagsOf } from "../../run/plan/run-request.ts";
@@ -22,7 +22,6 @@ export interface RealHunt extends HuntFlags {
 }
 
 const REAL_ONLY = ["context", "registry", "shrinkBudget"] as const;
-const SHRINK_BUDGET_S = 300;
 
 /**
  * @param args those of a `--bin` program.

@@ -22,15 +22,13 @@ export function renderSuiteText(suiteRun: SuiteRunResult): string {
     lines.push(`  ${cell ?? "the suite"}: ${oneLine(message, TEXT_CHARS)}`);
   if (objections.length > MAX_OBJECTIONS)
     lines.push(`  ... and ${objections.length - MAX_OBJECTIONS} more`);
-  const violations = suiteRun.cells.filter(({ line }) => line?.outcome === "violation");
   for (const record of records.filter(({ lastSeen }) => lastSeen.runName === suiteRun.runName)) {
     const { anomaly, example, fingerprint, firstSeen } = record;
     lines.push(
       `  ${fingerprint} ${anomalyText(anomaly)}: first seen ${firstSeen.runName}, reproduced in ${hitText(record)}`,
       `    reproduce: ${oneLine(example.result.reproduce, COMMAND_CHARS)}`,
     );
-    const reportOf = violations.find(({ line }) => line?.fingerprint === fingerprint)?.line?.result;
-    if (reportOf?.folder) lines.push(`    report: ${reportOf.folder}/report.html`);
+    if (example.result.folder) lines.push(`    report: ${example.result.folder}/report.html`);
   }
   return `${showHidden(lines.join("\n"))}\n`;
 }

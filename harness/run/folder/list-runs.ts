@@ -47,7 +47,7 @@ export function runsBeside({ path }: RunFolder, most: number, nowMs: number): re
 }
 
 /** Folders two levels below `results`; links are not followed. */
-function runPaths(results: string): readonly string[] {
+export function runPaths(results: string): readonly string[] {
   try {
     return foldersIn(resolve(results)).flatMap((group) =>
       foldersIn(join(results, group)).map((run) => join(group, run)),

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { HarnessError, UsageError } from "../../core/errors.ts";
 import type { ResultLine } from "../../core/suites/results-log.ts";
-import { readResultsLog } from "../../core/suites/results-log.ts";
+import { perViolation, readResultsLog } from "../../core/suites/results-log.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import { plural } from "../../core/values/plural.ts";
 import { shellWord } from "../../options/command-line.ts";
@@ -52,7 +52,9 @@ export async function bisectJob(
 /** Returns the most recent violation of the given job or fingerprint. */
 function failingLine({ job, out, suite }: BisectFlags): ResultLine {
   const log = readResultsLog(new SuiteFolder(out, suite).log);
-  const failed = log.filter(({ fingerprint }) => fingerprint !== null);
+  const failed = log
+    .filter(({ fingerprint }) => fingerprint !== null)
+    .flatMap((it) => perViolation(it).toReversed());
   const line = failed.findLast((each) => each.cell === job || each.fingerprint === job);
   if (line) return line;
   throw unknownName("failing job or fingerprint", job, [

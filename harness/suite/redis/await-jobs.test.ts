@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { manualClock } from "../../core/testing/manual-clock.ts";
-import { passing } from "../testing/scripted.ts";
+import { passing, violating } from "../testing/scripted.ts";
 import { awaitJobs } from "./await-jobs.ts";
 
 const JOB = {
@@ -16,7 +16,10 @@ const BUDGET_MS = 600_000;
 const OPEN = { is: "open" };
 
 /** Simulates a queue, given as a function of the current second, until the job has a result. */
-async function play(look, { add = async () => {}, abortAtS = Number.POSITIVE_INFINITY } = {}) {
+async function play(
+  look,
+  { finds = () => [], add = async () => {}, abortAtS = Number.POSITIVE_INFINITY } = {},
+) {
   const clock = manualClock();
   const second = () => clock.now() / 1e9;
   const said = [];
@@ -24,6 +27,7 @@ async function play(look, { add = async () => {}, abortAtS = Number.POSITIVE_INF
   const removed = [];
   const queue = {
     look: () => look(second()),
+    finds: async () => finds(second()),
     add: async () => {
       await add(second());
       added.push(second());
@@ -96,3 +100,11 @@ it("rejects a malformed result", async () => {
   const odd = await play(async () => ({ is: "done", result: { outcome: "fine" } }));
   expect(odd.reason).toContain("result is malformed");
 });
+
+it.each([{ is: "done", result: passing(JOB) }, { is: "failed", reason: "stalled" }, OPEN])(
+  "a violation that a dead worker had reported counts when the job is $is",
+  async (state) => {
+    const finds = (s) => (s < 3 ? [violating(JOB, "lost")] : []);
+    expect((await play(async (s) => (s < 5 ? OPEN : state), { finds })).outcome).toBe("violation");
+  },
+);

@@ -2,9 +2,11 @@ import { messageOf } from "../../core/errors.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import {
   type JobAttempt,
+  type JobFind,
   type JobResult,
   type JobRunner,
   jobResultSchema,
+  withFinds,
 } from "../../core/suites/job-result.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { sleep, withDeadline } from "../../core/time/waiting.ts";
@@ -21,6 +23,8 @@ export interface JobQueue {
   add(job: JobAttempt): Promise<void>;
   /** Returns null if the queue does not know the job. */
   look(job: JobAttempt): Promise<QueuedJobState | null>;
+  /** The violations that workers have reported so far. They count even if no worker completes the job. */
+  finds?(job: JobAttempt): Promise<readonly JobFind[]>;
   /** Removes the job unless a worker has started it. */
   remove(job: JobAttempt): Promise<void>;
 }
@@ -48,9 +52,11 @@ export function awaitJobs({ budgetMs, clock, queue, printStatus }: AwaitOptions)
   let answeredNs = startedNs;
   let lastError: string | null = null;
 
-  async function poll(job: JobAttempt): Promise<QueuedJobState> {
+  async function poll(job: JobAttempt, finds: Map<string, JobFind>): Promise<QueuedJobState> {
     try {
       const state = await withTimeout(clock, ensureQueued(queue, job));
+      for (const find of queue.finds ? await withTimeout(clock, queue.finds(job)) : [])
+        finds.set(JSON.stringify(find), find);
       answeredNs = clock.now();
       lastError = null;
       return state;
@@ -63,15 +69,17 @@ export function awaitJobs({ budgetMs, clock, queue, printStatus }: AwaitOptions)
 
   return async (job, abort) => {
     const untilNs = startedNs + (budgetMs + job.limitMs) * NS_PER_MS;
+    const finds = new Map<string, JobFind>();
+    const ending = (result: JobResult) => withFinds(result, [...finds.values()]);
     for (;;) {
-      const state = await poll(job);
-      if (state.is === "done") return resultOf(job, state.result);
-      if (state.is === "failed") return notCompleted(job, state.reason);
+      const state = await poll(job, finds);
+      if (state.is === "done") return ending(resultOf(job, state.result));
+      if (state.is === "failed") return ending(notCompleted(job, state.reason));
       const isSilent = lastError !== null && clock.now() - answeredNs >= SILENCE_MS * NS_PER_MS;
       if (abort.aborted || isSilent || clock.now() >= untilNs) {
         // A job that has started stays with its worker. Resuming the suite run collects its result.
         if (!isSilent) await withTimeout(clock, queue.remove(job)).catch(() => {});
-        return notCompleted(job, lastError ?? "the time budget ran out");
+        return ending(notCompleted(job, lastError ?? "the time budget ran out"));
       }
       await sleep(clock, POLL_MS, abort);
     }

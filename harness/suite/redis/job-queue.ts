@@ -26,6 +26,7 @@ export const jobAttemptSchema = z
     seed: z.number(),
     attempt: z.number(),
     limitMs: z.number(),
+    suiteStartedAt: z.string().optional(),
   })
   .transform(withRunName);
 
@@ -38,6 +39,11 @@ export function jobIdOf({ args, attempt, cell, runName, suite }: JobAttempt): st
 /** The Redis key that holds the job's authoritative result. */
 export function resultKey(jobId: string): string {
   return `faultline:result:${jobId}`;
+}
+
+/** The Redis key of the set of violations that workers have reported while they ran the job. */
+export function findsKey(job: JobAttempt): string {
+  return `faultline:finds:${jobIdOf(job)}:${job.suiteStartedAt}`;
 }
 
 /**

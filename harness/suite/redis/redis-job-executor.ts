@@ -1,11 +1,11 @@
 import type { Queue } from "bullmq";
 import type { Redis } from "ioredis";
-import type { JobAttempt, JobRunner } from "../../core/suites/job-result.ts";
+import { type JobAttempt, type JobRunner, jobFindSchema } from "../../core/suites/job-result.ts";
 import { withStoredKeys } from "../../core/suites/stored-keys.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
 import { awaitJobs, type JobQueue, type QueuedJobState } from "./await-jobs.ts";
-import { CLOSE_MS, connectRedis, jobIdOf, QUEUE, resultKey } from "./job-queue.ts";
+import { CLOSE_MS, connectRedis, findsKey, jobIdOf, QUEUE, resultKey } from "./job-queue.ts";
 import { redisLibraries } from "./libraries.ts";
 
 export interface JobExecutor {
@@ -57,6 +57,9 @@ function jobQueueOn(queue: Queue, redis: Redis): JobQueue {
       await queue.add("cell", withStoredKeys(job), { jobId: jobIdOf(job), attempts: MAX_TRIES });
     },
     look: (job) => stateOf(job, queue, redis),
+    async finds(job) {
+      return (await redis.smembers(findsKey(job))).map((it) => jobFindSchema.parse(JSON.parse(it)));
+    },
     async remove(job) {
       await queue.remove(jobIdOf(job));
     },
