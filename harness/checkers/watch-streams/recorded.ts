@@ -92,16 +92,10 @@ export function recordedIn(operations: readonly Operation[], history: History): 
   const firstOwnRevision = mayBeReused(operations[0]?.invoke.key, history)
     ? (log[0]?.revision ?? 0)
     : 0;
+  // A skipped one counts too, because a request that timed out may have taken effect.
   const adminCompactions = faultRecords(history)
-    .filter(
-      ({ record }) =>
-        record.fault === "compaction" && record.phase === "start" && record.outcome !== "skipped",
-    )
-    .map(({ op, record }) => ({
-      from: invokedIndex(op, history),
-      // A request that timed out may take effect later.
-      to: record.outcome === "installed" ? op.index : Number.POSITIVE_INFINITY,
-    }));
+    .filter(({ record }) => record.fault === "compaction" && record.phase === "start")
+    .map(({ op }) => ({ from: invokedIndex(op, history), to: op.index }));
   return {
     watches: [...watches.values()],
     changes,
