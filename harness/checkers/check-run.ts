@@ -6,7 +6,10 @@ import { type HarnessNote, harnessNotes } from "../core/history/notes.ts";
 import { NS_PER_MS } from "../core/ids.ts";
 import { CHECKER_MEMORY_MB } from "../core/plans/limits.ts";
 import { plural } from "../core/values/plural.ts";
+import { broadEntries, groupName } from "../core/verdicts/failure-groups.ts";
+import { failuresIn } from "../core/verdicts/named-failure.ts";
 import type { CheckerResult, Validity } from "../core/verdicts/verdict.ts";
+import { doubtsOf } from "../core/verdicts/verdict.ts";
 import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 import { composeCheckers, overall } from "./compose.ts";
 import { withAgeOfLoss } from "./explain/age-of-loss.ts";
@@ -18,9 +21,12 @@ import { countFaults } from "./health/nemesis-coverage.ts";
 import { countOutcomes } from "./health/stats.ts";
 import { withoutKnownFailures } from "./run/known-failures.ts";
 import { notTestedIn } from "./run/not-tested.ts";
+import { withOwnFailures } from "./run/own-failures.ts";
 import { type CheckedRun, checkersOf } from "./run/run-checkers.ts";
 
+export { whyUntested } from "./health/fault-gaps.ts";
 export type { Leadership } from "./health/missing-failover.ts";
+export { faultSubject } from "./health/nemesis-coverage.ts";
 export { programs, programsCompleted } from "./programs.ts";
 export { modelOutcomesOf } from "./run/model-outcomes.ts";
 export type { CheckedRun };
@@ -36,11 +42,12 @@ export async function verdictOf(history: History, run: CheckedRun): Promise<Verd
     ...checkersOf(run, hasAssertions),
     ...(hasLogResults(history) ? [logs({ beyondClaim: plan.faultsBeyondClaim })] : []),
   ];
-  const checked = await composeCheckers(checkers, history, {
-    timeoutMs: plan.checkerTimeoutMs,
-    memoryMb: CHECKER_MEMORY_MB,
-    allowUndecided: plan.allowUndecided,
-  });
+  const { allowUndecided, checkerTimeoutMs: timeoutMs } = plan;
+  const budget = { timeoutMs, memoryMb: CHECKER_MEMORY_MB, allowUndecided };
+  const found = await composeCheckers(checkers, history, budget);
+  // The simulator reports its own failures as departures.
+  const checked =
+    plan.driver === "sim" ? found : await withOwnFailures(found, checkers, history, budget);
   const departure = notesOf(harnessNotes(history), "incident").find(
     // A run in which the program caught a refusal can be valid, but the refusal may be the cause of any other result.
     (it) => it.kind === "departure" || (it.kind === "refusal" && overall(checked) !== true),
@@ -60,7 +67,11 @@ export async function verdictOf(history: History, run: CheckedRun): Promise<Verd
       inconclusive && (it.valid === false || name === "nodes") ? inconclusive : explain(name, it),
     ]),
   );
-  const { known, results } = withoutKnownFailures(all, plan.knownFailures);
+  const { known, results } = withoutKnownFailures(
+    all,
+    plan.knownFailures,
+    sdkAssertionsIn(history),
+  );
   const valid = overall(results);
   const verdict = documentOf(history, run, {
     valid,
@@ -69,8 +80,17 @@ export async function verdictOf(history: History, run: CheckedRun): Promise<Verd
   });
   if (known.length === 0) return verdict;
   const rest = valid === true ? "No other violation was found." : verdict.reason;
-  const reason = valid === false ? rest : `A known failure occurred (${known.join("; ")}). ${rest}`;
-  return { ...verdict, reason, knownFailures: known };
+  const isFirst = valid === false || results.faultline !== undefined;
+  const reason = isFirst ? rest : `A known failure occurred (${known.join("; ")}). ${rest}`;
+  const warnings = broadEntries(plan.knownFailures ?? [], known);
+  return { ...verdict, reason: [reason, ...warnings].join(" "), knownFailures: known };
+}
+
+function sdkAssertionsIn(history: History): readonly string[] {
+  return harnessNotes(history).flatMap((it) => {
+    if (it.note === "assertions") return [...it.held, ...it.neverHeld];
+    return it.note === "invariant" && it.sdk ? it.name : [];
+  });
 }
 
 /** An UNKNOWN verdict with the run's statistics, for a history that has not been checked. */
@@ -97,10 +117,16 @@ function documentOf(
   const { seed, system, workload, driver, bugs, startedAt, reproduce } = plan;
   const finished = notesOf(notes, "finished").at(-1);
   const [seen] = notesOf(notes, "assertions");
+  const violations = Object.entries(results).flatMap(([checker, result]) =>
+    result.valid === false ? failuresIn(result).map((it) => groupName(checker, it)) : [],
+  );
   return {
     schema: 1,
     valid,
     reason,
+    violations: [...new Set(violations)],
+    doubts: Object.values(causesFirst(results)).flatMap(doubtsOf),
+    gaps: Object.values(results).flatMap((it) => it.gaps ?? []),
     notTested: notTestedIn(plan, history, results, limits),
     seed,
     system,
@@ -162,12 +188,22 @@ function reasonOf(
       .join(", ");
     return `No violation found in ${plural(history.columns.count, "operation")}${checkerNames === "" ? "" : ` (${checkerNames})`}.`;
   }
-  const { availability, nodes } = results;
-  // A node that exited or a system that did not recover may have caused the other unknown results, so they come first.
-  const causes = { ...(nodes && { nodes }), ...(availability && { availability }) };
-  const ordered = valid === "unknown" ? { ...causes, ...results } : results;
-  for (const [name, result] of Object.entries(ordered))
-    if (result.valid === valid)
-      return result.reason ?? `The ${name} checker returned ${JSON.stringify(valid)}`;
-  return "No checker gave a reason.";
+  const deciding = Object.entries(valid === false ? results : causesFirst(results)).filter(
+    ([, result]) => result.valid === valid,
+  );
+  const [name, result] = deciding[0] ?? [];
+  const reason = result?.reason ?? `The ${name} checker returned ${JSON.stringify(valid)}`;
+  const own = valid === false && results.faultline?.reason;
+  return own ? `${own} That does not explain this violation: ${reason}` : reason;
+}
+
+/** Faultline's own failure, a node that exited or a system that did not recover may have caused the other unknown results. */
+function causesFirst(results: CombinedResult["results"]): CombinedResult["results"] {
+  const { availability, faultline, nodes } = results;
+  return {
+    ...(faultline && { faultline }),
+    ...(nodes && { nodes }),
+    ...(availability && { availability }),
+    ...results,
+  };
 }

@@ -1,4 +1,5 @@
 import type { CheckerResult, Finding, LostWrites } from "../core/verdicts/verdict.ts";
+import { withDoubts } from "../core/verdicts/verdict.ts";
 
 /** The maximum number of findings that are reported individually. */
 export const MOST_FINDINGS = 10;
@@ -24,8 +25,9 @@ export function verdictOn(
   more: Pick<CheckerResult, "details">,
   reason = `${violations[0]?.message}${othersThan(violations)}`,
 ): CheckerResult {
+  const doubts = unknownReason === null ? [] : [{ reason: unknownReason }];
   if (violations.length > 0)
-    return { valid: false, reason, findings: sampleOf(violations), ...more };
+    return withDoubts({ valid: false, reason, findings: sampleOf(violations), ...more }, doubts);
   return unknownReason === null
     ? { valid: true, ...more }
     : { valid: "unknown", reason: unknownReason, ...more };

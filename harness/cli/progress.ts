@@ -1,4 +1,5 @@
 import type { RunPhase } from "../cluster/driver.ts";
+import { evidenceByNode } from "../core/faults/evidence.ts";
 import { faultRecord } from "../core/faults/faults.ts";
 import { harnessNote } from "../core/history/notes.ts";
 import type { Op } from "../core/history/op.ts";
@@ -88,8 +89,12 @@ function onNemesisOp(
   const record = faultRecord(op);
   if (record?.outcome === "installed") active.set(record.fault, record.description);
   if (record?.outcome === "healed") active.delete(record.fault);
-  if (record?.outcome === "failed")
-    printStatus(`fault failed: ${record.fault}: ${record.description}`);
+  if (record?.outcome === "failed") {
+    const error = evidenceByNode(record)
+      .find((it) => it.error)
+      ?.error?.split("\n")[0];
+    printStatus(`fault failed: ${record.fault}: ${record.description}${error ? `: ${error}` : ""}`);
+  }
   const note = harnessNote(op);
   if (note?.note === "incident") printStatus(abbreviate(note.message));
   if (note?.note === "problem") printStatus(`problem: ${note.message}`);

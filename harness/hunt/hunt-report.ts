@@ -6,7 +6,7 @@ import { asJson } from "../core/text/as-json.ts";
 import { countOf, countText, durationText } from "../core/text/numbers.ts";
 import { shellWord } from "../core/text/shell-word.ts";
 import { spanText } from "../core/time/span-text.ts";
-import { isListedAs } from "../core/verdicts/failure-groups.ts";
+import { broadEntries, isListedAs } from "../core/verdicts/failure-groups.ts";
 import { storyDocument, storyLines } from "../report/stories.ts";
 import { isBuiltIn } from "../system/registry.ts";
 import type { Find, HuntResult } from "./hunt.ts";
@@ -78,6 +78,10 @@ export function neverOccurred({ planOf, result }: HuntFindings, flags: HuntFlags
   return knownFailures.filter((entry) => !groups.some((group) => isListedAs(entry, group)));
 }
 
+function warningsOf({ planOf, result }: HuntFindings, flags: HuntFlags): readonly string[] {
+  return broadEntries(planOf(flags.firstSeed).knownFailures ?? [], [...result.tally.known.keys()]);
+}
+
 export function remarks(findings: HuntFindings, flags: HuntFlags): readonly string[] {
   const { errors, examples, planOf, result } = findings;
   const { limits, tally } = result;
@@ -98,17 +102,22 @@ export function remarks(findings: HuntFindings, flags: HuntFlags): readonly stri
   };
   // Heavy faults starve some seeds of any system.
   const thin = Math.max(tally.idle, 2 * tally.starved > tally.seeds ? tally.starved : 0);
+  const whyThin =
+    thin > 0 && planOf(flags.firstSeed).driver !== "sim"
+      ? "the machine lacked CPU"
+      : "too few operations succeeded";
   const neverHeld = unmetGoals(tally.marks);
   const goals = `Not tested: ${countOf(neverHeld.length, "`sometimes` assertion")} never held in ${all}:`;
   return [
     ...[...tally.known].map(([name, it]) => `Known failure in ${it.seeds} of ${all}: ${name}`),
+    ...warningsOf(findings, flags),
     ...neverOccurred(findings, flags).map(
       (entry) =>
         `The known failure '${entry}' never occurred in ${all}. If it is fixed, remove it from the list.`,
     ),
     ...(tally.isAllCutShort ? [ALL_CUT_SHORT] : []),
     ...(thin > 0 && !tally.hasTooManyIdle
-      ? [`Not tested: ${countText(thin)} of ${all}, in which too few operations succeeded.`]
+      ? [`Not tested: ${countText(thin)} of ${all}, in which ${whyThin}.`]
       : []),
     ...listed(
       `${countOf(tally.unknown + (tally.hasTooManyIdle ? tally.idle : 0), "run")} ended with verdict UNKNOWN:`,
@@ -156,6 +165,7 @@ export function huntFacts(findings: HuntFindings, flags: HuntFlags): object {
     unknownKinds: listed(tally.unknownKinds),
     knownFailures: listed(tally.known),
     neverOccurred: neverOccurred(findings, flags),
+    warnings: warningsOf(findings, flags),
     failedWithoutFault: listed(tally.unprovoked),
     idle: tally.idle,
     marks: Object.fromEntries(tally.marks),

@@ -24,8 +24,23 @@ export const runSummarySchema = z
     /** CPU time, which unlike wall-clock time is the same on a busy machine. */
     cpuMs: z.number(),
     operationCount: z.number(),
-    /** Whether the run is unknown only because no operation succeeded while its faults lasted. Default: false. */
+    /** Whether the run is unknown only because no operation succeeded while its faults lasted, or real nodes lacked CPU. Default: false. */
     isIdle: z.boolean().exactOptional(),
+    /** Whether a known failure ended a simulated run before it could be checked. Default: false. */
+    isCutShort: z.boolean().optional(),
+    /** What a run on real nodes tested and missed. If `isDoubted` is false, only its gaps can make it unknown. */
+    evidence: z
+      .object({
+        isDoubted: z.boolean(),
+        gaps: z.array(z.object({ subject: z.string(), reason: z.string() })).readonly(),
+        covered: z.array(z.string()).readonly(),
+        notTested: z
+          .array(
+            z.object({ kind: z.string(), subject: z.string().optional(), message: z.string() }),
+          )
+          .readonly(),
+      })
+      .optional(),
     /** Whether the system served almost no requests. Default: false. */
     isStarved: z.boolean().optional(),
     /** What the simulator could not show about the system. Default: nothing. */

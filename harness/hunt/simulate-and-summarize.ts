@@ -1,6 +1,8 @@
 import { modelOutcomesOf } from "../checkers/check-run.ts";
 import { FaultlineError, messageOf } from "../core/errors.ts";
+import { haltsRun, harnessNotes } from "../core/history/notes.ts";
 import type { Plan } from "../core/plans/plan.ts";
+import { stopsTheSystem } from "../core/verdicts/failure-groups.ts";
 import { traitsOf } from "../system/node-traits.ts";
 import { isIdle, lostRun, type RunSummary } from "./run-summary.ts";
 import { type SimulatedRun, simulate } from "./simulate.ts";
@@ -50,6 +52,9 @@ function summarize({ verdict, history, marks, ...run }: SimulatedRun, cpuMs: num
     cpuMs,
     operationCount: history.columns.count,
     isIdle: isIdle(verdict),
+    isCutShort:
+      verdict.knownFailures &&
+      (verdict.knownFailures.some(stopsTheSystem) || harnessNotes(history).some(haltsRun)),
     isStarved: verdict.notTested?.some(({ kind }) => kind === "few-successes"),
     ...(limits.length > 0 && { limits }),
     faultCount: faults.reduce((sum, [, { installed }]) => sum + installed, 0),

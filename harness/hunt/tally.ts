@@ -1,6 +1,6 @@
 import type { Seed } from "../core/random.ts";
-import { stopsTheSystem, withoutValues } from "../core/verdicts/failure-groups.ts";
-import type { Validity } from "../core/verdicts/verdict.ts";
+import { withoutValues } from "../core/verdicts/failure-groups.ts";
+import type { Gap, Validity } from "../core/verdicts/verdict.ts";
 import type { RunSummary } from "./run-summary.ts";
 
 export interface UnknownRun {
@@ -54,6 +54,9 @@ export class Tally {
   starved = 0;
   /** The operations that failed while no fault was active, by their error. */
   readonly unprovoked = new Map<string, Occurrences>();
+  /** The subjects that some run has tested. */
+  readonly covered = new Set<string>();
+  readonly #gaps = new Map<string, Gap & UnknownRun>();
   readonly #unknownKinds = new Map<string, Occurrences>();
   readonly #idleKinds = new Map<string, Occurrences>();
   readonly #fingerprints = new Set<string>();
@@ -73,9 +76,13 @@ export class Tally {
     if (run.fingerprint !== null) this.#fingerprints.add(run.group ?? run.fingerprint);
     for (const group of run.known ?? []) count(this.known, group, seed, run);
     for (const error of run.unprovoked ?? []) count(this.unprovoked, error, seed, run);
-    if (run.valid === "unknown" && run.known?.some(stopsTheSystem)) this.cutShort++;
+    if (run.valid === "unknown" && run.isCutShort) this.cutShort++;
     else if (run.isIdle) this.#addIdle(seed, run);
-    else if (run.valid === "unknown") this.#addUnknown(seed, run);
+    else if (run.valid === "unknown" && run.evidence?.isDoubted !== false)
+      this.#addUnknown(seed, run);
+    for (const subject of run.evidence?.covered ?? []) this.covered.add(subject);
+    for (const gap of run.evidence?.gaps ?? [])
+      if (!this.#gaps.has(gap.subject)) this.#gaps.set(gap.subject, { ...gap, seed });
     for (const [mark, count] of Object.entries(run.marks))
       this.#marks.set(mark, (this.#marks.get(mark) ?? 0) + Number(count > 0));
     for (const [model, holds] of Object.entries(run.models))
@@ -87,13 +94,20 @@ export class Tally {
     return new Map([...this.#unknownKinds, ...(this.hasTooManyIdle ? this.#idleKinds : [])]);
   }
 
+  /** The gaps that no run has closed, each with the first run that had it. */
+  get openGaps(): readonly (Gap & UnknownRun)[] {
+    return [...this.#gaps.values()].filter(({ subject }) => !this.covered.has(subject));
+  }
+
   get hasTooManyIdle(): boolean {
     return this.idle > MAX_IDLE_SHARE * this.seeds;
   }
 
   /** Whether the hunt is UNKNOWN unless it found a violation. */
   get isInconclusive(): boolean {
-    return this.unknown > 0 || this.hasTooManyIdle || this.isAllCutShort;
+    return (
+      this.unknown > 0 || this.hasTooManyIdle || this.isAllCutShort || this.openGaps.length > 0
+    );
   }
 
   get isAllCutShort(): boolean {
@@ -133,7 +147,12 @@ export class Tally {
 
   #addIdle(seed: Seed, run: RunSummary): void {
     this.idle++;
-    count(this.#idleKinds, "too few operations succeeded", seed, run);
+    count(
+      this.#idleKinds,
+      run.evidence ? "the machine lacked CPU" : "too few operations succeeded",
+      seed,
+      run,
+    );
   }
 
   #addUnknown(seed: Seed, run: RunSummary): void {

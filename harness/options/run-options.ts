@@ -264,8 +264,10 @@ export const COMMON = {
       "check assertions and, in the simulator, the nodes' internal state; --no-invariants checks only the client history",
       { default: true },
     ),
-    audit: toggle(
-      "at the end, restart each node and check that its own copy has all acknowledged writes; selects the workload write-once or set",
+    audit: option(
+      BOOLEAN,
+      "at the end, restart each node and check that its own copy has all acknowledged writes; uses the workload write-once or set",
+      { defaultText: "only in a hunt on real nodes, if the client has readReplica" },
     ),
     auditTimeout: option(
       seconds(0.1),

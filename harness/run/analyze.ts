@@ -1,6 +1,6 @@
 import { type CheckedRun, unknownVerdict, verdictOf } from "../checkers/check-run.ts";
 import type { History } from "../core/history/history.ts";
-import type { Plan } from "../core/plans/plan.ts";
+import { mayHaveGaps, type Plan } from "../core/plans/plan.ts";
 import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 import { engineLimits } from "../simulator/engines.ts";
 import { traitsOf } from "../system/node-traits.ts";
@@ -44,16 +44,18 @@ export function checkedRunOf(testCase: Case): CheckedRun {
 /** Options for the fault coverage checker. A run that ends with a liveness check leaves some faults unhealed. */
 function coverageOf(testCase: Case): CheckedRun["coverage"] {
   const { definedFaults = [], plan, system } = testCase;
-  const { faults, isOneOfMany = false, livenessMs, optionalFaults = [] } = plan;
+  // The hunts of earlier releases did not store which faults of their chains the user had named.
+  const { chains, faults, livenessMs, optionalFaults = chains ? faults : [] } = plan;
+  const isLenient = mayHaveGaps(plan);
   const named = faults.filter((fault) => !optionalFaults.includes(fault));
   return {
-    requested: isOneOfMany ? [] : [...named, ...definedFaults.map(({ name }) => name)],
-    optional: isOneOfMany ? [] : faults.filter((fault) => optionalFaults.includes(fault)),
+    requested: isLenient ? [] : [...named, ...definedFaults.map(({ name }) => name)],
+    optional: isLenient ? [] : faults.filter((fault) => optionalFaults.includes(fault)),
     // A fixed schedule has the times at which the triggers once fired.
     triggered: plan.schedule === null ? aimsOf(testCase) : [],
     mayStay: livenessMs > 0,
     mayBeSilent: traitsOf(system).binary !== null,
-    listsGaps: !isOneOfMany,
+    listsGaps: !isLenient,
     leadership: leadershipOf(testCase),
   };
 }

@@ -7,7 +7,7 @@ import type { ClusterSetup } from "../cluster/driver.ts";
 import { UsageError } from "../core/errors.ts";
 import type { Op } from "../core/history/op.ts";
 import { NEMESIS, type Process, type ProcessId } from "../core/ids.ts";
-import { historyOfGroups } from "../core/plans/client-groups.ts";
+import { historyOfGroups, recoveringWorkloads } from "../core/plans/client-groups.ts";
 import { burstSizeOf, DEFAULT_TRANSACTION_SHAPE, type Plan } from "../core/plans/plan.ts";
 import { deriveSeed } from "../core/random.ts";
 import { traitsOf } from "../system/node-traits.ts";
@@ -82,6 +82,7 @@ export function clientsOf(
       const client = workload.openClient(session, node, options);
       return groups?.closingWhenDone(process, client) ?? client;
     },
+    workloadOf: recoveringWorkloads(plan),
     audit: plan.audit,
     auditedPart: (history) => historyOfGroups(history, plan, (it) => it.isAudited),
     ...(traits.isOpaque && {

@@ -7,7 +7,7 @@ import type { Schedule } from "../core/faults/schedule.ts";
 import type { LogFeed } from "../core/history/log-lines.ts";
 import { RECOVERY_WAIT_MS } from "../core/history/recovery-status.ts";
 import { NS_PER_MS } from "../core/ids.ts";
-import type { Plan } from "../core/plans/plan.ts";
+import { mayHaveGaps, type Plan } from "../core/plans/plan.ts";
 import { deriveSeed } from "../core/random.ts";
 import type { Clock } from "../core/time/clock.ts";
 import type { Generator } from "../generator/generator.ts";
@@ -175,8 +175,12 @@ export function triggersOf(
  * simulator has its own ways to reach rare moments.
  */
 function usesRareLogs({ plan, system }: Case, { driver }: Cluster): boolean {
-  return driver !== "sim" && traitsOf(system).isOpaque && plan.optionalFaults !== undefined;
+  const hasDefaultFaults = plan.optionalFaults !== undefined && plan.chains === undefined;
+  return driver !== "sim" && traitsOf(system).isOpaque && hasDefaultFaults;
 }
+
+/** Each group has a low rate, and only a request after the whole wait shows that the system did not recover. */
+const LAST_TRY_MS = 3_000;
 
 /** @param schedule the faults, if they are fixed. */
 function generated(
@@ -246,13 +250,15 @@ function generated(
     extensionMs,
     timeLimitMs,
     recoveryMs,
-    recoveryWaitMs: awaitsRecovery ? RECOVERY_WAIT_MS + (system.failoverMs ?? 0) : 0,
+    recoveryWaitMs: awaitsRecovery
+      ? RECOVERY_WAIT_MS + (system.failoverMs ?? 0) + (plan.groups ? LAST_TRY_MS : 0)
+      : 0,
   };
 }
 
-/** Several times the usual gap between operations. The runs of a hunt need not test every fault, and do not wait. */
-function operationWaitMsOf({ isOneOfMany, rate }: Plan): number {
-  return isOneOfMany || rate === 0 ? 0 : Math.ceil(Math.max(2_000, 5_000 / rate));
+/** Several times the usual gap between operations. A run that need not test every fault does not wait. */
+function operationWaitMsOf(plan: Plan): number {
+  return mayHaveGaps(plan) || plan.rate === 0 ? 0 : Math.ceil(Math.max(2_000, 5_000 / plan.rate));
 }
 
 /** Holds all faults back, so that the throughput before an overload is that of a healthy system. */

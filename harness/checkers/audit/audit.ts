@@ -1,3 +1,4 @@
+import { faultRecords } from "../../core/faults/faults.ts";
 import { type AuditedWrite, type AuditRange, auditedWrites } from "../../core/history/audit.ts";
 import type { History } from "../../core/history/history.ts";
 import { notedLines } from "../../core/history/notes.ts";
@@ -8,8 +9,10 @@ import type { ClaimedModel } from "../../core/verdicts/consistency.ts";
 import type { NotTested } from "../../core/verdicts/not-tested.ts";
 import { renderFinding } from "../../core/verdicts/render.ts";
 import { joinText, opRange, type Text, text } from "../../core/verdicts/text.ts";
+import { type Doubt, withDoubts } from "../../core/verdicts/verdict.ts";
 import { isClaimed } from "../by-claim.ts";
 import { verdictOn, withLostWrites } from "../findings.ts";
+import { failedStartName } from "../health/failed-faults.ts";
 
 const SHOWN_RANGES = 3;
 
@@ -19,6 +22,7 @@ type Write = AuditedWrite & { readonly at: number };
 interface Replica {
   readonly node: string;
   readonly error: string | undefined;
+  readonly isDown: boolean;
   /** The first wrong value. */
   readonly found: string | undefined;
   readonly writes: Readonly<Record<AuditRange["state"], readonly Write[]>>;
@@ -53,7 +57,10 @@ export function audit(plan: Audit, claimed: readonly ClaimedModel[] | null): Che
         const lacks = `Node ${node} lacks ${plural(holes.length, "acknowledged write")}, although it has later ones`;
         const differs = `Node ${node} has a wrong value, such as ${found}, for ${plural(writes.wrong.length, "key")}`;
         return [
-          ...findingOn("replica-hole", holes, lacks),
+          ...findingOn("replica-hole", holes, lacks).map((it) => ({
+            ...it,
+            group: holeGroup(node, holes, history),
+          })),
           ...findingOn("replica-mismatch", writes.wrong, differs),
         ];
       });
@@ -74,14 +81,18 @@ export function audit(plan: Audit, claimed: readonly ClaimedModel[] | null): Che
       }));
       const total = { acknowledged: all.length, lost: lost.length };
       const details = { ...total, replicas: counts };
-      const unknownReason = unfinished ?? (undecided > 0 ? whyUndecided : null);
+      const doubts = [
+        ...(unfinished ? [unfinished] : []),
+        ...(undecided > 0 && replicas.some((it) => !it.error) ? [{ reason: whyUndecided }] : []),
+        ...(plan.repairsOnRequest ? [] : replicas.flatMap((it) => ifStuck(it, present, plan))),
+      ];
       const summary = [
         plural(all.length, "acknowledged write"),
         ...(lost.length > 0 ? [`${lost.length} lost`] : []),
         ...counts.map((it) => `${it.present} on ${it.node}`),
       ];
       return {
-        ...withLostWrites(verdictOn(findings, unknownReason, { details }), total),
+        ...withLostWrites(withDoubts(verdictOn(findings, null, { details }), doubts), total),
         measurements: [{ name: "audit", text: summary.join(", ") }],
         notTested: gapsOf(replicas, plan),
       };
@@ -95,20 +106,48 @@ function replicasIn(history: History, all: readonly Write[]): readonly Replica[]
     all.slice(positions.get(first), (positions.get(last) ?? -1) + 1);
   return notedLines(history).flatMap(({ note }) => {
     if (note.note !== "audit") return [];
-    const { error, node, ranges } = note;
+    const { error, isDown = false, node, ranges } = note;
     const of = (state: AuditRange["state"]) =>
       ranges.filter((range) => range.state === state).flatMap(writesIn);
     const missing = { hole: of("hole"), behind: of("behind"), elsewhere: of("elsewhere") };
     const writes = { ...missing, present: of("present"), wrong: of("wrong") };
-    return { node, error, writes, found: ranges.find(({ found }) => found)?.found };
+    return { node, error, isDown, writes, found: ranges.find(({ found }) => found)?.found };
   });
 }
 
-function whyUnfinished(replicas: readonly Replica[], history: History): string | null {
+function whyUnfinished(replicas: readonly Replica[], history: History): Doubt | null {
   const failed = replicas.find(({ error }) => error !== undefined);
-  if (failed) return `The replica on ${failed.node} could not be audited: ${failed.error}.`;
+  if (failed) {
+    const { error = "", isDown, node } = failed;
+    const reason = `The replica on ${node} could not be audited: ${error.split("\n")[0]?.replace(/\.?$/, ".")}`;
+    return isDown ? { name: failedStartName(error), node, reason } : { reason };
+  }
   if (notedLines(history).some(({ note }) => note.note === "audit-end")) return null;
-  return "The replicas were not all audited, because the run ended early or no write succeeded.";
+  return {
+    reason: "The replicas were not all audited, because the run ended early or no write succeeded.",
+  };
+}
+
+/** The audit waits for as long as a replica gains writes, so one that is still behind has stopped. */
+function ifStuck(
+  { node, writes }: Replica,
+  present: ReadonlySet<Write>,
+  { timeoutMs }: Audit,
+): readonly Doubt[] {
+  const { length } = writes.behind.filter((write) => present.has(write));
+  const reason = `Node ${node} is ${plural(length, "write")} behind, and gained none in ${timeoutMs / 1_000} s. If it needs longer, raise --audit-timeout.`;
+  return length === 0 ? [] : [{ name: "audit/stuck-replica", node, reason }];
+}
+
+/** A node that fails to catch up has another bug than one that loses what it had. The middle of a hole is the least ambiguous. */
+function holeGroup(node: string, holes: readonly Write[], history: History): string {
+  const index = holes[Math.floor(holes.length / 2)]?.acknowledged ?? 0;
+  const earlier = faultRecords(history).filter(({ op }) => op.index < index);
+  const latest = new Map(earlier.map(({ record }) => [record.fault, record]));
+  const wasFaulty = [...latest.values()].some(
+    (it) => it.outcome === "installed" && it.nodes.includes(node),
+  );
+  return `written while the node had ${wasFaulty ? "a" : "no"} fault`;
 }
 
 /** The first and the last write of each unbroken sequence. */

@@ -7,11 +7,13 @@ import {
   recoveryStatus,
   servesNothing,
   type TypeStatus,
+  type WorkloadOfClient,
 } from "../../core/history/recovery-status.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
-import { renderResult } from "../../core/verdicts/render.ts";
+import { renderResult, renderText } from "../../core/verdicts/render.ts";
 import { opRef, text } from "../../core/verdicts/text.ts";
 import type { CheckerResult } from "../../core/verdicts/verdict.ts";
+import { withDoubts } from "../../core/verdicts/verdict.ts";
 import { usualError } from "./usual-error.ts";
 
 /** While other types are served, a type that fails for less than this after the last heal leaves the run valid. */
@@ -21,6 +23,7 @@ const REFUSAL_HINT =
   " If the system rejects these requests by design, throw new DefiniteFailure(message, { served: true }).";
 
 export interface RecoveryRules {
+  readonly workloadOf?: WorkloadOfClient | undefined;
   /** If true, it is a violation if nothing succeeds after the last heal. Default: the result is unknown. */
   readonly requireRecovery?: boolean;
   /** Whether to measure each operation type, and to require that each recovers. Default: true. */
@@ -36,7 +39,7 @@ export function checkRecovery(history: History, options: RecoveryRules): Checker
   const { byType = true, hasOwnClient = false, requireRecovery = false } = options;
   const heal = heals(history).findLast(({ isComplete }) => isComplete);
   if (heal === undefined) return { valid: true };
-  const types = recoveryStatus(history, { since: heal.index });
+  const types = recoveryStatus(history, { since: heal.index, workloadOf: options.workloadOf });
   const isDown = servesNothing(types);
   const isFaultActive = faultWindows(history).some(({ toNs }) => toNs === null);
   if (!isDown && (!byType || isFaultActive)) return { valid: true };
@@ -68,7 +71,13 @@ export function checkRecovery(history: History, options: RecoveryRules): Checker
   }
   const reason = text`The system did not recover: ${seen}${error}`;
   const details = { didNotRecover: lost.map(({ type }) => type) };
-  if (!requireRecovery) return renderResult({ valid: "unknown", reason, details }, history);
+  // The name leaves out the workloads, which differ between the runs of a hunt.
+  const dead = new Set(lost.map(({ type }) => type.replace(/ of .*/, "")));
+  const name = `availability/no-recovery: ${isDown ? "nothing is served" : `${[...dead].sort().join(", ")} not served`}`;
+  if (!requireRecovery)
+    return withDoubts({ valid: "unknown", details }, [
+      { name, reason: renderText(reason, history) },
+    ]);
   const findings = [{ anomaly: "no-recovery", message: reason, ops: [heal.index] }];
   return renderResult({ valid: false, reason, findings, details }, history);
 }

@@ -47,7 +47,13 @@ export function invariants(): Checker {
             name,
             `The fault '${displayFaultName(fault)}' explains the failed assertion "${name}".`,
           );
-        else findings.set(name, { anomaly: name, message: note.message + time, ops: [op.index] });
+        else
+          findings.set(name, {
+            anomaly: name,
+            ...(sdk && { name: `invariants/${name}` }),
+            message: note.message + time,
+            ops: [op.index],
+          });
       }
       const {
         neverHeld = [],

@@ -34,6 +34,7 @@ const check = (
 test("a fault is covered if it was verified and healed, and clients used the system during it", async () => {
   expect(await check(GOOD)).toEqual({
     valid: true,
+    covered: ["fault partition", "any fault"],
     details: {
       partition: {
         planned: 1,

@@ -11,10 +11,19 @@ import {
 import type { History } from "../../core/history/history.ts";
 import type { JsonObject } from "../../core/values/json.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
+import { type Doubt, withDoubts } from "../../core/verdicts/verdict.ts";
 import type { FaultCounts } from "../../core/verdicts/verdict-document.ts";
+import { failedRestarts } from "./failed-faults.ts";
 import { failedInjections, incompleteFaults, unfiredTriggers, whyUntested } from "./fault-gaps.ts";
 import { type Leadership, missingFailover } from "./missing-failover.ts";
 import { type FaultEvent, faultEvents } from "./nemesis-coverage-events.ts";
+
+/** The subject of the gap of a run whose faults are all optional, and all untested. */
+const ANY_FAULT = "any fault";
+
+export function faultSubject(fault: string): string {
+  return `fault ${fault}`;
+}
 
 export interface CoverageOptions {
   /** The faults that the user asked for by name. Each must be tested. */
@@ -30,7 +39,7 @@ export interface CoverageOptions {
    * they need no communication. Default: false.
    */
   readonly mayBeSilent?: boolean;
-  /** Whether to list what was not tested. A hunt has no use for the lists of its runs. Default: true. */
+  /** Whether to list what was not tested. A simulated hunt has no use for the lists of its runs. Default: true. */
   readonly listsGaps?: boolean;
   /** Whether a run without a failover lacks one. Default: only if a fault took out a leader. */
   readonly leadership?: Leadership;
@@ -66,10 +75,11 @@ export function nemesisCoverage(options: CoverageOptions): Checker {
       const decisive = missed.filter(
         ({ fault = "" }) => requested.includes(fault) || missed.length === planned.length,
       );
-      const gaps = [
-        ...decisive.map(({ message }) => message),
-        ...(mayStay ? [] : windows.flatMap((window) => leftActive(window, history))),
-      ];
+      const gaps = decisive.map(({ fault = "", message: reason }) => ({
+        subject: requested.includes(fault) ? faultSubject(fault) : ANY_FAULT,
+        reason,
+      }));
+      const doubts = mayStay ? [] : unhealed(history);
       // The events also have the faults that a test injected by hand.
       const others = [...new Set(events.map(({ fault }) => fault))].filter(
         (fault) => !untested.some((gap) => gap.fault === fault),
@@ -85,11 +95,18 @@ export function nemesisCoverage(options: CoverageOptions): Checker {
             ...incompleteFaults(history, untested),
           ]
         : [];
-      const listed = notTested.length > 0 ? { notTested } : {};
-      const details = detailsOf(history, events, windows);
-      const [reason] = gaps;
-      if (reason === undefined) return { valid: true, ...listed, details };
-      return { valid: "unknown", reason, ...listed, details: { gaps, ...details } };
+      const tested = planned.filter((fault) => !missed.some((it) => it.fault === fault));
+      const reasons = [...gaps, ...doubts].map(({ reason }) => reason);
+      const result = {
+        valid: true,
+        ...(notTested.length > 0 && { notTested }),
+        ...(tested.length > 0 && { covered: [...tested.map(faultSubject), ANY_FAULT] }),
+        details: {
+          ...(reasons.length > 0 && { gaps: reasons }),
+          ...detailsOf(history, events, windows),
+        },
+      };
+      return withDoubts(result, doubts, gaps);
     },
   };
 }
@@ -120,6 +137,17 @@ export function countFaults(history: History): Readonly<Record<string, FaultCoun
     if (outcome === "healed" && active.delete(fault)) own.healed++;
   }
   return Object.fromEntries(counts);
+}
+
+function unhealed(history: History): readonly Doubt[] {
+  const restarts = failedRestarts(history);
+  const others = faultWindows(history).filter(
+    ({ fault }) => !restarts.some((it) => it.fault === fault),
+  );
+  return [
+    ...restarts.map(({ fault: _, ...doubt }) => doubt),
+    ...others.flatMap((it) => leftActive(it, history)).map((reason) => ({ reason })),
+  ];
 }
 
 function leftActive(

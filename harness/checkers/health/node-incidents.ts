@@ -1,8 +1,8 @@
 import { type Incident, notedLines } from "../../core/history/notes.ts";
 import type { JsonObject } from "../../core/values/json.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
-import type { Finding } from "../../core/verdicts/verdict.ts";
-import { crashGroup } from "./crash-group.ts";
+import { type Finding, withDoubts } from "../../core/verdicts/verdict.ts";
+import { crashGroup, exitGroup } from "./crash-group.ts";
 
 export interface NodeIncidentsOptions {
   /** If true, only a known fault or the node's own code can stop a node, so an unexpected exit is a violation. */
@@ -35,21 +35,28 @@ export function nodeIncidents(options: NodeIncidentsOptions = {}): Checker {
         badOutput: incidents.length - ends.length,
         ...(explained.length > 0 ? { explained } : {}),
       };
-      const failed = exited.find(
+      const failed = exited.filter(
         ({ message }) => options.asserts && FAILED_ASSERTION.test(message),
       );
-      const first = failed ?? exited[0];
+      const crashes = options.isProof ? [...failed, ...exited] : failed;
       const unheard = incidents.find(({ kind }) => kind === "unheard");
-      if (first === undefined && unheard !== undefined)
-        return { valid: "unknown", reason: firstLine(unheard.message), details };
-      if (first === undefined) return { valid: true, details };
-      const how = failed?.message.match(FAILED_ASSERTION)?.[1] ?? firstLine(first.message);
+      const doubts = [
+        ...exited
+          .filter((it) => !crashes.includes(it))
+          .map(({ message, node }) => ({
+            name: `nodes/exit: ${exitGroup(message)}`,
+            node,
+            reason: exitText(node, firstLine(message)),
+          })),
+        ...(unheard ? [{ reason: firstLine(unheard.message) }] : []),
+      ];
+      const [first] = crashes;
+      if (first === undefined) return withDoubts({ valid: true, details }, doubts);
+      const how = failed[0]?.message.match(FAILED_ASSERTION)?.[1] ?? firstLine(first.message);
       const reason = exitText(first.node, how);
-      if (options.isProof !== true && failed === undefined)
-        return { valid: "unknown", reason, details };
       const finding = { anomaly: "crash", message: reason, ops: [first.index] };
       const findings = options.asserts ? [finding] : crashesIn(exited);
-      return { valid: false, reason, findings, details };
+      return withDoubts({ valid: false, reason, findings, details }, doubts);
     },
   };
 }

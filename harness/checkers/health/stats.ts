@@ -1,5 +1,10 @@
 import type { History } from "../../core/history/history.ts";
+import { typeInWorkload } from "../../core/history/recovery-status.ts";
+import { wasServed } from "../../core/history/served.ts";
+import { groupOfProcess, isLasting } from "../../core/plans/client-groups.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
+import type { NotTested } from "../../core/verdicts/not-tested.ts";
 import type { OutcomeCounts, VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import type { NamedChecker } from "../named-checker.ts";
 import { unsupportedKinds } from "./unsupported.ts";
@@ -12,8 +17,22 @@ export const STATS: NamedChecker = {
 };
 
 export interface StatsOptions {
-  /** If true, an operation type may have no successes. Used when other runs of a series will cover it. */
+  /** If true, an operation type may have no successes. */
   readonly mayBeFruitless?: boolean;
+  /** Each workload of the plan has its own operation types. */
+  readonly plan?: Plan;
+}
+
+/** With fewer requests, faults or chance can explain that none was served. */
+const FAIR_TRIAL = 20;
+
+/** The operations of one type in one workload. */
+interface Trial {
+  readonly f: string;
+  readonly workload: string | undefined;
+  readonly rows: number[];
+  /** Whether a group that works until the end of the run sent one. */
+  isLasting: boolean;
 }
 
 /**
@@ -30,17 +49,78 @@ export function stats(options: StatsOptions = {}): Checker {
       const details = { total: { ...total }, byF: Object.fromEntries(kindsOfOps) };
       if (total.invoked === 0)
         return { valid: "unknown", reason: "No operation was invoked.", details };
-      const unsupported = unsupportedKinds(history);
-      const neverOk = Object.entries(byF).filter(
-        ([f, { ok }]) => ok === 0 && !(total.ok > 0 && unsupported.has(f)),
+      if (options.mayBeFruitless) return { valid: true, details };
+      const trials = trialsIn(history, options.plan);
+      const neverOk = trials.filter(({ rows }) =>
+        rows.every((row) => history.columns.outcome(row) !== "ok"),
       );
-      if (neverOk.length === 0 || options.mayBeFruitless === true) return { valid: true, details };
-      const kinds = neverOk.map(([f, { invoked }]) => `'${f}' (${invoked} invoked)`).join(", ");
-      const those = history.operationsWhere((row) => byF[history.columns.f(row)]?.ok === 0);
-      const reason = `No operation of type ${kinds} succeeded.${usualError(those)}`;
-      return { valid: "unknown", reason, details };
+      const covered = trials.filter((it) => !neverOk.includes(it)).map(subjectOf);
+      const unsupported = unsupportedKinds(history);
+      const missed = neverOk.filter(({ f }) => !(total.ok > 0 && unsupported.has(f)));
+      const decisive = missed.filter(
+        (it) => total.ok === 0 || it.isLasting || wasFair(it, history),
+      );
+      const reasonFor = (some: readonly Trial[]): string => {
+        const kinds = some.map(
+          ({ f, rows, workload }) =>
+            `'${f}'${options.plan?.groups ? ` of ${workload}` : ""} (${rows.length} invoked)`,
+        );
+        const those = some.flatMap(({ rows }) => rows.map((row) => history.operationAt(row)));
+        return `No operation of type ${kinds.join(", ")} succeeded.${usualError(those)}`;
+      };
+      const notTested = missed
+        .filter((it) => !decisive.includes(it))
+        .map(
+          (it): NotTested => ({
+            kind: "few-successes",
+            subject: subjectOf(it),
+            message: reasonFor([it]),
+          }),
+        );
+      const facts = {
+        details,
+        ...(options.plan && { covered }),
+        ...(notTested.length > 0 && { notTested }),
+      };
+      if (decisive.length === 0) return { valid: true, ...facts };
+      // No other run makes up for a cluster that served nothing at all.
+      const gaps =
+        total.ok > 0 && decisive.map((it) => ({ subject: subjectOf(it), reason: reasonFor([it]) }));
+      return { valid: "unknown", reason: reasonFor(decisive), ...(gaps && { gaps }), ...facts };
     },
   };
+}
+
+function trialsIn({ columns, lines }: History, plan: Plan | undefined): readonly Trial[] {
+  const trials = new Map<string, Trial>();
+  for (let row = 0; row < columns.count; row++) {
+    const group = plan?.groups && groupOfProcess(plan, lines.process(columns.invoke(row)));
+    const [f, workload] = [columns.f(row), (group ?? plan)?.workload];
+    const type = typeInWorkload(f, group?.workload);
+    const trial = trials.get(type) ?? { f, workload, rows: [], isLasting: false };
+    trials.set(type, trial);
+    // One success settles a trial, which keeps the memory of a long history small.
+    const last = trial.rows.at(-1);
+    if (last === undefined || columns.outcome(last) !== "ok") trial.rows.push(row);
+    trial.isLasting ||= !group || isLasting(group, plan);
+  }
+  return [...trials.values()];
+}
+
+function subjectOf({ f, workload }: Trial): string {
+  return `operation ${typeInWorkload(f, workload)}`;
+}
+
+/** Faults can fill the short window of a group. Its failures count only if other requests than reads succeeded meanwhile. */
+function wasFair({ rows }: Trial, history: History): boolean {
+  const { columns } = history;
+  const isServed = rows.some((row) =>
+    wasServed(history.operationAt(row).completion ?? { type: "info" }),
+  );
+  let others = 0;
+  for (let row = rows[0] ?? 0; row < (rows.at(-1) ?? 0); row++)
+    if (columns.outcome(row) === "ok" && columns.f(row) !== "read") others++;
+  return !isServed && Math.min(rows.length, others) >= FAIR_TRIAL;
 }
 
 /** Counts client operations by outcome, in total and by `f`. Incomplete operations count only as `invoked`. */

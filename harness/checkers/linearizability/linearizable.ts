@@ -16,6 +16,7 @@ import { MODEL_PROMISES } from "../../core/verdicts/consistency.ts";
 import { type DraftFinding, renderResult } from "../../core/verdicts/render.ts";
 import { joinText, type Text, text } from "../../core/verdicts/text.ts";
 import type { CheckerResult, Placement } from "../../core/verdicts/verdict.ts";
+import { withDoubts } from "../../core/verdicts/verdict.ts";
 import { REGISTER_ANOMALIES } from "../consistency/register-history/anomalies.ts";
 import { MOST_FINDINGS } from "../findings.ts";
 import { Deadline } from "../limits.ts";
@@ -193,7 +194,9 @@ function checkSubject<State, Input, Output>(
     case "illegal": {
       const findings = findingsOf(rest.history, subject, result, timeoutMs);
       const reason = invalidReason(result, findings.length, nameOf);
-      return renderResult({ valid: false, reason, findings, details }, history);
+      const isOpen = result.partitions.some((it) => it.result === "unknown" && it.doubt);
+      const doubts = isOpen ? [{ reason: unknownReason(result, partitionCount, nameOf) }] : [];
+      return withDoubts(renderResult({ valid: false, reason, findings, details }, history), doubts);
     }
   }
 }

@@ -1,8 +1,9 @@
-import { type ClientGroup, historyOfGroups } from "../../core/plans/client-groups.ts";
+import { type ClientGroup, historyOfGroups, isLasting } from "../../core/plans/client-groups.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
-import { type CheckerResult, worst } from "../../core/verdicts/verdict.ts";
+import { type CheckerResult, doubtsOf, withDoubts, worst } from "../../core/verdicts/verdict.ts";
 import { checkSafely } from "../compose.ts";
+import { countOutcomes } from "../health/stats.ts";
 
 export interface GroupCheckers {
   readonly group: ClientGroup;
@@ -20,24 +21,48 @@ export function groupCheckers(plan: Plan, groups: readonly GroupCheckers[]): rea
       const results: CheckerResult[] = [];
       for (const { checker, group } of all.filter((it) => it.checker.name === name)) {
         const own = historyOfGroups(history, plan, (it) => it === group);
-        const result = await checkSafely(checker, own, budget);
-        const { acknowledged, isIdle } = result.details ?? {};
-        const isEmpty =
-          isIdle ||
-          acknowledged === 0 ||
-          !own.columns.some((row) => own.columns.outcome(row) === "ok");
+        const result = await checkSafely(idleAsGap(checker, group.workload), own, budget);
         // Faults can fill a short window. The groups that work for the whole run keep the verdict from being empty.
-        const isExcused = result.valid === "unknown" && isEmpty && group.untilMs < plan.timeLimitMs;
-        results.push(isExcused ? starved(group) : result);
+        const isExcused =
+          result.valid === "unknown" && doubtsOf(result).length === 0 && !isLasting(group, plan);
+        results.push(isExcused ? starved(group, name) : result);
       }
       return merged(results);
     },
   }));
 }
 
-function starved({ fromMs, untilMs, workload }: ClientGroup): CheckerResult {
+/** If a checker is undecided only because too few operations succeeded, another run of the workload can make up for it. */
+export function idleAsGap(checker: Checker, workload: string): Checker {
+  const subject = subjectOf(checker.name, workload);
+  return {
+    ...checker,
+    async check(history, budget) {
+      const result = await checker.check(history, budget);
+      const { covered = [], details = {}, gaps = [] } = result;
+      const doubts = doubtsOf(result);
+      if (doubts.length === 0) return { ...result, covered: [...covered, subject] };
+      const isEmpty = countOutcomes(history).total.ok === 0;
+      if (!(isEmpty || details.isIdle || details.acknowledged === 0)) return result;
+      return withDoubts(
+        result,
+        [],
+        [...gaps, ...doubts.map(({ reason }) => ({ subject, reason }))],
+      );
+    },
+  };
+}
+
+function subjectOf(checker: string, workload: string): string {
+  return `checker ${checker} of ${workload}`;
+}
+
+function starved({ fromMs, untilMs, workload }: ClientGroup, checker: string): CheckerResult {
   const message = `Too few operations of ${workload} succeeded between ${fromMs / 1_000} s and ${untilMs / 1_000} s.`;
-  return { valid: true, notTested: [{ kind: "few-successes", message }] };
+  return {
+    valid: true,
+    notTested: [{ kind: "few-successes", subject: subjectOf(checker, workload), message }],
+  };
 }
 
 /** The first of the worst results gives the reason and the details. */
@@ -46,5 +71,10 @@ function merged(results: readonly CheckerResult[]): CheckerResult {
   const deciding = results.filter((it) => it.valid === valid);
   const findings = deciding.flatMap((it) => it.findings ?? []);
   const notTested = results.flatMap((it) => it.notTested ?? []);
-  return { ...deciding[0], valid, ...(findings.length > 0 && { findings }), notTested };
+  const covered = [...new Set(results.flatMap((it) => it.covered ?? []))];
+  return withDoubts(
+    { ...deciding[0], valid, ...(findings.length > 0 && { findings }), notTested, covered },
+    results.flatMap(doubtsOf),
+    results.flatMap((it) => it.gaps ?? []).filter(({ subject }) => !covered.includes(subject)),
+  );
 }

@@ -1,5 +1,5 @@
-import { historyOfGroups } from "../../core/plans/client-groups.ts";
-import type { Plan } from "../../core/plans/plan.ts";
+import { historyOfGroups, recoveringWorkloads } from "../../core/plans/client-groups.ts";
+import { mayHaveGaps, type Plan } from "../../core/plans/plan.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
 import type { ClaimedModel } from "../../core/verdicts/consistency.ts";
 import type { NotTested } from "../../core/verdicts/not-tested.ts";
@@ -15,7 +15,7 @@ import { recovery } from "../health/recovery.ts";
 import { servedShare } from "../health/served-share.ts";
 import { stats } from "../health/stats.ts";
 import { thresholds } from "../health/thresholds.ts";
-import { type GroupCheckers, groupCheckers } from "./group-checkers.ts";
+import { type GroupCheckers, groupCheckers, idleAsGap } from "./group-checkers.ts";
 
 /** What the checkers need to know about a run, besides its history. */
 export interface CheckedRun {
@@ -54,8 +54,12 @@ const NO_CHECKER: Checker = {
 /** All checkers that apply to a run. */
 export function checkersOf(run: CheckedRun, hasAssertions = false): readonly Checker[] {
   const { failsWithoutFaults, groups, plan, runsPrograms = false, traits } = run;
-  const checkers = groups ? groupCheckers(plan, groups) : run.checkers;
+  const checkers = groups
+    ? groupCheckers(plan, groups)
+    : run.checkers.map((it) => (runsPrograms ? it : idleAsGap(it, plan.workload)));
+  // A hunt leaves out the checkers that only take measurements.
   const { isOneOfMany = false } = plan;
+  const needsEachType = !mayHaveGaps(plan) && !runsPrograms;
   const checksInvariants = !plan.ignoresInvariants && plan.driver === "sim" && traits.hasInvariants;
   // The workload may bring a recovery checker with other options.
   const addsRecovery = plan.overload && checkers.every(({ name }) => name !== "recovery");
@@ -64,17 +68,20 @@ export function checkersOf(run: CheckedRun, hasAssertions = false): readonly Che
     ...(plan.thresholds === undefined ? [] : [thresholds(plan.thresholds)]),
     ...(plan.availability === undefined ? [] : [servedShare(plan.availability)]),
     ...checkers,
-    ...(plan.audit ? [onAuditedGroups(audit(plan.audit, run.claimed), plan)] : []),
+    ...(plan.audit
+      ? [onAuditedGroups(idleAsGap(audit(plan.audit, run.claimed), "the replicas"), plan)]
+      : []),
   ];
   return [
     ...(own.length === 0 ? [NO_CHECKER] : own),
     ...run.remarks,
     ...(hasAssertions || checksInvariants ? [invariants()] : []),
-    stats({ mayBeFruitless: isOneOfMany || runsPrograms }),
+    stats({ mayBeFruitless: !needsEachType, plan }),
     exceptions(),
     availability({
       failsWithoutFaults,
-      byType: !isOneOfMany && !runsPrograms,
+      byType: needsEachType,
+      workloadOf: recoveringWorkloads(plan),
       hasOwnClient: plan.service !== undefined,
       nodes: plan.nodes,
       roles: plan.roles,

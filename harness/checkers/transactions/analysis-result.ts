@@ -75,8 +75,10 @@ export function resultOf(
       : ["To accept a history in which no anomaly was found, use --allow-undecided."]),
   ].join(" ");
   const { setAside } = history;
+  const undecided = doubt ?? unfinishedSentences(unfinished, ruledOut, obstacle).join(" ");
   return {
     valid: violated.length > 0 ? false : isDecided || "unknown",
+    ...(violated.length > 0 && !isDecided && { doubts: [{ reason: undecided }] }),
     reason,
     ...(findings.length > 0 && { findings }),
     ...(setAside.length > 0 && { setAside }),

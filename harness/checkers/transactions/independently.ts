@@ -2,7 +2,7 @@ import { History, outcomeOf } from "../../core/history/history.ts";
 import { canonicalJson, type JsonObject } from "../../core/values/json.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
 import { TRANSACTION_MODELS } from "../../core/verdicts/consistency.ts";
-import { type CheckerResult, type Validity, worst } from "../../core/verdicts/verdict.ts";
+import { type CheckerResult, doubtsOf, type Validity, worst } from "../../core/verdicts/verdict.ts";
 import { checkWithinLimits, Deadline, TIMED_OUT } from "../limits.ts";
 import { unlessUnread } from "../no-read-succeeded.ts";
 import { verdictOn } from "./models.ts";
@@ -40,8 +40,10 @@ export function independently(checker: Checker): Checker {
       const { details, reason } = results[at] as CheckerResult;
       const name = `Key ${canonicalJson(parts[at]?.operations[0]?.invoke.key ?? null)}`;
       const setAside = results.flatMap((result) => result.setAside ?? []);
+      const doubts = valid === false ? results.flatMap(doubtsOf).slice(0, 1) : [];
       return unlessUnread(history, {
         valid,
+        ...(doubts.length > 0 && { doubts }),
         ...(reason !== undefined && { reason: valid === true ? reason : `${name}: ${reason}` }),
         findings: results.flatMap((result) => result.findings ?? []),
         ...(setAside.length > 0 && { setAside }),

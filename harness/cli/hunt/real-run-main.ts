@@ -1,7 +1,7 @@
 // The process that executes and checks the runs of a hunt on real nodes, one at a time.
 
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
-import { runReal, unfinishedRun } from "../../hunt/real/real-run.ts";
+import { checkRemains, runReal, unfinishedRun } from "../../hunt/real/real-run.ts";
 import type { RunRequest, RunResponse } from "../../hunt/real/run-processes.ts";
 import { subjectOf } from "../../hunt/subject.ts";
 import { exitWithParent } from "../../node/exit-with-parent.ts";
@@ -24,10 +24,12 @@ process.on("message", async (request: RunRequest) => {
   const { job } = request;
   const run = await subjectOf(job.plan, SYSTEMS).then(
     (subject) =>
-      runReal(job, subject, {
-        interrupt: current.signal,
-        onStopped: (observation) => send({ kind: "stopped", observation }),
-      }),
+      request.kind === "check"
+        ? checkRemains(job, subject, request.cause)
+        : runReal(job, subject, {
+            interrupt: current.signal,
+            onStopped: (observation) => send({ kind: "stopped", observation }),
+          }),
     unfinishedRun,
   );
   send({ kind: "checked", run });

@@ -25,7 +25,17 @@ export interface TypeStatus {
   readonly firstServed: number | null;
 }
 
+/** The workload of a client, by its process or thread. Null if the client does not count. */
+export type WorkloadOfClient = (process: number) => string | null;
+
+/** With several workloads, each has its own operation types, such as `write of register`. */
+export function typeInWorkload(type: string, workload: string | null | undefined): string {
+  return workload === undefined ? type : `${type} of ${workload}`;
+}
+
 export interface StatusQuery {
+  /** Default: all clients have the same workload. */
+  readonly workloadOf?: WorkloadOfClient | undefined;
   /** Only the requests that were sent after this history index decide the state. Default: the last heal, if any. */
   readonly since?: number;
   /** Selects clients by their process. Default: all. */
@@ -42,7 +52,9 @@ export function recoveryStatus(history: History, query: StatusQuery = {}): reado
   for (let row = 0; row < columns.count; row++) {
     const invoke = columns.invoke(row);
     if (clients && !clients(Number(lines.process(invoke)))) continue;
-    const tally = tallyOf(tallies, operationTypeAt(lines, invoke));
+    const workload = query.workloadOf?.(Number(lines.process(invoke)));
+    if (workload === null) continue;
+    const tally = tallyOf(tallies, typeInWorkload(operationTypeAt(lines, invoke), workload));
     const completion = columns.completion(row);
     const error = completion === OPEN ? undefined : lines.error(completion);
     const outcome = { type: columns.outcome(row), error };

@@ -1,6 +1,7 @@
 // A run of a hunt serves several workloads at once. Each *group* of clients has its own keys, time window and checkers.
 
 import { History } from "../history/history.ts";
+import type { WorkloadOfClient } from "../history/recovery-status.ts";
 import { NEMESIS, type Process } from "../ids.ts";
 import type { Plan } from "./plan.ts";
 
@@ -50,4 +51,21 @@ export function historyOfGroups(
     if (process === NEMESIS || byThread[process % plan.concurrency]) ops.push(history.opAt(at));
   }
   return new History(ops, history.facts);
+}
+
+/** Whether the group works until the end of the run. */
+export function isLasting(
+  { untilMs }: ClientGroup,
+  { timeLimitMs }: Pick<Plan, "timeLimitMs">,
+): boolean {
+  return untilMs >= timeLimitMs;
+}
+
+/** Each lasting group must recover by itself, or else one workload's writes would hide those of another that stay dead. */
+export function recoveringWorkloads(plan: Plan): WorkloadOfClient | undefined {
+  if (!plan.groups?.some((it) => isLasting(it, plan)) || plan.groups.length === 1) return undefined;
+  const byThread = plan.groups.flatMap((it) =>
+    new Array<string | null>(it.concurrency).fill(isLasting(it, plan) ? it.workload : null),
+  );
+  return (process) => byThread[process % plan.concurrency] ?? null;
 }

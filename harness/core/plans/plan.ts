@@ -255,7 +255,7 @@ export const planSchema = z
     /** How many times a client sends an unanswered request with the same `msg_id`. Default: 1. */
     requestCopies: z.number().int().positive().exactOptional(),
     /**
-     * Whether the run is part of a hunt. Fault coverage is then required of the hunt as a whole instead of each run.
+     * Whether the run is part of a hunt. It then takes no measurements. See also `mayHaveGaps`.
      * Default: false.
      */
     isOneOfMany: z.boolean().exactOptional(),
@@ -285,4 +285,12 @@ export function burstSizeOf({ burstSize = 1, overload, rate }: Plan): number {
 export function faultableNodes({ nodes, roles }: Pick<Plan, "nodes" | "roles">): Plan["nodes"] {
   if (roles === undefined) return nodes;
   return nodes.filter((node) => Object.values(roles).some((members) => members.includes(node)));
+}
+
+/**
+ * Whether a run need not test each of its faults and operation types. A simulated hunt has thousands of tiny runs and its
+ * own probes for recovery, and a shrunk schedule has only what its failure needs.
+ */
+export function mayHaveGaps({ driver, isOneOfMany = false, schedule }: Plan): boolean {
+  return isOneOfMany && (driver === "sim" || (schedule !== null && !schedule.generatesOperations));
 }

@@ -10,12 +10,12 @@ const CRASH = "nodes/crash: ";
  */
 export function groupName(
   checker: string,
-  finding?: Pick<Finding, "afterCrash" | "anomaly" | "group">,
+  finding?: Pick<Finding, "afterCrash" | "anomaly" | "group" | "name">,
 ): string {
   const { afterCrash, anomaly = "invalid", group } = finding ?? {};
   // The anomaly of a failed `always` is the user's message.
   const kind = `${checker}/${/\s/.test(anomaly) ? withoutValues(anomaly) : anomaly}`;
-  const name = group === undefined ? kind : `${kind}: ${group}`;
+  const name = finding?.name ?? (group === undefined ? kind : `${kind}: ${group}`);
   return afterCrash === undefined ? name : `${name}${AFTER}${CRASH}${afterCrash}`;
 }
 
@@ -28,7 +28,30 @@ export function namePartsOf(name: string): readonly [failure: string, crash?: st
 /** Whether an entry of `knownFailures` occurs in a group's name, as whole words. A `*` in the entry matches any text. */
 export function isListedAs(entry: string, name: string): boolean {
   const pattern = entry.replace(/[\\^$.|?+()[\]{}]/g, "\\$&").replace(/\*+/g, ".*");
-  return new RegExp(`(?:^|\\b|(?=\\W))${pattern}(?:$|\\b|(?<=\\W))`).test(name);
+  const listed = new RegExp(`(?:^|\\b|(?=\\W))${pattern}(?:$|\\b|(?<=\\W))`);
+  return listed.test(name) || listed.test(formerName(name));
+}
+
+/** Earlier releases removed the values from the message of an SDK assertion, and gave all holes one name. */
+function formerName(name: string): string {
+  return name
+    .replace(/(?<=^invariants\/).*\s.*/s, withoutValues)
+    .replace(/(?<=^audit\/replica-hole): [^,]*/, "");
+}
+
+/** A warning for each entry of `knownFailures` that is all that accepts several of these failures. */
+export function broadEntries(
+  entries: readonly string[],
+  names: readonly string[],
+): readonly string[] {
+  return entries.flatMap((entry) => {
+    const accepted = names.filter(
+      (name) => name === entry || (!entries.includes(name) && isListedAs(entry, name)),
+    );
+    return accepted.length < 2
+      ? []
+      : `Warning: the known failure '${entry}' accepts ${accepted.length} different failures. List each by its full name, so that a new one is reported.`;
+  });
 }
 
 const MAX_CHARS = 120;
@@ -50,5 +73,5 @@ export function withoutValues(message: string): string {
 
 /** Whether a failure of this group explains why the system served no more requests in the run. */
 export function stopsTheSystem(group: string): boolean {
-  return /^(nodes|invariants|availability)\//.test(group);
+  return /^(nodes|availability)\//.test(group);
 }

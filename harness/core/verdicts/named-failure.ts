@@ -15,9 +15,10 @@ export function resultsNamed(results: Results, failure: string): Results {
   return {};
 }
 
-/** The findings of an invalid result. A failure to recover and a node's exit count too, although they leave the result unknown. */
+/** The findings of an invalid result. In an unknown result, the doubts that name a failure of the system. */
 export function failuresIn({
   details,
+  doubts,
   findings = [],
   reason = "",
   valid,
@@ -26,5 +27,10 @@ export function failuresIn({
   const forbidden = findings.filter((it) => !it.isAllowed);
   if (valid === false) return forbidden.length > 0 ? forbidden : only("invalid");
   if (valid === true) return [];
+  if (doubts)
+    return doubts.flatMap(({ name, reason: message }) =>
+      name ? { name, anomaly: name.split(/[/:]/)[1] ?? name, message, ops: [] } : [],
+    );
+  // The verdicts of earlier releases list no doubts.
   return details?.didNotRecover ? only("no-recovery") : details?.exited ? only("exit") : [];
 }

@@ -1,7 +1,7 @@
 import type { IoSite } from "../faults/io-sites.ts";
 import type { Json } from "../values/json.ts";
 import type { NotTested } from "./not-tested.ts";
-import type { CheckerResult, Validity } from "./verdict.ts";
+import type { CheckerResult, Doubt, Gap, Validity } from "./verdict.ts";
 
 /** Operation counts by outcome. Operations that never completed count only in `invoked`. */
 export interface OutcomeCounts {
@@ -31,6 +31,10 @@ export interface VerdictDocument {
   readonly valid: Validity;
   /** The verdict in one plain sentence. */
   readonly reason: string;
+  /** The names of the violations. Like `doubts` and `gaps`, it leaves out known failures, and is absent in files of older versions. */
+  readonly violations?: readonly string[];
+  readonly doubts?: readonly Doubt[];
+  readonly gaps?: readonly Gap[];
   /** What the run did not exercise. Absent in files of older versions. */
   readonly notTested?: readonly NotTested[];
   /** The failures that occurred and are listed as known, by the names of their groups. Absent if there were none. */

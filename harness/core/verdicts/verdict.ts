@@ -24,6 +24,8 @@ export interface Finding {
   readonly called?: string;
   /** Tells different failures with this anomaly apart, such as the error and the line of a crash. The same in every run. */
   readonly group?: string;
+  /** The failure's name, if it does not follow from the checker, the anomaly and the group. See `groupName`. */
+  readonly name?: string;
   /** The `group` of a crash that came first, and so may have caused this failure. */
   readonly afterCrash?: string;
   /** In an invalid result: the claimed models allow this anomaly, so it is not one of the failures. */
@@ -124,6 +126,12 @@ export interface CheckerResult {
   readonly measurements?: readonly Measurement[];
   /** Checker-specific data. */
   readonly details?: JsonObject;
+}
+
+/** The doubts of a result. An unknown result that lists neither doubts nor gaps has its reason as one. */
+export function doubtsOf({ doubts, gaps, reason, valid }: CheckerResult): readonly Doubt[] {
+  if (doubts || gaps || valid !== "unknown") return doubts ?? [];
+  return [{ reason: reason ?? "A checker could not decide." }];
 }
 
 /** Sets the doubts and gaps of a result. Unless it is invalid, they decide whether it is valid or unknown, and why. */

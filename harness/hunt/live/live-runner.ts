@@ -75,7 +75,7 @@ export class LiveRunner {
       const { history } = execution;
       if (!interrupt.aborted) {
         const verdict = await analyze(history, testCase);
-        const { outcome, text } = this.#outcomeOf(verdict);
+        const { outcome, text } = this.#outcomeOf(verdict, plan);
         const injected = faultWindows(history).length;
         if (outcome === "failed") {
           const momentsMs = momentsOf(verdict, this.fingerprint ?? "", history);
@@ -108,16 +108,21 @@ export class LiveRunner {
     rmSync(this.#scratch, { recursive: true, force: true });
   };
 
-  #outcomeOf(verdict: VerdictDocument): { outcome: Outcome<never> | "failed"; text: string } {
+  #outcomeOf(
+    verdict: VerdictDocument,
+    { isOneOfMany }: Plan,
+  ): { outcome: Outcome<never> | "failed"; text: string } {
     const seen = fingerprintOf(verdict);
     this.fingerprint ??= seen;
     const wanted = this.fingerprint ?? "";
     // Which of several anomalies comes first varies from run to run.
     if (Object.keys(resultsNamed(verdict.checkers, wanted)).length > 0)
       return { outcome: "failed", text: seen === null ? "did not recover" : "INVALID" };
+    // A part of a hunt's plan need not test all that the whole did.
+    const hasOnlyGaps = isOneOfMany && verdict.doubts?.length === 0;
     if (seen === null)
-      return verdict.valid === true
-        ? { outcome: "passed", text: "VALID" }
+      return verdict.valid === true || hasOnlyGaps
+        ? { outcome: "passed", text: verdict.valid === true ? "VALID" : "no violation" }
         : { outcome: "unknown", text: `UNKNOWN: ${verdict.reason}` };
     const { valid } = verdict.checkers[wanted.split("/")[0] ?? ""] ?? {};
     this.others.add(seen);

@@ -44,8 +44,8 @@ export async function huntReal(
   const { run: flags, subject } = hunt;
   const { context, out, registry } = flags;
   assertWritable(out);
-  // This builds any images, which does not count against the budget.
-  const { driver } = await openRuns(flags, subject, printStatus);
+  // This builds any images, which does not count against the budget. The search decides which runs have an audit.
+  const { driver } = await openRuns({ ...flags, auditTimeout: undefined }, subject, printStatus);
   const usual = usualPlan(hunt, driver.capabilities);
   const folder = join(out, "hunts", usual.system);
   makeFolder(folder);

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { whyUntested } from "../../checkers/check-run.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
 import { ioSiteSchema } from "../../core/faults/io-sites.ts";
 import { beforeFinalReads } from "../../core/history/final-phase.ts";
@@ -7,6 +8,8 @@ import { templateOf } from "../../core/history/log-lines.ts";
 import { harnessNotes } from "../../core/history/notes.ts";
 import type { Op } from "../../core/history/op.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
+import { groupOfProcess } from "../../core/plans/client-groups.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { withoutValues } from "../../core/verdicts/failure-groups.ts";
 import { hasTrait } from "../../nemesis/faults/registry.ts";
 import { needsLeader } from "../../nemesis/targets.ts";
@@ -24,6 +27,10 @@ export const observationSchema = z.object({
   ),
   /** The faults that took effect, with the time at which their injection began. */
   faults: z.array(z.object({ fault: z.string(), atMs: z.number() })),
+  /** The groups of clients that had no success. */
+  starved: z
+    .array(z.object({ workload: z.string(), fromMs: z.number(), untilMs: z.number() }))
+    .optional(),
   /** The faults after which a node did not come back. */
   unhealed: z.array(z.string()),
   failovers: z.number(),
@@ -51,7 +58,7 @@ export const NOTHING_OBSERVED: Observation = {
 /** A log whose lines differ in more than their numbers has no end of templates. */
 const MAX_BEHAVIORS = 2_000;
 
-export function observe(history: History, folder: RunFolder, timeLimitMs: number): Observation {
+export function observe(history: History, folder: RunFolder, plan: Plan): Observation {
   const behaviors = new Map<string, Observation["behaviors"][number]>();
   const add = (kind: BehaviorKind, text: string, atNs: TimeNs): void => {
     if (!behaviors.has(kind + text) && behaviors.size < MAX_BEHAVIORS)
@@ -61,7 +68,11 @@ export function observe(history: History, folder: RunFolder, timeLimitMs: number
   const failovers = records.filter(({ record }) => record.failover?.to);
   for (const { op, record } of failovers) add("failover", record.fault, op.time);
   const { columns, lines } = history;
+  const starved = new Set(plan.groups);
   for (let row = 0; row < columns.count; row++) {
+    const group =
+      columns.outcome(row) === "ok" && groupOfProcess(plan, lines.process(columns.invoke(row)));
+    if (group && columns.startNs(row) <= group.untilMs * NS_PER_MS) starved.delete(group);
     if (columns.outcome(row) !== "fail" && columns.outcome(row) !== "info") continue;
     const error = [lines.error(columns.completion(row))].flat().at(-1);
     add("error", withoutValues(String(error)), columns.endNs(row));
@@ -72,8 +83,11 @@ export function observe(history: History, folder: RunFolder, timeLimitMs: number
   const invokedMs = (op: Op): number =>
     (history.nemesisOps.findLast((it) => it.f === op.f && it.index < op.index) ?? op).time /
     NS_PER_MS;
+  const tested = [...new Set(records.map(({ record }) => record.fault))].filter(
+    (it) => whyUntested(it, history) === null,
+  );
   const faults = records.flatMap(({ op, record: { fault, outcome } }) =>
-    outcome === "installed" ? { fault, atMs: invokedMs(op) } : [],
+    outcome === "installed" && tested.includes(fault) ? { fault, atMs: invokedMs(op) } : [],
   );
   const restartsMs = records.flatMap(({ op, record: { fault, nodes, outcome } }) =>
     outcome === "healed" && nodes.length > 0 && hasTrait(fault, "isCrash")
@@ -83,6 +97,7 @@ export function observe(history: History, folder: RunFolder, timeLimitMs: number
   return {
     behaviors: [...behaviors.values()],
     faults,
+    starved: [...starved],
     unhealed: records.flatMap(({ record: it }) =>
       it.phase === "stop" && it.outcome === "failed" ? it.fault : [],
     ),
@@ -92,6 +107,7 @@ export function observe(history: History, folder: RunFolder, timeLimitMs: number
     ),
     restartsMs,
     sites: harnessNotes(history).flatMap((it) => (it.note === "finished" && it.ioSites) || []),
-    workMs: columns.count && Math.min(timeLimitMs, beforeFinalReads(history).endNs / NS_PER_MS),
+    workMs:
+      columns.count && Math.min(plan.timeLimitMs, beforeFinalReads(history).endNs / NS_PER_MS),
   };
 }

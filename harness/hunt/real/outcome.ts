@@ -1,6 +1,8 @@
 // What a hunt on real nodes found, what it reached, and what never happened.
 
+import { faultSubject } from "../../checkers/check-run.ts";
 import { displayFaultName } from "../../core/faults/fault-types.ts";
+import type { ClientGroup } from "../../core/plans/client-groups.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { countOf } from "../../core/text/numbers.ts";
 import type { Validity } from "../../core/verdicts/verdict.ts";
@@ -28,7 +30,7 @@ export interface RealOutcome {
   readonly hunt: RealHunt;
   /** The plan without any variation, and with all faults that the hunt may use. */
   readonly usual: Plan;
-  readonly search: Pick<Search, "curve" | "faults" | "workloads">;
+  readonly search: Pick<Search, "curve" | "faults" | "isAudited" | "workloads">;
   /** Has the hunt's page and its store. */
   readonly folder: string;
   readonly tally: Tally;
@@ -40,23 +42,46 @@ export interface RealOutcome {
 export function verdictOf(outcome: RealOutcome): { valid: Validity; reason: string } {
   const { finds, runs, search, tally, usual } = outcome;
   const all = `${countOf(tally.seeds, "run")}, ${countOf(tally.operations, "operation")}`;
-  const { length } = finds.filter((it) => it.isViolation);
+  // A run whose files were lost has no find.
+  const length = finds.filter((it) => it.isViolation).length || tally.violations;
   if (length > 0)
     return { valid: false, reason: `Found ${countOf(length, "violation")} in ${all}.` };
   const none = `No ${tally.known.size > 0 ? "new " : ""}violation found in ${all}`;
   const unknown = (why: string) => ({ valid: "unknown", reason: `${none}, but ${why}.` }) as const;
   if (runs.length === 0) return unknown("no run was completed");
-  if (tally.isInconclusive) return unknown("some runs were UNKNOWN");
+  const own = runs.find((it) => it.ownFailure)?.ownFailure;
+  if (own) return { valid: "unknown", reason: `${own} ${none}.` };
+  if (tally.unknownKinds.size > 0) return unknown("some runs were UNKNOWN");
   // A fault that the user named must be tested. Of the others, a short hunt can try only some.
   const missing = neverInjected(outcome);
   if (missing.length > 0 && (!usual.optionalFaults || missing.length === search.faults.size))
     return unknown(`these faults never took effect: ${missing.join(", ")}`);
+  if (tally.isInconclusive)
+    return unknown(`no run tested: ${tally.openGaps.map((it) => it.subject).join(", ")}`);
   return { valid: true, reason: `${none}.` };
 }
 
-function neverInjected({ runs, search }: RealOutcome): readonly string[] {
-  const injected = new Set(runs.flatMap((it) => it.observation.faults.map(({ fault }) => fault)));
-  return [...search.faults].filter((it) => !injected.has(it)).map(displayFaultName);
+function neverInjected({ search, tally }: RealOutcome): readonly string[] {
+  return [...search.faults]
+    .filter((it) => !tally.covered.has(faultSubject(it)))
+    .map(displayFaultName);
+}
+
+/** What the runs list as not tested and no other run made up for, with the number of runs that list it. */
+export function notTestedOf({ runs, tally }: RealOutcome) {
+  const kinds = new Map<string, { kind: string; message: string; seeds: Set<number> }>();
+  const told = new Set([...tally.covered, ...tally.openGaps.map((it) => it.subject)]);
+  for (const { planned, summary } of runs)
+    for (const { kind, message, subject } of summary.evidence?.notTested ?? []) {
+      if (subject !== undefined && told.has(subject)) continue;
+      // Counts and times vary between runs, but the names of assertions and programs have numbers too.
+      const key =
+        subject ?? (kind === "assertion" ? message : message.replaceAll(/\b\d+| \(.*|\. .*/gs, ""));
+      const entry = kinds.get(key) ?? { kind, message, seeds: new Set() };
+      entry.seeds.add(planned.plan.seed);
+      kinds.set(key, entry);
+    }
+  return [...kinds.values()].map(({ seeds, ...it }) => ({ ...it, runs: seeds.size }));
 }
 
 export function coverageOf(outcome: RealOutcome) {
@@ -72,7 +97,14 @@ export function coverageOf(outcome: RealOutcome) {
     planned.phases
       .filter(({ fromMs }) => fromMs < observation.workMs)
       .map((it) => ({
-        workloads: it.workloads,
+        workloads: it.workloads.filter((name) => {
+          const isHere = (group: Pick<ClientGroup, "fromMs" | "untilMs" | "workload">) =>
+            group.workload === name && group.fromMs <= it.fromMs && it.fromMs < group.untilMs;
+          return (
+            (observation.starved?.filter(isHere).length ?? 0) <
+            (planned.plan.groups?.filter(isHere).length ?? 1)
+          );
+        }),
         faults: faultsIn(it, observation).map(displayFaultName),
       })),
   );

@@ -6,11 +6,13 @@ import { unmetGoals } from "../../core/history/sometimes.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { asJson } from "../../core/text/as-json.ts";
 import { countOf, shareText } from "../../core/text/numbers.ts";
+import { shellWord } from "../../options/command-line.ts";
 import { renderHunt } from "../../report/report.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import { type HuntFindings, huntFacts, remarks } from "../hunt-report.ts";
 import {
   coverageOf,
+  notTestedOf,
   type RealFind,
   type RealOutcome,
   type SavedFailure,
@@ -36,6 +38,9 @@ export function introduction({ hunt, search, usual }: RealOutcome, earlierRuns: 
     `Hunting ${subjectOf(usual)} for ${limits.filter(Boolean).join(" or ")}, ${countOf(jobs, "cluster")} at a time.`,
     `  workloads  ${search.workloads.join(", ")}`,
     `  faults     ${usual.faults.map(displayFaultName).join(", ") || "none"}`,
+    ...(search.isAudited
+      ? ["  audit      reads each replica after a restart; --no-audit turns it off"]
+      : []),
     ...(existing
       ? [
           `  touches    the running nodes ${usual.nodes.join(", ")}${project}; their data is not replaced`,
@@ -65,15 +70,22 @@ export function progressLine({ search, tally }: RealOutcome, planned: PlannedRun
   return `${secondsOf(atMs)}  ${countOf(tally.seeds, "run")} done, ${behaviors}; seed ${planned.plan.seed} has ${describe(planned)}`;
 }
 
-export function runLine(planned: PlannedRun, { summary }: RealRun, atMs: number): string {
+export function runLine(
+  planned: PlannedRun,
+  { failures, ownFailure, summary }: RealRun,
+  atMs: number,
+): string {
   const { faultCount, operationCount, valid } = summary;
   const word = valid === "unknown" ? "UNKNOWN" : valid ? "VALID" : "INVALID";
+  const gap = summary.evidence?.isDoubted === false ? "Left for another run: " : "";
+  // A failure is printed with its story.
+  const why = ownFailure ?? (valid === "unknown" && failures.length === 0 && gap + summary.reason);
   const size = [
     countOf(planned.plan.nodes.length, "node"),
     countOf(operationCount, "operation"),
     countOf(faultCount, "fault"),
   ];
-  return `${secondsOf(atMs)}  seed ${planned.plan.seed} is ${word}: ${size.join(", ")}`;
+  return `${secondsOf(atMs)}  seed ${planned.plan.seed} is ${word}: ${size.join(", ")}${why ? `. ${why}` : ""}`;
 }
 
 export function findLines(find: RealFind, { run }: RealHunt): readonly string[] {
@@ -94,9 +106,7 @@ export function findLines(find: RealFind, { run }: RealHunt): readonly string[] 
     `  cluster ${[countOf(plan.nodes.length, "node"), ...varied.map((it) => it.join("="))].join(", ")}`,
     `  report  ${folder}/report.html`,
     `  replay  ${plan.reproduce}`,
-    ...(isViolation
-      ? [`  known?  to accept this failure, pass --known-failure ${JSON.stringify(group)}`]
-      : []),
+    `  known?  to accept this failure, pass --known-failure ${shellWord(group)}`,
   ];
 }
 
@@ -129,6 +139,16 @@ function neverLines(outcome: RealOutcome, most = Infinity): readonly string[] {
   ];
 }
 
+function gapLines(outcome: RealOutcome): readonly string[] {
+  const { openGaps, seeds } = outcome.tally;
+  return [
+    ...openGaps.map(({ reason, seed }) => `Never tested, as in seed ${seed}: ${reason}`),
+    ...notTestedOf(outcome).map(
+      ({ message, runs }) => `Not tested in ${runs} of ${countOf(seeds, "run")}: ${message}`,
+    ),
+  ];
+}
+
 function reachedOf(outcome: RealOutcome): readonly (readonly [number, string])[] {
   const { reached } = coverageOf(outcome);
   return [
@@ -142,8 +162,8 @@ function reachedOf(outcome: RealOutcome): readonly (readonly [number, string])[]
 }
 
 export function realReport(outcome: RealOutcome): string {
-  const { finds, folder, hunt } = outcome;
-  const { reason, valid } = verdictOf(outcome);
+  const { finds, folder, hunt, runs } = outcome;
+  const { reason } = verdictOf(outcome);
   const summary = [
     reason,
     `Reached ${reachedOf(outcome)
@@ -151,11 +171,17 @@ export function realReport(outcome: RealOutcome): string {
       .join(", ")}.`,
     `Clients were at work for ${shareText(coverageOf(outcome).workShare, 1)} of the time.`,
     ...neverLines(outcome, MAX_LISTED),
+    ...gapLines(outcome),
     ...remarks(findingsOf(outcome), hunt),
   ];
   const lines = [
     ...finds.flatMap((find) => findLines(find, hunt)),
-    ...(valid === false && !hunt.keepGoing ? [] : summary),
+    ...runs.flatMap(({ folder, planned, summary: it }) =>
+      it.valid === false && folder === null
+        ? `✗ ${it.group}  seed ${planned.plan.seed}, whose files are missing: ${it.reason}`
+        : [],
+    ),
+    ...(finds.some((it) => it.isViolation) && !hunt.keepGoing ? [] : summary),
     `  hunt    ${join(folder, "index.html")}`,
   ];
   return `${lines.join("\n")}\n`;
@@ -191,6 +217,8 @@ export function realDocument(outcome: RealOutcome): string {
     notRecovered: outcome.finds.filter((it) => !it.isViolation).map(factsOf),
     reached: { ...reached, crashedSites },
     neverHappened: neverLines(outcome),
+    gaps: outcome.tally.openGaps,
+    notTested: notTestedOf(outcome),
     workShare,
     page: join(outcome.folder, "index.html"),
   });
@@ -211,6 +239,7 @@ export function pageOf(outcome: RealOutcome): string {
     reached: reachedOf(outcome).map(([count, noun]) => ({ count, label: `${noun}s` })),
     neverHappened: [
       ...neverLines(outcome),
+      ...gapLines(outcome),
       ...unmetGoals(tally.marks).map((it) => `This assertion never held: ${it}`),
     ],
     findings: finds.map(({ repeats, shrunk, ...find }) => ({

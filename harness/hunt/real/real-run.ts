@@ -1,24 +1,24 @@
-import { relative } from "node:path";
 import { z } from "zod";
 import type { Driver } from "../../cluster/driver.ts";
 import { FaultlineError, messageOf } from "../../core/errors.ts";
-import { assertionMarks } from "../../core/history/sometimes.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { overridden } from "../../core/values/overridden.ts";
 import { groupName } from "../../core/verdicts/failure-groups.ts";
 import { failuresIn } from "../../core/verdicts/named-failure.ts";
-import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import { openDriver } from "../../drivers/drivers.ts";
+import { readHistory } from "../../history/histories.ts";
 import type { RunData } from "../../report/run-data.ts";
 import { serverStoryOf, storyDocument, storyLines } from "../../report/stories.ts";
+import { finish } from "../../run/finish.ts";
+import { openRunFolder, readPlan, runPath } from "../../run/folder/run-folder.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import { excessLoad } from "../detection/quiet-machine.ts";
-import { fingerprintOf, groupOf } from "../fingerprint.ts";
+import { groupOf } from "../fingerprint.ts";
 import { runCase } from "../run-case.ts";
-import { isIdle, lostRun, type RunSummary, runSummarySchema } from "../run-summary.ts";
+import { lostRun, runSummarySchema } from "../run-summary.ts";
 import { caseFor, type Subject } from "../subject.ts";
-import { failedRestarts } from "./failed-restarts.ts";
 import { NOTHING_OBSERVED, type Observation, observationSchema, observe } from "./observe.ts";
+import { summaryOf } from "./summary.ts";
 
 /** One run of a hunt on real nodes, as data that another process can execute. */
 export interface RealJob {
@@ -48,6 +48,8 @@ export const realRunSchema = z.object({
   folder: z.string().nullable(),
   ops: z.object({ ok: z.number(), info: z.number() }).optional(),
   wasInterrupted: z.boolean().optional(),
+  /** The fault that Faultline could not inject or undo, with the error. */
+  ownFailure: z.string().optional(),
   /** Why the cluster did not start. */
   error: z
     .object({ exitCode: z.number(), message: z.string(), hint: z.string().optional() })
@@ -78,29 +80,55 @@ export async function runReal(
     // Only new processes and containers can be removed at any moment of their start.
     const isRemovable = plan.driver !== "kubernetes" && !traitsOf(subject.system).server?.existing;
     const driver = isRemovable ? withInterruptibleStart(opened, interrupt) : opened;
-    const { data, folder } = await runCase(caseFor(plan, subject), driver, job, {
+    const { data } = await runCase(caseFor(plan, subject), driver, job, {
       interrupt,
       log() {},
       onRecorded(history, recordedIn) {
-        observation = observe(history, recordedIn, plan.timeLimitMs);
+        observation = observe(history, recordedIn, plan);
         onStopped?.(observation);
       },
     });
-    const found = failuresOf(data);
-    const failures = found.length > 0 || data.verdict.valid === true ? found : failedRestarts(data);
-    const summary = summaryOf(data.verdict, observation, failures);
-    const wasInterrupted = data.verdict.interrupted;
-    return {
-      summary,
-      observation,
-      failures,
-      wasInterrupted,
-      ops: data.verdict.ops.total,
-      folder: relative(process.cwd(), folder.path),
-    };
+    return checkedRun(data, observation);
   } catch (thrown) {
-    return unfinishedRun(thrown);
+    return checkRemains(job, subject, thrown);
   }
+}
+
+/** Checks what a run had recorded when an error or the death of its process ended it. Never rejects. */
+export async function checkRemains(
+  { out, plan }: RealJob,
+  subject: Subject,
+  cause: unknown,
+): Promise<RealRun> {
+  const folder = openRunFolder(runPath(out, plan));
+  const unfinished = unfinishedRun(cause);
+  try {
+    const history = await readHistory(folder.file("history.jsonl"), {
+      format: "jsonl",
+      keyIn: "field",
+    });
+    if (history.lineCount === 0) return unfinished;
+    const problems = [messageOf(cause)];
+    const data = await finish(folder, caseFor(readPlan(folder), subject), history, { problems });
+    const run = checkedRun(data, observe(history, folder, plan));
+    // The system had no chance to recover.
+    return { ...run, failures: run.failures.filter((it) => it.isViolation) };
+  } catch {
+    return unfinished;
+  }
+}
+
+function checkedRun(data: RunData, observation: Observation): RealRun {
+  const { runFolder = null, verdict } = data;
+  return {
+    summary: summaryOf(verdict, observation.faults.length, excessLoad()),
+    observation,
+    failures: failuresOf(data),
+    wasInterrupted: verdict.interrupted,
+    ownFailure: verdict.checkers.faultline?.reason,
+    ops: verdict.ops.total,
+    folder: runFolder,
+  };
 }
 
 /** When a run fails, the next cluster is already starting, which can take a minute. */
@@ -144,11 +172,14 @@ export function failuresOf(data: RunData): readonly RealFailure[] {
       const plain = groupName(checker, {
         anomaly: finding.anomaly.replace(/-(process|realtime)$/, ""),
       });
-      if (failures.has(group) || (finding.group === undefined && failures.has(plain))) continue;
+      if (failures.has(group) || (!finding.group && !finding.name && failures.has(plain))) continue;
       const story = serverStoryOf(data, group);
       failures.set(group, {
         group,
-        fingerprint: groupName(checker, { anomaly: finding.anomaly }),
+        fingerprint:
+          result.valid === false
+            ? groupName(checker, { anomaly: finding.anomaly })
+            : group.replace(/: .*/s, ""),
         reason: finding.message,
         isViolation: result.valid === false,
         storyLines: storyLines(story),
@@ -157,26 +188,4 @@ export function failuresOf(data: RunData): readonly RealFailure[] {
     }
   const isFirst = ({ group }: RealFailure) => Number(group === groupOf(data.verdict));
   return [...failures.values()].sort((a, b) => isFirst(b) - isFirst(a));
-}
-
-function summaryOf(
-  verdict: VerdictDocument,
-  { faults }: Observation,
-  failures: readonly RealFailure[],
-): RunSummary {
-  const { checkers, reason, valid } = verdict;
-  // Lack of CPU excuses neither a node that exited nor a system that stayed down.
-  const mayBeSlow = valid === "unknown" && failures.length === 0 && checkers.nodes?.valid === true;
-  const load = mayBeSlow ? excessLoad() : null;
-  return {
-    ...lostRun(load === null ? reason : `${reason} The machine's load was ${load.toFixed(1)}.`),
-    valid,
-    fingerprint: fingerprintOf(verdict),
-    group: groupOf(verdict),
-    known: verdict.knownFailures,
-    operationCount: verdict.ops.total.invoked,
-    marks: Object.fromEntries(assertionMarks(verdict)),
-    faultCount: faults.length,
-    isIdle: isIdle(verdict) || load !== null,
-  };
 }

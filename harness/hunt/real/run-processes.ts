@@ -1,10 +1,19 @@
 import { type ChildProcess, fork } from "node:child_process";
+import type { Plan } from "../../core/plans/plan.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
+import { runPath } from "../../run/folder/run-folder.ts";
 import type { Observation } from "./observe.ts";
-import { type RealJob, type RealRun, type RealRunner, unfinishedRun } from "./real-run.ts";
+import {
+  type RealJob,
+  type RealObservers,
+  type RealRun,
+  type RealRunner,
+  unfinishedRun,
+} from "./real-run.ts";
 
 export type RunRequest =
   | { readonly kind: "run"; readonly job: RealJob }
+  | { readonly kind: "check"; readonly job: RealJob; readonly cause: string }
   | { readonly kind: "interrupt" };
 
 export type RunResponse =
@@ -13,6 +22,9 @@ export type RunResponse =
 
 /** Each step of a run has its own timeout. This one ends a process that a client has blocked. */
 const OVERTIME_MS = 400_000;
+const LONGEST_TIMER_MS = 2 ** 31 - 1;
+/** Each checker of each group gets the whole timeout. */
+const CHECKERS_PER_GROUP = 3;
 
 /**
  * Runs jobs in child processes. A checker blocks its process, which would stall the clients of the next run. Processes
@@ -22,33 +34,57 @@ export class RunProcesses {
   readonly #all = new Set<ChildProcess>();
   readonly #idle = new Set<ChildProcess>();
 
-  readonly run: RealRunner = (job, { interrupt, onStopped }) => {
+  /** If the process of a run dies, another one checks what it had recorded. */
+  readonly run: RealRunner = async (job, observers) => {
+    const run = await this.#request({ kind: "run", job }, observers);
+    if (typeof run !== "string") return run;
+    const remains = await this.#request({ kind: "check", job, cause: run }, observers);
+    if (typeof remains !== "string") return remains;
+    return unfinishedRun(`${run} Its history in ${runPath(job.out, job.plan)} was not checked.`);
+  };
+
+  /** @returns how the process ended, if it did. */
+  #request(
+    first: RunRequest & { job: RealJob },
+    { interrupt, onStopped }: RealObservers,
+  ): Promise<RealRun | string> {
     const [child = this.#start()] = this.#idle;
     this.#idle.delete(child);
     // An error means that the process has exited, which `onExit` reports.
     const send = (request: RunRequest) => child.send(request, () => {});
     const onInterrupt = () => send({ kind: "interrupt" });
-    const overtime = AbortSignal.timeout(job.plan.timeLimitMs + OVERTIME_MS);
-    overtime.onabort = () => child.kill("SIGKILL");
+    const { checkMs, runMs } = timeLimitsOf(first.job.plan);
+    const killAfter = (ms: number): AbortSignal => {
+      const signal = AbortSignal.timeout(Math.min(Math.ceil(ms) + OVERTIME_MS, LONGEST_TIMER_MS));
+      signal.onabort = () => child.kill("SIGKILL");
+      return signal;
+    };
+    let overtime = killAfter(first.kind === "run" ? runMs : checkMs);
     return new Promise((resolve) => {
-      const end = (run: RealRun): void => {
+      const end = (run: RealRun | string): void => {
         child.off("message", onMessage).off("exit", onExit);
         interrupt.removeEventListener("abort", onInterrupt);
         overtime.onabort = null;
         resolve(run);
       };
       const onExit = (code: number | null, signal: string | null) =>
-        end(unfinishedRun(`The process of the run exited (${signal ?? `exit code ${code}`})`));
+        end(
+          `The process of the run ${overtime.aborted ? "hung" : "exited"} (${signal ?? `exit code ${code}`}).`,
+        );
       const onMessage = (response: RunResponse) => {
-        if (response.kind === "stopped") return onStopped?.(response.observation);
-        this.#idle.add(child);
-        end(response.run);
+        if (response.kind === "checked") {
+          this.#idle.add(child);
+          return end(response.run);
+        }
+        overtime.onabort = null;
+        overtime = killAfter(checkMs);
+        onStopped?.(response.observation);
       };
       child.on("message", onMessage).on("exit", onExit);
       interrupt.addEventListener("abort", onInterrupt);
-      send({ kind: "run", job });
+      send(first);
     });
-  };
+  }
 
   close(): void {
     for (const child of this.#all) if (child.connected) child.disconnect();
@@ -65,4 +101,11 @@ export class RunProcesses {
     this.#all.add(child);
     return child.on("exit", () => this.#idle.delete(child));
   }
+}
+
+function timeLimitsOf({ audit, checkerTimeoutMs, groups, nodes, timeLimitMs }: Plan) {
+  return {
+    runMs: timeLimitMs + nodes.length * (audit?.timeoutMs ?? 0),
+    checkMs: CHECKERS_PER_GROUP * (groups?.length ?? 1) * checkerTimeoutMs,
+  };
 }

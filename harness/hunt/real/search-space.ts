@@ -15,9 +15,6 @@ import type { Choices } from "./choices.ts";
 import type { GroupLoad } from "./loads.ts";
 import type { RealHunt } from "./real-request.ts";
 
-/** In seconds. The audit waits this long for each replica that has a hole. */
-const AUDIT_TIMEOUT = 6;
-
 /** A burst makes responses slow. Each timeout then opens a new connection, which makes them slower still. */
 const CALL_TIMEOUT_MS = 2_000;
 
@@ -28,11 +25,9 @@ export function usualPlan(
   varied: Partial<RunFlags> = {},
 ): Plan {
   const { system, workload } = subject;
-  const flags = {
-    ...run,
-    ...varied,
-    ...(varied.audit && { auditTimeout: run.auditTimeout ?? AUDIT_TIMEOUT }),
-  };
+  const given = { ...run, ...varied };
+  // Only some runs have an audit.
+  const flags = { ...given, auditTimeout: given.audit ? run.auditTimeout : undefined };
   const single = planOf(flags, flags.seed ?? 0, new Date(), capabilities, system, workload);
   const plan = {
     ...single,
@@ -80,10 +75,29 @@ export function chooseCluster(
   }
 }
 
-export function workloadsOf({ run, subject }: RealHunt, usual: Plan) {
+/** @throws UsageError if `--audit-timeout` would have no effect. */
+export function workloadsOf(hunt: RealHunt, usual: Plan) {
+  const { audit, auditTimeout } = hunt.run;
+  const { audited, workloads } = possibleWorkloads(hunt, usual);
+  if (auditTimeout !== undefined && (audit === false || !audited))
+    throw new UsageError(`--audit-timeout ${auditTimeout} has no effect without an audit`, {
+      hint:
+        audit === false
+          ? "Remove one of the flags."
+          : "A hunt audits replicas if the client has readReplica, and you select no other workload.",
+    });
+  if (audit !== false) return { audited, workloads };
+  const others = workloads.filter((it) => it !== writeOnce);
+  if (others.length > 0) return { audited: undefined, workloads: others };
+  throw new UsageError("--no-audit leaves the workload write-once without a check", {
+    hint: "Remove the flag, or select another workload.",
+  });
+}
+
+function possibleWorkloads({ run, subject }: RealHunt, usual: Plan) {
   const { ownWorkloads = [], readsReplicas } = subject.system;
   const first = caseFor(usual, subject).workload;
-  const given = listedWorkloads(run, subject, usual.settings);
+  const given = listedWorkloads({ ...run, audit: false }, subject, usual.settings);
   if (given === null)
     return {
       workloads: [subject.workload || usual.hasOwnWorkload ? alone(first) : first],
@@ -102,7 +116,10 @@ export function workloadsOf({ run, subject }: RealHunt, usual: Plan) {
   const audited = canWrite ? writeOnce : listed.find((it) => it.writesOnce && it.keys);
   return {
     workloads: fresh.length > 0 ? fresh : listed,
-    audited: hasMethod && subject.system.canAudit?.(usual.settings) !== false ? audited : undefined,
+    audited:
+      hasMethod && subject.system.canAudit?.(usual.settings) !== false
+        ? audited
+        : usual.audit && first,
   };
 }
 

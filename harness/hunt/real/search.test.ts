@@ -226,3 +226,27 @@ describe("the driver of a hunt", () => {
     });
   });
 });
+
+describe("the audit", () => {
+  const plansOf = async (options) =>
+    (await runsOf(varied, options, { count: 4 })).map((it) => it.plan);
+
+  it.each([
+    [{}, 20_000],
+    [{ auditTimeout: 30 }, 30_000],
+    [{ audit: true }, 20_000],
+    [{ audit: false }, undefined],
+  ])("follows %j, and keeps the other workloads", async (options, timeoutMs) => {
+    const [{ audit, groups }] = await plansOf(options);
+    expect(audit?.timeoutMs).toBe(timeoutMs);
+    expect(groups.map((it) => it.workload)).toContain("register");
+  });
+
+  it("takes turns with the other workloads at a fixed rate", async () => {
+    expect((await plansOf({ rate: 50 })).filter((it) => it.audit)).toHaveLength(2);
+  });
+
+  it("refuses a timeout that has no effect", async () => {
+    await expect(plansOf({ audit: false, auditTimeout: 5 })).rejects.toThrow("--audit-timeout 5");
+  });
+});

@@ -53,6 +53,7 @@ const RECOVERY_MS = 1_000;
 
 export class Search {
   readonly workloads: readonly string[];
+  readonly isAudited: boolean;
   /** The faults that are possible in some run. */
   readonly faults: Set<FaultName>;
   /** The number of behaviors that no earlier hunt had reached, over time. */
@@ -75,6 +76,7 @@ export class Search {
     const usual = usualPlan(hunt, capabilities);
     const { audited, workloads } = workloadsOf(hunt, usual);
     this.workloads = [...new Set([...workloads, audited].flatMap((it) => it?.name ?? []))];
+    this.isAudited = audited !== undefined;
     this.faults = new Set(usual.faults);
   }
 
@@ -95,14 +97,17 @@ export class Search {
       rate: sized.binary ? 50 : sized.rate,
       shapes: system.loadShapes ?? [],
     };
-    const main = mainWorkload(loads);
+    // If workloads cannot share a run, the audited one takes turns with the others.
+    const isAuditsTurn =
+      !mayShare(hunt, sized) && loads.audited && (hunt.run.audit || choices.share("audit", 0.5));
+    const main = (isAuditsTurn && loads.audited) || mainWorkload(loads);
     const isAlone = main.keys === undefined || !mayShare(hunt, sized);
-    const audited = isAlone ? undefined : loads.audited;
+    const audited = isAlone && main !== loads.audited ? undefined : loads.audited;
     const flags = {
       ...cluster,
       seed,
       workload: (audited ?? main).name,
-      ...(audited && { audit: true }),
+      audit: audited !== undefined,
     };
     const base = usualPlan(hunt, this.#capabilities, flags);
     for (const fault of base.faults) this.faults.add(fault);
@@ -206,9 +211,9 @@ export class Search {
     const faults = base.faults.filter((it) =>
       chains.some(({ steps }) => steps.some(({ fault }) => fault === it)),
     );
-    const { optionalFaults: _, ...rest } = timed;
+    const optionalFaults = base.optionalFaults ? faults : [];
     const endMs = (phases.at(-1)?.untilMs ?? 0) + RECOVERY_MS;
-    return { chained: { ...rest, chains, faults, timeLimitMs: endMs }, phases };
+    return { chained: { ...timed, chains, faults, optionalFaults, timeLimitMs: endMs }, phases };
   }
 
   #phaseAt(plan: Plan, position: number, isLast: boolean) {

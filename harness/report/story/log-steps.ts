@@ -1,5 +1,5 @@
 import { groupBy } from "../../core/history/history.ts";
-import { templateOf } from "../../core/history/log-lines.ts";
+import { messageIn, templateOf } from "../../core/history/log-lines.ts";
 import type { TimedLogLine } from "../run-data.ts";
 import { NO_CODE, type Step } from "./step.ts";
 
@@ -26,11 +26,6 @@ const TOPICS: readonly (readonly [points: number, words: RegExp])[] = [
   ],
   [-2, /connect|socket|channel/i],
 ];
-
-const TIMESTAMP =
-  /^(?:\[\d+\] |\d+:\w |raft)?\[?(?:\d{4}[-/]\d\d[-/]\d\d|\d\d \w{3} \d{4})[T ]+[\d:.,+Z-]+(?: UTC)?\]?\s*/;
-/** The thread, the level and the logger. A level above INFO is kept. */
-const JAVA_PREFIX = /^(?:\[.*?\] )?(?:INFO|(WARN |ERROR )).*? - /;
 
 /** The `count` lines that say the most about a span of time, each with another template. */
 export function logSteps(
@@ -73,12 +68,4 @@ export function logSteps(
 export function logStep(atUs: number, who: string, text: string): Step {
   const rest = { event: null, operation: null, remarks: [], weight: 0, ...NO_CODE };
   return { atUs, who, text, kind: "program", ...rest };
-}
-
-/** A log line from its message on. A JSON line is not parsed, because its end may be cut off. */
-export function messageIn(line: string): string {
-  const [, message, fields = ""] =
-    /^\{.*?"(?:msg|message)": ?"((?:\\.|[^"\\])*)",?(.*?)\}?$/.exec(line) ?? [];
-  if (message !== undefined) return `${message} ${fields.replaceAll('"', "")}`.trim();
-  return line.replace(TIMESTAMP, "").replace(JAVA_PREFIX, "$1").replaceAll(/\s+/g, " ").trim();
 }

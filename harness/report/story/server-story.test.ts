@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { History } from "../../core/history/history.ts";
+import { messageIn } from "../../core/history/log-lines.ts";
 import { renderRun } from "../report.ts";
 import { runData } from "../testing/run-fixture.ts";
-import { messageIn } from "./log-steps.ts";
 import { serverStoryOf } from "./server-story.ts";
 
 const SECOND = 1e9;

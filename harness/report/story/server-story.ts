@@ -1,7 +1,7 @@
 import { faultBands } from "../../core/faults/fault-bands.ts";
 import { type FaultWindow, faultRecords } from "../../core/faults/faults.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
-import { templateOf } from "../../core/history/log-lines.ts";
+import { messageIn, templateOf } from "../../core/history/log-lines.ts";
 import { harnessNotes, notedLines } from "../../core/history/notes.ts";
 import { groupName } from "../../core/verdicts/failure-groups.ts";
 import { failuresIn, resultsNamed } from "../../core/verdicts/named-failure.ts";
@@ -10,7 +10,7 @@ import { type ReportFinding, reportFindingsOf } from "../facts/report-findings.t
 import type { RunData } from "../run-data.ts";
 import { nodeOf } from "../text/operations.ts";
 import { endOf, historySteps } from "./history-steps.ts";
-import { logStep, logSteps, messageIn, STACK_FRAME } from "./log-steps.ts";
+import { logStep, logSteps, STACK_FRAME } from "./log-steps.ts";
 import { NO_CODE, type Step } from "./step.ts";
 import type { Story } from "./story.ts";
 
@@ -44,7 +44,8 @@ export function serverStoryOf(data: RunData, failure: string): Story | null {
   const suspects = faults.map(({ fault, fromNs }) => ({ fault, atNs: fromNs }));
   const all = historySteps(data, { ...finding, suspects }).toSorted(byTime);
   const operations = all.filter(({ kind }) => kind === "operation");
-  const isUnrecovered = anomaly === "no-recovery" || anomaly === "exit";
+  const isUnrecovered = anomaly === "no-recovery" || result?.valid === "unknown";
+  const node = result?.doubts?.find(({ name }) => name === first.name)?.node;
   // A long counterexample keeps its start and its end.
   const omitted = isUnrecovered
     ? operations
@@ -59,7 +60,7 @@ export function serverStoryOf(data: RunData, failure: string): Story | null {
   const untilUs = blame?.faults.length ? healedUs + MARGIN_US : endOf(finding);
   const span = [(known[0]?.atUs ?? 0) - MARGIN_US, untilUs + MARGIN_US] as const;
   const logs = isUnrecovered
-    ? logEnd(data, room, known)
+    ? logEnd(data, room, known, node)
     : logSteps(data.logLines ?? [], span, room);
   return { steps: [...known, ...logs].sort(byTime), race: null };
 }
@@ -118,12 +119,14 @@ function logEnd(
   { history, logLines = [], nodeLogs }: RunData,
   count: number,
   told: readonly Step[],
+  blamed: string | undefined,
 ): readonly Step[] {
   const failed = history.operations.findLast(({ completion }) => completion?.type !== "ok");
   const unhealed = faultRecords(history).findLast(
     ({ record }) => record.phase === "stop" && record.outcome === "failed",
   );
   const node =
+    blamed ??
     told.find(({ kind }) => kind === "crash")?.who ??
     harnessNotes(history).findLast((it) => it.note === "incident")?.node ??
     unhealed?.record.nodes[0];

@@ -9,6 +9,7 @@ import {
   firstThreadOf,
   groupOfProcess,
   historyOfGroups,
+  isLasting,
   KEYS_PER_GROUP,
 } from "../../core/plans/client-groups.ts";
 import type { Generator } from "../../generator/generator.ts";
@@ -61,7 +62,7 @@ export class GroupClients {
     const all = [...this.#parts].map(([group, { firstKey, options, plan, workload }]) => {
       const own = atRate(plan, shiftKeys(firstKey, workload.generator(options)));
       const started = notBefore(group.fromMs * NS_PER_MS, own);
-      const ending = this.#isLasting(group)
+      const ending = isLasting(group, this.#plan)
         ? started
         : until(() => group.untilMs * NS_PER_MS, started);
       return this.#onThreadsOf(group, group.concurrency, ending);
@@ -116,14 +117,12 @@ export class GroupClients {
     for (const entry of this.#temporary) if (time > entry.untilNs) entry.closeIfIdle();
   }
 
-  #isLasting({ untilMs }: ClientGroup): boolean {
-    return untilMs >= this.#plan.timeLimitMs;
-  }
-
   /** The number of clients that stay open for the final reads. After a window, one for each node remains. */
   #readersOf(group: ClientGroup): number {
     const nodeCount = this.#parts.get(group)?.options.nodes.length ?? 1;
-    return this.#isLasting(group) ? group.concurrency : Math.min(group.concurrency, nodeCount);
+    return isLasting(group, this.#plan)
+      ? group.concurrency
+      : Math.min(group.concurrency, nodeCount);
   }
 
   #onThreadsOf(group: ClientGroup, count: number, g: Generator): Generator {

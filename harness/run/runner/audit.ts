@@ -61,7 +61,8 @@ export async function auditReplicas(options: Options, journal: Journal): Promise
 /** A graceful shutdown could save the node's memory, and so cover a hole in its log. */
 async function restart({ cluster: { processes } }: Options, node: NodeId): Promise<void> {
   if (!(await processes.kill(node)).holds) throw new Error("the node could not be killed");
-  if (!(await processes.restart(node)).holds) throw new Error("the node did not start again");
+  const { evidence, holds } = await processes.restart(node);
+  if (!holds) throw new Error(evidence?.error ?? "the node did not start again");
 }
 
 /**
@@ -83,7 +84,8 @@ async function awaitCatchUp(
     const isLastTry = clock.now() - progressNs >= audit.timeoutMs * NS_PER_MS;
     for (const set of unmarked) {
       const value = nextMarker();
-      const key = set ?? `marker${value}`;
+      // A running cluster has the markers of earlier runs, whose writes had other keys.
+      const key = set ?? `marker-${writes[0]?.key}${value}`;
       if (!(await succeeds(options, node, { f: audit.operation, key, value }))) break;
       markers.push({ key, value, invoked: Infinity, acknowledged: Infinity });
       unmarked.delete(set);

@@ -6,6 +6,8 @@ import {
   isUnserved,
   recoveryStatus,
   servesNothing,
+  typeInWorkload,
+  type WorkloadOfClient,
 } from "../../core/history/recovery-status.ts";
 import { wasServed } from "../../core/history/served.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
@@ -31,9 +33,9 @@ export interface Outstanding {
 }
 
 /** Null if the history has no heal, or shows that the system recovered from the last one. */
-export function typesToAwait(history: History): Outstanding | null {
+export function typesToAwait(history: History, workloadOf?: WorkloadOfClient): Outstanding | null {
   if (heals(history).length === 0) return null;
-  const types = recoveryStatus(history);
+  const types = recoveryStatus(history, { workloadOf });
   const failing = new Set<string>();
   const unsent = new Set<string>();
   for (const status of types.filter(({ state }) => state !== "served")) {
@@ -52,6 +54,7 @@ export function untilRecovered(
   clients: Generator,
   outstanding: Outstanding,
   { limitMs, startNs }: { readonly limitMs: number; readonly startNs: TimeNs },
+  workloadOf?: WorkloadOfClient,
 ): Generator {
   const around = (g: Generator, left: Outstanding, count: number): Generator => ({
     next(context) {
@@ -64,14 +67,20 @@ export function untilRecovered(
         return { kind: "done" };
       return { ...next, rest: around(next.rest, left, count + (next.kind === "op" ? 1 : 0)) };
     },
-    update: (context, event) => around(g.update(context, event), after(event, left), count),
+    update: (context, event) =>
+      around(g.update(context, event), after(event, left, workloadOf), count),
   });
   return around(clients, outstanding, 0);
 }
 
-function after(event: GeneratorEvent, left: Outstanding): Outstanding {
+function after(
+  event: GeneratorEvent,
+  left: Outstanding,
+  workloadOf?: WorkloadOfClient,
+): Outstanding {
   if (event.f === undefined) return left;
-  const type = operationType({ f: event.f, value: event.value ?? null });
+  const own = operationType({ f: event.f, value: event.value ?? null });
+  const type = typeInWorkload(own, workloadOf?.(Number(event.thread)));
   if (!left.failing.has(type) && !left.unsent.has(type)) return left;
   const without = (types: ReadonlySet<string>) => [...types].filter((it) => it !== type);
   return {

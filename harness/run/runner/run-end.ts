@@ -56,18 +56,18 @@ export async function recoverIfNeeded(
 }
 
 export async function awaitRecovery(
-  { clock, interrupt, log, recoveryWaitMs: limitMs = 0 }: RunOptions,
+  { clock, interrupt, log, recoveryWaitMs: limitMs = 0, workloadOf }: RunOptions,
   journal: Journal,
   interpreter: Interpreter,
   clients: Generator,
 ): Promise<void> {
   if (limitMs === 0 || interpreter.isHalted || interrupt.aborted) return;
-  const outstanding = typesToAwait(journal.history());
+  const outstanding = typesToAwait(journal.history(), workloadOf);
   if (outstanding === null) return;
   if (outstanding.failing.size > 0)
     log(`Waiting up to ${limitMs / 1_000} s for the system to recover.`);
   await interpreter.run(
-    untilRecovered(clients, outstanding, { limitMs, startNs: clock.now() }),
+    untilRecovered(clients, outstanding, { limitMs, startNs: clock.now() }, workloadOf),
     interrupt,
   );
 }

@@ -2,6 +2,7 @@ import type { Session } from "../../client/client.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
 import type { RunConnections, Watch } from "../../cluster/driver.ts";
 import type { History } from "../../core/history/history.ts";
+import type { WorkloadOfClient } from "../../core/history/recovery-status.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Overload } from "../../core/plans/overload.ts";
 import type { Plan } from "../../core/plans/plan.ts";
@@ -37,6 +38,8 @@ export interface RunOptions extends RunConnections {
   readonly finalTimeoutMs?: number | undefined;
   /** Follows the final operations. Default: none. */
   readonly audit?: Plan["audit"] | undefined;
+  /** The workloads that must each recover. Default: there is only one. */
+  readonly workloadOf?: WorkloadOfClient | undefined;
   /** The lines of the clients whose writes are audited. Default: all. */
   readonly auditedPart?: (history: History) => History;
   /** Opens a session for the audit, which never sends a request on to another node. Default: the cluster's own. */

@@ -8,7 +8,12 @@ import {
   ladderDetails,
   type Rung,
 } from "../../../core/verdicts/ladder.ts";
-import { type CheckerResult, type Finding, worst } from "../../../core/verdicts/verdict.ts";
+import {
+  type CheckerResult,
+  type Finding,
+  withDoubts,
+  worst,
+} from "../../../core/verdicts/verdict.ts";
 import { Deadline } from "../../limits.ts";
 import type { NamedChecker } from "../../named-checker.ts";
 import { whyUnread } from "../../no-read-succeeded.ts";
@@ -115,7 +120,8 @@ function verdictOf(results: Results, ladder: Ladder): CheckerResult {
   const bad = rungs.filter(({ holds }) => holds === valid);
   const reason = `${bad.map(sentenceOf).join(" ")} ${strongest}`;
   if (valid === "unknown") return { valid, reason, details };
-  return { valid, reason, findings: findingsOf(results, bad), details };
+  const doubts = rungs.flatMap((it) => (it.holds === "unknown" ? { reason: sentenceOf(it) } : []));
+  return withDoubts({ valid, reason, findings: findingsOf(results, bad), details }, doubts);
 }
 
 function sentenceOf({ holds, model, reason }: Rung): string {

@@ -150,7 +150,7 @@ export class WorkloadNode {
     this.#isHeld = false;
     this.#isUp = this.#isUsable();
     if (!this.#isUp || !this.#faults) {
-      const error = `no replacement for the pod was running after ${replaceTimeoutMs / 1_000} s`;
+      const error = `${this.#options.id} did not start: no replacement for the pod was running after ${replaceTimeoutMs / 1_000} s`;
       return { holds: false, evidence: { error } };
     }
     const { name: pod, uid } = this.#pod;

@@ -1,0 +1,270 @@
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { SYSTEMS } from "../../../systems-under-test/registry.ts";
+import { History } from "../../core/history/history.ts";
+import { withGroups } from "../../core/plans/client-groups.ts";
+import { analyze } from "../../run/analyze.ts";
+import { ALL_CAPABILITIES, planOf } from "../../run/plan/plan.ts";
+import { runFlagsOf } from "../../run/plan/run-request.ts";
+import { caseFor } from "../subject.ts";
+import { Tally } from "../tally.ts";
+import { notTestedOf, verdictOf } from "./outcome.ts";
+import { summaryOf } from "./summary.ts";
+
+const system = SYSTEMS.find((it) => it.name === "raft-kv");
+const flags = runFlagsOf({
+  on: "local",
+  faults: "partition,power-loss",
+  audit: true,
+  timeLimit: 20,
+});
+const GROUP = { concurrency: 1, rate: 1, keyCount: 1, firstKey: 0, fromMs: 0, untilMs: 20_000 };
+const PLAN = withGroups(planOf(flags, 1, new Date(0), ALL_CAPABILITIES, system), [
+  { ...GROUP, workload: "register" },
+  { ...GROUP, workload: "write-once", isAudited: true },
+]);
+const failedStart = (why) =>
+  `n2 did not start: it exited with status 1.\nIts last lines:\n    ${why}`;
+
+/** A run with a partition, a power loss and an audit, in which these things go wrong. */
+function historyWith(troubles) {
+  const has = (trouble) => troubles.includes(trouble);
+  const [ops, acknowledged] = [[], []];
+  let [seconds, stored] = [0, null];
+  const line = (it) => ops.push({ index: ops.length, time: seconds * 1e9 + ops.length, ...it }) - 1;
+  const note = (value, f = value.note) => line({ process: "nemesis", type: "info", f, value });
+  const call = (process, f, key, value, isOk = true) => {
+    line({ process, type: "invoke", f, key, value: f === "read" ? null : value });
+    return line({
+      process,
+      f,
+      key,
+      value,
+      ...(isOk ? { type: "ok" } : { type: "fail", error: "unavailable" }),
+    });
+  };
+  const round = ({ isWritable = true, isGarbled = false } = {}) => {
+    seconds += 4;
+    call(0, "write", 0, seconds, isWritable);
+    if (isWritable) stored = seconds;
+    call(0, "cas", 0, [stored, stored], !has("no cas"));
+    call(0, "read", 0, isGarbled ? -1 : stored);
+    acknowledged.push(call(1, "write", `once-${seconds}`, seconds));
+  };
+  const step = (fault, phase, error, evidence = { n2: { state: "seen" } }) => {
+    const outcome = error ? "failed" : phase === "start" ? "installed" : "healed";
+    const facts = {
+      fault,
+      phase,
+      outcome,
+      target: "one",
+      nodes: error ? [] : ["n2"],
+      description: "n2",
+    };
+    note(null, `${phase}-${fault}`);
+    note({ ...facts, evidence: error ? { n2: { error } } : evidence }, `${phase}-${fault}`);
+  };
+  round({ isGarbled: has("early garbage") });
+  step("partition", "start");
+  round();
+  step("partition", "stop", has("failed undo") && "iptables is busy", {
+    droppedTraffic: has("silent partition") ? 0 : 9,
+  });
+  step("power-loss", "start", has("failed injection") && "the disk is busy");
+  round();
+  step("power-loss", "stop", has("no restart") && failedStart("panic: segment 17 is torn"));
+  for (let n = 0; n < 5; n++)
+    round({ isWritable: !has("read-only"), isGarbled: has("late garbage") });
+  if (has("exit"))
+    note({
+      note: "incident",
+      kind: "exited",
+      node: "n3",
+      message: "n3 exited\n    FATAL no memory",
+    });
+  if (has("problem")) note({ note: "problem", message: "the cluster did not stop" });
+  const sdk = { isAboutIo: false, isLate: false, isProgram: false };
+  for (const name of troubles.filter((it) => it.includes("holds")))
+    note({ note: "invariant", name, message: name, node: "n1", sdk });
+  note({ note: "final-phase" });
+  const range = (state, from, to) => ({
+    state,
+    first: acknowledged.at(from),
+    last: acknowledged.at(to),
+  });
+  const audit = (node, ...ranges) => note({ note: "audit", node, ranges });
+  audit("n1", range("present", 0, -1));
+  audit("n2", range(has("hole") ? "hole" : "present", 0, 1), range("present", 2, -1));
+  audit("n3", range(has("empty replica") ? "behind" : "present", 0, -1));
+  note({ note: "audit-end" });
+  note({ note: "finished", messages: null });
+  return new History(ops);
+}
+
+function runWith(troubles, more = {}) {
+  // Only the nodes of a server or a service can have SDK assertions.
+  const subject = { system: SYSTEMS.find((it) => it.name === "etcd") };
+  return analyze(
+    historyWith(troubles),
+    caseFor({ ...PLAN, system: "etcd", settings: {}, ...more }, subject),
+  );
+}
+
+function huntOf(verdicts, { load = null, ...more } = {}) {
+  const tally = new Tally();
+  const runs = verdicts.map((it, seed) => ({
+    summary: summaryOf(it, 2, load),
+    planned: { plan: { seed } },
+  }));
+  for (const [seed, { summary }] of runs.entries()) tally.add(seed, summary);
+  const usual = { ...PLAN, ...more };
+  const outcome = { tally, runs, usual, finds: [], search: { faults: new Set(usual.faults) } };
+  return { ...verdictOf(outcome), notTested: notTestedOf(outcome) };
+}
+
+const GAPS = ["no cas", "silent partition"];
+const NAMED_DOUBTS = {
+  "read-only": "availability/no-recovery: write not served",
+  "no restart": "nodes/no-restart: panic: segment * is torn",
+  exit: "nodes/exit: FATAL no memory",
+  "empty replica": "audit/stuck-replica",
+};
+const DOUBTS = [...Object.keys(NAMED_DOUBTS), "failed undo", "failed injection"];
+const VIOLATIONS = ["early garbage", "late garbage", "hole", "rule 1 holds"];
+
+test("a hunt of one run has the verdict of that run alone", async () => {
+  const seen = new Set();
+  const troubles = fc.subarray([...GAPS, ...DOUBTS, ...VIOLATIONS], { maxLength: 3 });
+  const known = fc.subarray([
+    ...Object.values(NAMED_DOUBTS),
+    "linearizable",
+    "replica-hole",
+    "rule 1 holds",
+  ]);
+  await fc.assert(
+    fc.asyncProperty(
+      troubles,
+      known,
+      fc.boolean(),
+      fc.option(fc.constant(9)),
+      async (chosen, knownFailures, areNamed, load) => {
+        const plan = { knownFailures, ...(!areNamed && { optionalFaults: PLAN.faults }) };
+        const { valid } = await runWith(chosen, plan);
+        const inHunt = await runWith(chosen, { ...plan, isOneOfMany: true });
+        expect(huntOf([inHunt], { ...plan, load }).valid).toBe(valid);
+        seen.add(valid);
+      },
+    ),
+  );
+  expect(seen.size).toBe(3);
+});
+
+describe("a hunt", () => {
+  const healthy = async () => new Array(19).fill(await runWith([]));
+
+  test.each(GAPS)("is UNKNOWN with the gap '%s' until another run closes it", async (gap) => {
+    const open = await runWith([gap]);
+    expect(open).toMatchObject({ violations: [], doubts: [], gaps: [{}] });
+    expect(huntOf([open, open]).valid).toBe("unknown");
+    const other = await runWith(GAPS.filter((it) => it !== gap));
+    expect(huntOf([open, other])).toMatchObject({ valid: true, notTested: [] });
+  });
+
+  test.each([...DOUBTS, "problem"])(
+    "does not excuse '%s' by other runs, or by lack of CPU",
+    async (doubt) => {
+      expect(huntOf([...(await healthy()), await runWith([doubt])], { load: 9 }).valid).toBe(
+        "unknown",
+      );
+    },
+  );
+
+  test("excuses an undecided checker only by measured load, and in a tenth of the runs", async () => {
+    const others = await healthy();
+    const checkers = { linearizable: { valid: "unknown", reason: "timed out" } };
+    const slow = { ...others[0], valid: "unknown", checkers, doubts: [{ reason: "timed out" }] };
+    expect(huntOf([...others, slow], { load: 9 }).valid).toBe(true);
+    expect(huntOf([...others, slow]).valid).toBe("unknown");
+    expect(huntOf([...others, slow, slow, slow], { load: 9 }).valid).toBe("unknown");
+  });
+
+  test("needs a fault that no run tried only if the user named it", async () => {
+    const faults = [...PLAN.faults, "clock"];
+    expect(huntOf(await healthy(), { faults }).valid).toBe("unknown");
+    expect(huntOf(await healthy(), { faults, optionalFaults: faults }).valid).toBe(true);
+  });
+
+  test("lists what its runs did not test", async () => {
+    const run = await runWith([], { audit: { ...PLAN.audit, restarts: false } });
+    expect(huntOf([run, run])).toMatchObject({
+      valid: true,
+      notTested: [{ kind: "audit", runs: 2 }],
+    });
+  });
+});
+
+describe("a known failure", () => {
+  test.each(Object.entries(NAMED_DOUBTS))("can be the doubt '%s'", async (trouble, name) => {
+    expect((await runWith([trouble])).doubts).toMatchObject([{ name }]);
+    expect(await runWith([trouble], { knownFailures: [name] })).toMatchObject({
+      valid: true,
+      knownFailures: [name],
+    });
+  });
+
+  test.each([...GAPS, ...DOUBTS])("does not excuse '%s'", async (trouble) => {
+    const knownFailures = ["audit/replica-hole", "rule 1 holds"];
+    const run = await runWith(["hole", "rule 1 holds", trouble], { knownFailures });
+    expect(huntOf([run, ...(GAPS.includes(trouble) ? [] : [await runWith([])])]).valid).toBe(
+      "unknown",
+    );
+  });
+
+  const MESSAGES = [
+    "rule 1 holds",
+    "rule 2 holds",
+    "rule 1 holds again",
+    "rule * holds",
+    "[a] holds [b]",
+  ];
+  test.each(MESSAGES)("accepts only the assertion '%s' by its name", async (message) => {
+    const { violations } = await runWith(MESSAGES, { knownFailures: [`invariants/${message}`] });
+    expect(violations).toEqual(
+      MESSAGES.filter((it) => it !== message).map((it) => `invariants/${it}`),
+    );
+  });
+
+  test("still matches under the name of an earlier release, with a warning if it accepts several", async () => {
+    const long = `it holds ${"x".repeat(200)}`;
+    const knownFailures = ["invariants/rule * holds", `invariants/${long.slice(0, 120)}`];
+    const { reason, valid } = await runWith(["rule 1 holds", "rule 2 holds", long], {
+      knownFailures,
+    });
+    expect(valid).toBe(true);
+    expect(reason.match(/'[^']*' accepts \d/g)).toEqual(["'invariants/rule * holds' accepts 2"]);
+  });
+});
+
+describe("Faultline's own failure", () => {
+  test("comes first, with its error, and the system is not blamed for what follows", async () => {
+    const troubles = ["failed injection", "no restart", "exit", "late garbage", "hole"];
+    const { doubts, reason, valid } = await runWith(troubles);
+    expect(valid).toBe("unknown");
+    expect(reason).toMatch(/^Faultline could not inject .*the disk is busy/);
+    expect(doubts.filter((it) => it.name)).toEqual([]);
+  });
+
+  test("cannot be a known failure", async () => {
+    expect((await runWith(["failed undo"], { knownFailures: ["*"] })).valid).toBe("unknown");
+  });
+
+  test.each([
+    ["failed injection", "early garbage"],
+    ["failed undo", "late garbage"],
+  ])("'%s' does not hide '%s', which it cannot cause", async (...troubles) => {
+    expect(await runWith(troubles)).toMatchObject({
+      valid: false,
+      reason: expect.stringMatching(/^Faultline could not/),
+    });
+  });
+});
