@@ -115,3 +115,15 @@ test("hints quote the names and values of the file", async () => {
   expect(stdout).toContain(`--initial '"$(id)"'`);
   expect(stdout).toContain("--field ignore='a `b`'");
 });
+
+test.each([
+  [
+    0,
+    { f: "send", key: "k", value: [0, 8] },
+    { f: "poll", value: { from: { k: 0 }, msgs: { k: [[0, 8]] } } },
+  ],
+  [254, { f: "add-and-get", value: 1 }, { f: "add-and-get", value: 2 }],
+])("a result is never taken for a missing argument (%#)", async (exitCode, ...records) => {
+  const lines = records.map((it) => JSON.stringify({ process: 0, type: "ok", ...it }));
+  expect(await checkText(lines)).toMatchObject({ exitCode });
+});

@@ -18,10 +18,10 @@ const AMOUNT = /(\d+(?:\.\d+)?|\.\d+) ?([a-z%]+)/gy;
 export function amountIn(unit: Unit, given: unknown): number | null {
   const text = typeof given === "string" ? given.toLowerCase() : "";
   if (text === "" || text.replace(AMOUNT, "") !== "") return null;
-  const [scale, own] = UNITS[unit];
+  const [scale, own]: readonly [Record<string, number>, number] = UNITS[unit];
   let sum = 0;
   for (const [, number, suffix = ""] of text.matchAll(AMOUNT))
-    sum += Number(number) * Reflect.get(scale, suffix);
+    sum += Number(number) * Number(scale[suffix]);
   // Without rounding, 1.005s would be 1004.9999999999999 ms.
   return Number.isNaN(sum) ? null : Number((sum / own).toPrecision(15));
 }

@@ -1,7 +1,9 @@
+import { UsageError } from "../../core/errors.ts";
 import type { SkippedOperations } from "../../core/history/skipped.ts";
 import { NEMESIS, type Process } from "../../core/ids.ts";
 import { wordOf } from "../../core/values/exact.ts";
 import { isJsonArray, isPair, type Json } from "../../core/values/json.ts";
+import type { Entry } from "./format.ts";
 import type { NamedEntry } from "./processes.ts";
 
 const MISSING_INVOCATION = {
@@ -34,7 +36,7 @@ export function withMissingInvocations(
   const latest = new Map<Process, { readonly at: number; readonly isOpen: boolean }>();
   const added = new Map<number, NamedEntry[]>();
   entries.forEach((entry, at) => {
-    const { line, process, type, value } = entry;
+    const { line, process, type } = entry;
     if (process === NEMESIS) return;
     const last = latest.get(process);
     const isMissing = type !== "invoke" && last?.isOpen !== true;
@@ -49,7 +51,7 @@ export function withMissingInvocations(
         process,
         type: "invoke",
         f: entry.f,
-        value: requestFromResult(value ?? null),
+        value: requestOfCompletion(entry),
         ...(entry.key !== undefined && { key: entry.key }),
         ...(time !== undefined && { time }),
       };
@@ -65,6 +67,18 @@ export function withMissingInvocations(
     ...entries.flatMap((entry, at) => [entry, ...(added.get(at) ?? [])]),
   ];
   return { paired, hasRealTime };
+}
+
+/** @throws UsageError if the result has replaced the argument. */
+export function requestOfCompletion({ f, line, type, value = null }: Entry): Json {
+  if (type === "ok" && (f === "add-and-get" || f === "contains"))
+    throw new UsageError(
+      `History line ${line}: this ${f} has no invocation, so its argument is unknown`,
+      {
+        hint: "Record the invocations too, or give each record a start, an end, an input and an output.",
+      },
+    );
+  return requestFromResult(f === "send" && type === "ok" ? withoutOffset(value) : value);
 }
 
 /** Derives a transaction's request from its result by removing what it read, and the offsets of its sends. Other values are unchanged. */
@@ -84,7 +98,9 @@ function isKafkaStep(part: Json): part is readonly Json[] {
 }
 
 function kafkaRequest(step: readonly Json[]): Json {
-  if (step.length < 3) return step.slice(0, 1);
-  const sent = step[2];
-  return isPair(sent) && typeof (sent[0] ?? 0) === "number" ? step.with(2, sent[1]) : step;
+  return step.length < 3 ? step.slice(0, 1) : step.with(2, withoutOffset(step[2] ?? null));
+}
+
+function withoutOffset(sent: Json): Json {
+  return isPair(sent) && typeof (sent[0] ?? 0) === "number" ? sent[1] : sent;
 }

@@ -3,7 +3,7 @@ import { longDigitsOf } from "../../../core/values/exact.ts";
 import type { Json, JsonObject } from "../../../core/values/json.ts";
 import type { Entry, EntrySink, Names } from "../format.ts";
 import { IndexOrder } from "../index-order.ts";
-import { requestFromResult } from "../missing-invocations.ts";
+import { requestFromResult, requestOfCompletion } from "../missing-invocations.ts";
 import { processIn } from "../processes.ts";
 import { Clock } from "./clock.ts";
 import { type Field, mappingsOf } from "./field-names.ts";
@@ -199,17 +199,15 @@ export class RecordReader {
     const f = this.#entries.meant(base.f);
     // Without a field for the result, the value of a Kafka send includes its offset.
     const holdsResult =
-      f === "send" &&
-      record.key === undefined &&
-      isEmpty(record.get("output")) &&
-      Array.isArray(record.get("value"));
-    const asked =
-      isRead(f) || holdsResult
-        ? requestOf(
-            this.#entries.value(record.get("input") ?? record.get("value") ?? completion.value),
-            record,
-            f,
-          )
+      f === "send" && isEmpty(record.get("output")) && isEmpty(record.get("input"));
+    const asked = isRead(f)
+      ? requestOf(
+          this.#entries.value(record.get("input") ?? record.get("value") ?? completion.value),
+          record,
+          f,
+        )
+      : holdsResult
+        ? requestOfCompletion({ ...completion, f })
         : (this.#entries.value(record.argument(f)) ?? null);
     const invoke: Entry = { ...base, type: "invoke", value: asked };
     this.#spans.push({ invoke, completion, start, end });
