@@ -31,6 +31,10 @@ export {
   /** @internal */
   mustConverge,
 } from "../checkers/must-converge.ts";
+export {
+  /** @internal */
+  unlessUnread,
+} from "../checkers/no-read-succeeded.ts";
 export { whyNothingIsProven as whyInconclusive } from "../checkers/nothing-succeeded.ts";
 export { outcomesOf } from "../checkers/outcomes-of.ts";
 export {
