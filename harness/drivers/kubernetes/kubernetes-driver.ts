@@ -64,7 +64,7 @@ export async function openKubernetesDriver(
   const { namespaces } = await healNamespaces(kubectl, { all: false, dryRun: true });
   if (namespaces.length > 0)
     printStatus(
-      `Crashed runs left ${namespaces.join(", ")}. Run: faultline heal --context ${shellWord(context)}`,
+      `Crashed runs left ${namespaces.join(", ")}. Run: faultline heal --context ${shellWord(kubectl.context)}`,
     );
   const describe = (plan: Plan): readonly string[] => [
     `In the Kubernetes context ${context}, Faultline will:`,
