@@ -28,10 +28,10 @@ export const runSummarySchema = z
     isIdle: z.boolean().exactOptional(),
     /** Whether a known failure ended a simulated run before it could be checked. Default: false. */
     isCutShort: z.boolean().optional(),
-    /** What a run on real nodes tested and missed. If `isDoubted` is false, only its gaps can make it unknown. */
+    /** What a run on real nodes tested and missed. Without a `doubt`, only its gaps can make it unknown. */
     evidence: z
       .object({
-        isDoubted: z.boolean(),
+        doubt: z.string().nullable(),
         gaps: z.array(z.object({ subject: z.string(), reason: z.string() })).readonly(),
         covered: z.array(z.string()).readonly(),
         notTested: z

@@ -78,8 +78,7 @@ export class Tally {
     for (const error of run.unprovoked ?? []) count(this.unprovoked, error, seed, run);
     if (run.valid === "unknown" && run.isCutShort) this.cutShort++;
     else if (run.isIdle) this.#addIdle(seed, run);
-    else if (run.valid === "unknown" && run.evidence?.isDoubted !== false)
-      this.#addUnknown(seed, run);
+    else if (run.valid === "unknown" && run.evidence?.doubt !== null) this.#addUnknown(seed, run);
     for (const subject of run.evidence?.covered ?? []) this.covered.add(subject);
     for (const gap of run.evidence?.gaps ?? [])
       if (!this.#gaps.has(gap.subject)) this.#gaps.set(gap.subject, { ...gap, seed });

@@ -31,7 +31,11 @@ export function evaluateSuiteRun(facts: SuiteRunFacts): SuiteRunResult {
   const { runName, suite, tasks } = facts;
   const log = facts.log.filter((line) => compareRunNames(line.runName, runName) <= 0);
   const records = trackRecords(log);
-  const quarantine = facts.quarantine.map((entry) => ({
+  const renamed = new Map(log.flatMap((line) => Object.entries(line.formerFingerprints ?? {})));
+  const inherited = [...renamed].flatMap(([fingerprint, former]) =>
+    facts.quarantine.flatMap((it) => (it.fingerprint === former ? { ...it, fingerprint } : [])),
+  );
+  const quarantine = [...facts.quarantine, ...inherited].map((entry) => ({
     ...entry,
     isExpired: dayOf(runName) > entry.until,
   }));
@@ -93,6 +97,7 @@ function objectionsTo(
   for (const { line, standing, task } of jobs) {
     if (task.why === "canary" && line?.outcome !== "passed")
       object(2, `inconclusive, as a canary failed: ${line?.reason ?? NOT_RUN}`, task.id);
+    if (standing === "quarantined" && line?.result.doubt) object(2, line.result.doubt, task.id);
     if (line === null || standing === "quarantined") continue;
     if (line.outcome === "violation") object(1, `${standing}: ${line.reason}`, task.id);
     if (line.outcome === "infrastructure") object(255, line.reason, task.id);

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { withFinds } from "../core/suites/job-result.ts";
 import { folderWith } from "../run/template/testing/project.ts";
 import { parseConfig } from "../system/config.ts";
-import { huntResultOf } from "./hunt-job.ts";
+import { huntResultOf, huntViolation } from "./hunt-job.ts";
 import { RecordedFinds } from "./recorded-finds.ts";
 import { SuiteFolder } from "./suite-folder.ts";
 import { passing, violating } from "./testing/scripted.ts";
@@ -160,4 +160,16 @@ test("violations on disk count, unless they are older than the suite run", () =>
   const recorded = new RecordedFinds(root, [root], { args: ["hunt"], suiteStartedAt: "2027" });
   expect(recorded.read()).toEqual([join(root, "kv/2029")]);
   expect(recorded.finds.map((it) => it.violation.shape)).toEqual(["set/lost", "set/stale"]);
+});
+
+test("a quarantine still matches a failure whose name became more exact, and excuses no doubt", async () => {
+  const night = (name, quarantine, more) => {
+    const violation = huntViolation("invariants/rule * holds", `invariants/${name}`);
+    const script = (job) => ({ ...violating(job, "any"), violation, ...more });
+    return runScriptedSuite(newFolder(), configOf(HUNT), 1, script, quarantine);
+  };
+  const [{ fingerprint }] = (await night("rule * holds", [])).suiteRun.records;
+  const quarantine = [{ fingerprint, owner: "", link: "", until: "2027-01-01" }];
+  expect((await night("rule 1 holds", quarantine)).code).toBe(0);
+  expect((await night("rule 1 holds", quarantine, { doubt: "no recovery" })).code).toBe(2);
 });

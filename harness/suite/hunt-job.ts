@@ -21,6 +21,7 @@ const huntSchema = z.object({
   seeds: z.number(),
   ops: z.object({ invoked: z.number(), ok: z.number(), info: z.number() }),
   reached: z.object({ faults: z.number() }),
+  doubts: z.array(z.object({ reason: z.string() })).default([]),
   page: z.string(),
   finds: z.array(
     failureSchema.extend({
@@ -47,6 +48,7 @@ export function huntResultOf(ended: JobExit, unfinished: JobResult, root: string
     ops: hunt.ops,
     faultsVerified: hunt.reached.faults,
     page: relative(root, hunt.page),
+    ...(hunt.doubts[0] && { doubt: hunt.doubts[0].reason }),
   };
   const finds = hunt.finds.map(({ fingerprint, group, repeats, seed, shrunk, ...original }) => {
     const { folder, reason, reproduce } = shrunk ?? original;

@@ -38,6 +38,8 @@ const verdictSchema = z.looseObject({
   nemesis: z.record(z.string(), z.object({ verified: z.number() })),
   incidents: z.array(z.object({ kind: z.string(), message: z.string() })),
   problems: z.array(z.string()),
+  driver: z.string().optional(),
+  doubts: z.array(z.object({ reason: z.string() })).default([]),
   reproduce: z.string(),
 });
 export type Verdict = z.infer<typeof verdictSchema>;
@@ -54,7 +56,12 @@ export function resultOf(
   const last = verdicts.at(-1);
   const sum = (of: (verdict: Verdict) => number) =>
     verdicts.reduce((all, verdict) => all + of(verdict), 0);
+  // A simulated run ends at a crash or a violated invariant, which explains its doubts.
+  const [doubt] = verdicts.flatMap((it) =>
+    it.driver === "sim" && it.valid === false ? [] : it.doubts,
+  );
   const facts = {
+    ...(doubt && { doubt: doubt.reason }),
     durationMs,
     folder,
     runs: verdicts.length,
@@ -111,9 +118,9 @@ function failureReason({ exitCode, signal, stderr }: JobExit, last: Verdict | un
   return `the job exited with ${signal ?? `exit code ${exitCode}`}: ${stderrTail(stderr)}`;
 }
 
-function lacksFaultCoverage({ checkers, problems }: Verdict): boolean {
+function lacksFaultCoverage({ checkers, doubts, problems }: Verdict): boolean {
   const undecided = Object.keys(checkers).filter((name) => checkers[name]?.valid !== true);
-  return problems.length === 0 && undecided.join() === "nemesis";
+  return problems.length + doubts.length === 0 && undecided.join() === "nemesis";
 }
 
 function stderrTail(stderr: string): string {

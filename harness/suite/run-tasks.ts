@@ -3,6 +3,7 @@ import type { JobAttempt, JobResult, JobRunner, Outcome } from "../core/suites/j
 import type { ResultLine } from "../core/suites/results-log.ts";
 import type { Clock } from "../core/time/clock.ts";
 import { plural } from "../core/values/plural.ts";
+import { formerName } from "../core/verdicts/failure-groups.ts";
 import { jobCommand } from "./job-command.ts";
 import type { SuiteJob } from "./jobs.ts";
 import type { Task } from "./order.ts";
@@ -125,6 +126,7 @@ async function runTask(
       result.others && {
         otherFingerprints: result.others.map((it) => violationFingerprint(cell, it.violation)),
       }),
+    ...formerFingerprintsOf(task, result),
     bug: cell.bug,
     isExpected: cell.expected !== null,
     system: cell.system,
@@ -134,6 +136,18 @@ async function runTask(
     elapsedMs: Math.round(budget.elapsedMs()),
     finishedAt: timestamp(),
   };
+}
+
+function formerFingerprintsOf(
+  { cell }: Task,
+  result: JobResult,
+): Pick<ResultLine, "formerFingerprints"> {
+  const pairs = [result, ...(result.others ?? [])].flatMap(({ violation }) => {
+    if (!violation || formerName(violation.shape) === violation.shape) return [];
+    const former = { ...violation, shape: formerName(violation.shape) };
+    return [[violationFingerprint(cell, violation), violationFingerprint(cell, former)]];
+  });
+  return pairs.length > 0 ? { formerFingerprints: Object.fromEntries(pairs) } : {};
 }
 
 /** Never retries evidence against the system: a violation, a crashed node or an undecided history. */

@@ -3,6 +3,7 @@ import { faultRecords } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
 import { type HarnessNote, harnessNotes, notedLines } from "../../core/history/notes.ts";
 import type { Op } from "../../core/history/op.ts";
+import { UNMET_GOALS } from "../../core/history/sometimes.ts";
 import { NS_PER_S } from "../../core/ids.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
 import type { NotTested } from "../../core/verdicts/not-tested.ts";
@@ -62,13 +63,17 @@ export function invariants(): Checker {
       } = harnessNotes(history).find((it) => it.note === "assertions") ?? {};
       const gap = unchecked && `Not all assertions were checked: ${unchecked}.`;
       const unlisted = neverHeld.length - MAX_LISTED;
-      const notTested = [
-        ...(gap ? [gap] : []),
-        ...warnings,
-        ...explained.values(),
+      const unmet = [
         ...neverHeld.slice(0, MAX_LISTED).map((it) => `The assertion "${it}" never held.`),
         ...(unlisted > 0 ? [`Another ${unlisted} never held. See verdict.json.`] : []),
-      ].map((message): NotTested => ({ kind: "assertion", message }));
+      ];
+      const notTested = [...(gap ? [gap] : []), ...warnings, ...explained.values(), ...unmet].map(
+        (message): NotTested => ({
+          kind: "assertion",
+          ...(unmet.includes(message) && { subject: UNMET_GOALS }),
+          message,
+        }),
+      );
       const listed = notTested.length > 0 && { notTested };
       const [first] = findings.values();
       const failed = first && { reason: `${first.message}.`, findings: [...findings.values()] };

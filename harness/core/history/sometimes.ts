@@ -42,3 +42,6 @@ export function goalsIn(source: string): readonly string[] {
     return [];
   });
 }
+
+/** The subject under which a run lists the assertions that never held. A hunt derives its own list from the marks. */
+export const UNMET_GOALS = "assertions that never held";

@@ -46,6 +46,8 @@ export const jobResultSchema = z
     violation: violationSchema.nullable(),
     /** The job's violations after the first. */
     others: z.array(jobFindSchema).readonly().exactOptional(),
+    /** Why the job would be unknown without its violations. A quarantine does not excuse that. */
+    doubt: z.string().exactOptional(),
     runs: z.number().int().nonnegative(),
     ops: z.object({ invoked: z.number(), ok: z.number(), info: z.number() }),
     faultsVerified: z.number().int().nonnegative(),

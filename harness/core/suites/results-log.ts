@@ -18,6 +18,8 @@ const resultLineSchema = z
     fingerprint: z.string().nullable(),
     /** One for each of `result.others`. */
     otherFingerprints: z.array(z.string()).readonly().exactOptional(),
+    /** For each fingerprint that earlier releases computed differently, the one that a quarantine may still name. */
+    formerFingerprints: z.record(z.string(), z.string()).exactOptional(),
     /** The planted bug, if the job is a canary. */
     bug: z.string().nullable(),
     /** Whether the suite expects this job to find a violation. */

@@ -33,7 +33,7 @@ export function isListedAs(entry: string, name: string): boolean {
 }
 
 /** Earlier releases removed the values from the message of an SDK assertion, and gave all holes one name. */
-function formerName(name: string): string {
+export function formerName(name: string): string {
   return name
     .replace(/(?<=^invariants\/).*\s.*/s, withoutValues)
     .replace(/(?<=^audit\/replica-hole): [^,]*/, "");

@@ -67,6 +67,18 @@ function neverInjected({ search, tally }: RealOutcome): readonly string[] {
     .map(displayFaultName);
 }
 
+/** The first doubt of each run, unless lack of CPU excuses it. */
+export function doubtsOf({ runs, tally }: RealOutcome) {
+  return runs.flatMap(({ planned, summary }) => {
+    const reason = summary.evidence
+      ? summary.evidence.doubt
+      : summary.valid === "unknown" && summary.reason;
+    return reason && (!summary.isIdle || tally.hasTooManyIdle)
+      ? { seed: planned.plan.seed, reason }
+      : [];
+  });
+}
+
 /** What the runs list as not tested and no other run made up for, with the number of runs that list it. */
 export function notTestedOf({ runs, tally }: RealOutcome) {
   const kinds = new Map<string, { kind: string; message: string; seeds: Set<number> }>();

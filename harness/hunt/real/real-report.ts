@@ -12,6 +12,7 @@ import { traitsOf } from "../../system/node-traits.ts";
 import { type HuntFindings, huntFacts, remarks } from "../hunt-report.ts";
 import {
   coverageOf,
+  doubtsOf,
   notTestedOf,
   type RealFind,
   type RealOutcome,
@@ -77,7 +78,7 @@ export function runLine(
 ): string {
   const { faultCount, operationCount, valid } = summary;
   const word = valid === "unknown" ? "UNKNOWN" : valid ? "VALID" : "INVALID";
-  const gap = summary.evidence?.isDoubted === false ? "Left for another run: " : "";
+  const gap = summary.evidence?.doubt === null ? "Left for another run: " : "";
   // A failure is printed with its story.
   const why = ownFailure ?? (valid === "unknown" && failures.length === 0 && gap + summary.reason);
   const size = [
@@ -217,6 +218,7 @@ export function realDocument(outcome: RealOutcome): string {
     notRecovered: outcome.finds.filter((it) => !it.isViolation).map(factsOf),
     reached: { ...reached, crashedSites },
     neverHappened: neverLines(outcome),
+    doubts: doubtsOf(outcome),
     gaps: outcome.tally.openGaps,
     notTested: notTestedOf(outcome),
     workShare,

@@ -1,5 +1,5 @@
 import { faultSubject } from "../../checkers/check-run.ts";
-import { assertionMarks } from "../../core/history/sometimes.ts";
+import { assertionMarks, UNMET_GOALS } from "../../core/history/sometimes.ts";
 import type { NotTestedKind } from "../../core/verdicts/not-tested.ts";
 import { doubtsOf } from "../../core/verdicts/verdict.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
@@ -15,6 +15,7 @@ const NEVER_EXCUSED = [
   "audit",
   "exceptions",
   "invariants",
+  "completion",
 ];
 /** A hunt reports these for all of its runs together. */
 const OF_WHOLE_HUNT: readonly NotTestedKind[] = ["no-faults", "no-failover", "fault-unavailable"];
@@ -53,12 +54,12 @@ export function summaryOf(
     faultCount,
     isIdle: load !== null,
     evidence: {
-      isDoubted: doubt !== undefined,
+      doubt: doubt ?? null,
       gaps,
       // A run that was not decided proves nothing about its faults and operations.
       covered: load === null ? Object.values(checkers).flatMap((it) => it.covered ?? []) : [],
       notTested: notTested
-        .filter(({ kind }) => !OF_WHOLE_HUNT.includes(kind))
+        .filter(({ kind, subject }) => !OF_WHOLE_HUNT.includes(kind) && subject !== UNMET_GOALS)
         .map(({ fault, kind, message, subject }) => ({
           kind,
           message,
