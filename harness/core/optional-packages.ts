@@ -11,6 +11,9 @@ import { isAtLeast } from "./values/version-order.ts";
 const VERSIONS: Readonly<Record<string, readonly [oldest: string, before?: string]>> = {
   // The simulator depends on Emscripten's internals in this build.
   "@electric-sql/pglite": ["0.6.4", "0.7"],
+  "@nats-io/jetstream": ["3.0.0"],
+  "@nats-io/kv": ["3.0.0"],
+  "@nats-io/transport-node": ["3.0.0"],
   "@opentelemetry/api": ["1.9.0"],
   "@opentelemetry/exporter-metrics-otlp-http": ["0.200.0"],
   "@opentelemetry/exporter-trace-otlp-http": ["0.200.0"],
@@ -59,6 +62,8 @@ export function installSpecOf(name: string): string {
 function rangeToInstall(name: string): string | null {
   // Version 7 cannot connect to MongoDB 4.2.
   if (name === "mongodb") return "6";
+  // Later versions, or their dependencies, need Node.js 22.
+  if (name.startsWith("@nats-io/")) return "~3.3.1";
   const [oldest, before] = VERSIONS[name] ?? [];
   // Version 2 of the Kafka client needs Node.js 22.
   return before !== undefined || name === "@platformatic/kafka" ? `~${oldest}` : null;

@@ -1,4 +1,5 @@
-import type { KV, KvEntry, NatsConnection, NatsError } from "nats";
+import type { KV, KvEntry } from "@nats-io/kv";
+import type { NatsConnection } from "@nats-io/transport-node";
 import {
   DefiniteFailure,
   type ServerClient,
@@ -6,7 +7,8 @@ import {
 } from "../../../harness/cluster/server/server.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
 import { paddedJson } from "../load-shapes.ts";
-import { BUCKET, connectTo, openBucket, replicasFor, TIMEOUT_MS } from "./connection.ts";
+import { BUCKET, connectTo, managerOf, openBucket, replicasFor } from "./connection.ts";
+import { apiCodeOf } from "./library.ts";
 import { Queues } from "./queues.ts";
 import { bucketOn } from "./replica.ts";
 import { SETTINGS } from "./settings.ts";
@@ -16,24 +18,24 @@ type Entry = Pick<KvEntry, "revision" | "string">;
 const NO_MESSAGE_FOUND = 10_037;
 
 /**
- * Reads a key from the leader, and returns null if it is missing. The library's `get` also returns null for "stream not
+ * Reads a key from the leader, and returns null if it is missing. In the package `nats`, `get` also returns null for "stream not
  * found", which a node can report just after it restarts and is elected.
  */
 async function lastEntry(connection: NatsConnection, key: string): Promise<Entry | null> {
-  const { streams } = await connection.jetstreamManager({ timeout: TIMEOUT_MS, checkAPI: false });
+  const { streams } = await managerOf(connection);
   try {
     const last = await streams.getMessage(`KV_${BUCKET}`, { last_by_subj: `$KV.${BUCKET}.${key}` });
-    return { revision: last.seq, string: () => last.string() };
+    return last && { revision: last.seq, string: () => last.string() };
   } catch (thrown) {
-    if ((thrown as NatsError).api_error?.err_code === NO_MESSAGE_FOUND) return null;
+    if (apiCodeOf(thrown) === NO_MESSAGE_FOUND) return null;
     throw thrown;
   }
 }
 
 /** Maximum number of attempts when concurrent writes conflict. */
 const MAX_TRIES = 5;
-/** JetStream's error code for a write that expected a different revision of its key. */
-const WRONG_LAST_SEQUENCE = 10_071;
+/** JetStream refused a conditional write: the key has another revision, or another write to it is in progress. */
+const CONFLICTS: readonly unknown[] = [10_071, 10_164];
 
 interface Opened {
   readonly connection: NatsConnection;
@@ -136,8 +138,8 @@ async function replace(bucket: KV, key: string, found: Entry | null, text: strin
 }
 
 /** An unacknowledged write has an unknown outcome, unless the server reports a revision conflict. */
-function failed(thrown: Error & { readonly api_error?: { readonly err_code?: number } }): never {
-  if (thrown.api_error?.err_code !== WRONG_LAST_SEQUENCE) throw thrown;
+function failed(thrown: unknown): never {
+  if (!CONFLICTS.includes(apiCodeOf(thrown))) throw thrown;
   throw new DefiniteFailure("conflict with a concurrent write");
 }
 

@@ -1,12 +1,12 @@
-import type { NatsConnection } from "nats";
+import type { NatsConnection } from "@nats-io/transport-node";
 import { DefiniteFailure } from "../../../harness/cluster/server/server.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
-import { TIMEOUT_MS } from "./connection.ts";
+import { jetstreamOf, managerOf, TIMEOUT_MS } from "./connection.ts";
 
 /** An element that is not acknowledged within this time can be redelivered. */
 const REDELIVERY_NS = 2_000_000_000;
 const CONSUMER = "all";
-const NO_MESSAGES = "404";
+const NO_MESSAGES = 404;
 
 /** Each queue is a stream that deletes consumed messages, with one consumer shared by all clients. */
 export class Queues {
@@ -22,38 +22,39 @@ export class Queues {
   /** Resolves once the stream has acknowledged the element. */
   async put(key: string, json: string): Promise<void> {
     const stream = await this.#streamOf(key);
-    const jetstream = this.#connection.jetstream({ timeout: TIMEOUT_MS });
+    const jetstream = await jetstreamOf(this.#connection);
     await jetstream.publish(stream, json);
   }
 
+  /** Sends its own request, because the library's `next` waits at least a second for an empty queue. */
   async take(key: string): Promise<Json> {
-    const stream = await this.#streamOf(key);
-    const jetstream = this.#connection.jetstream({ timeout: TIMEOUT_MS });
-    try {
-      const message = await jetstream.pull(stream, CONSUMER);
-      message.ack();
-      return message.json();
-    } catch (thrown) {
-      if ((thrown as { readonly code?: string }).code === NO_MESSAGES) return null;
-      throw thrown;
-    }
+    const message = await this.#connection.request(
+      `$JS.API.CONSUMER.MSG.NEXT.${await this.#streamOf(key)}.${CONSUMER}`,
+      JSON.stringify({ batch: 1, no_wait: true }),
+      // The response has the subject of the stored message, so it needs its own subscription.
+      { noMux: true, timeout: TIMEOUT_MS },
+    );
+    const { data, headers } = message;
+    if (headers?.code === NO_MESSAGES) return null;
+    if (data.length === 0) throw new Error(`status ${headers?.code}: ${headers?.description}`);
+    message.respond("+ACK");
+    return message.json();
   }
 
   async #streamOf(key: string): Promise<string> {
     const name = `queue-${key}`;
     if (this.#known.has(name)) return name;
     try {
-      const manager = await this.#connection.jetstreamManager({ timeout: TIMEOUT_MS });
-      const { AckPolicy, RetentionPolicy } = await import("nats");
+      const manager = await managerOf(this.#connection);
       await manager.streams.add({
         name,
         subjects: [name],
-        retention: RetentionPolicy.Workqueue,
+        retention: "workqueue",
         num_replicas: this.#replicas,
       });
       await manager.consumers.add(name, {
         durable_name: CONSUMER,
-        ack_policy: AckPolicy.Explicit,
+        ack_policy: "explicit",
         ack_wait: REDELIVERY_NS,
       });
     } catch (thrown) {

@@ -1,6 +1,7 @@
-import type { NatsConnection } from "nats";
+import { randomUUID } from "node:crypto";
+import type { NatsConnection } from "@nats-io/transport-node";
 import type { Json } from "../../../harness/core/values/json.ts";
-import { BUCKET, TIMEOUT_MS } from "./connection.ts";
+import { BUCKET, managerOf, TIMEOUT_MS } from "./connection.ts";
 
 const STREAM = `KV_${BUCKET}`;
 const MAX_PLACEMENTS = 50;
@@ -13,13 +14,12 @@ export async function bucketOn(
   connection: NatsConnection,
   node: string,
 ): Promise<ReadonlyMap<string, Json> | null> {
-  const { AckPolicy, createInbox } = await import("nats");
-  const { consumers, streams } = await connection.jetstreamManager({ timeout: TIMEOUT_MS });
+  const { consumers, streams } = await managerOf(connection);
   const { leader, replicas = [] } = (await streams.info(STREAM)).cluster ?? {};
   if (leader && leader !== node && replicas.every(({ name }) => name !== node)) return null;
   for (let tries = 0; tries < MAX_PLACEMENTS; tries++) {
-    const inbox = createInbox();
-    const config = { deliver_subject: inbox, ack_policy: AckPolicy.None, num_replicas: 1 };
+    const inbox = `_INBOX.${randomUUID()}`;
+    const config = { deliver_subject: inbox, ack_policy: "none", num_replicas: 1 } as const;
     const { cluster, name, num_pending: max } = await consumers.add(STREAM, config);
     try {
       if (cluster?.leader !== node) continue;

@@ -7,6 +7,7 @@ import { firstResponse } from "../first-response.ts";
 import { tunedValues } from "../server-settings.ts";
 import { NatsClient } from "./client.ts";
 import { connectTo, openBucket } from "./connection.ts";
+import { CLIENT_PACKAGES } from "./library.ts";
 import { SETTINGS, TUNING } from "./settings.ts";
 
 const WORKLOADS = ["set", "register", "queue", "sessions", "messages"];
@@ -19,7 +20,7 @@ export const nats: DefinedSystem = defineSystem({
   nodeCounts: [3, 5],
   packages: ["nats-server"],
   goModule: "github.com/nats-io/nats-server/v2",
-  clientPackages: ["nats"],
+  clientPackages: CLIENT_PACKAGES,
   command: ({ dataFolder }) => ["nats-server", "--config", `${dataFolder}/nats.conf`],
   files: ({ dataFolder, host, name, nodes, ports, settings }) => {
     const routes = nodes.map((node) => `nats://${node.host}:${node.ports.cluster}`);
