@@ -14,9 +14,8 @@ const MAX_IDLE_RENEWALS = 12;
 /** Maximum wait for a lock. Shorter than the client's request timeout. */
 const TIMEOUT_MS = 600;
 
-interface Locked {
-  readonly key: string;
-  readonly header: { readonly revision: string };
+interface LockKeys {
+  readonly kvs?: readonly { readonly create_revision: string }[];
 }
 
 /**
@@ -33,21 +32,27 @@ export class EtcdLocks {
     this.#url = url;
   }
 
-  /** The fencing token is the revision at which the lock was acquired, so later holders have higher tokens. */
+  /**
+   * The fencing token is the revision of the lock's key. The response's own revision can repeat, because 3.4 also grants
+   * the lock to a waiter whose lease has expired (github.com/etcd-io/etcd/issues/11456).
+   */
   async acquire(lock: string): Promise<LockGrant | null> {
     const timeout = AbortSignal.timeout(TIMEOUT_MS);
     try {
       const session = await this.#use(timeout);
       const request = { name: encoded(`lock ${lock}`), lease: session.id };
-      const { header, key } = await call<Locked>(this.#url, "lock/lock", request, timeout);
+      const { key } = await call<{ key: string }>(this.#url, "lock/lock", request, timeout);
+      const { kvs: [held] = [] } = await call<LockKeys>(this.#url, "kv/range", { key });
+      if (held === undefined) throw new DefiniteFailure("the lease expired during the wait");
       this.#keys.set(lock, key);
-      return { token: Number(header.revision) };
+      return { token: Number(held.create_revision) };
     } catch (thrown) {
+      const isBusy = timeout.aborted;
       // Ending the session cancels the request: the client neither waits for the lock nor holds it.
       const session = this.#forget();
       if (session === null) throw new DefiniteFailure("etcd did not grant a lease");
       await session.end();
-      if ((thrown as Error).name === "TimeoutError") return null;
+      if (isBusy) return null;
       throw thrown;
     }
   }
@@ -105,9 +110,12 @@ class Session {
     this.isOpen = false;
   }
 
+  /** Also succeeds if the lease has already expired. */
   async end(): Promise<void> {
     this.abandon();
-    await call(this.#url, "lease/revoke", { ID: this.id });
+    await call(this.#url, "lease/revoke", { ID: this.id }).catch((error: Error) => {
+      if (!error.message.endsWith("requested lease not found")) throw error;
+    });
   }
 
   async #renew(): Promise<void> {

@@ -140,7 +140,7 @@ function claims(given: Settings, workload?: string): ClaimDefinition {
   if (workload === "lock")
     return {
       models: ["sequential"],
-      sources: [GUARANTEES],
+      sources: [GUARANTEES, "https://github.com/etcd-io/etcd/issues/11456"],
       assumptions: "Resources check fencing tokens, since two clients can hold a lock at once.",
     };
   const isStale = SETTINGS.read(given).reads === "serializable";
