@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import type { ClientSession, Collection, MongoClient } from "mongodb";
+import type { ClientSession, Collection, MongoClient, MongoError } from "mongodb";
 import {
   DefiniteFailure,
   type MicroOperation,
@@ -11,6 +11,7 @@ import type { Json } from "../../../harness/core/values/json.ts";
 import { pauseAfterStatement } from "../load-shapes.ts";
 import { COLLECTION, connectToPrimary, DATABASE, TIMEOUT_MS, withClient } from "./connection.ts";
 import { SETTINGS } from "./settings.ts";
+import { topologyOf } from "./topology.ts";
 import { inTransaction } from "./transaction.ts";
 
 interface Entry {
@@ -101,8 +102,12 @@ export class MongodbClient implements ServerClient {
       ...(level !== "unset" && { readConcern: { level } }),
       ...(w !== "unset" && { writeConcern: writeConcernOf(w) }),
     };
-    return this.#request((entries, client) =>
-      inTransaction(client, concerns, async (session) => {
+    const reconnect = topologyOf(this.#endpoint).router
+      ? null
+      : () => connectToPrimary(this.#endpoint);
+    return this.#request((_, client) =>
+      inTransaction({ client, reconnect }, concerns, async (session, primary) => {
+        const entries = this.#entriesOf(primary);
         const results: MicroOperation[] = [];
         for (const operation of operations) {
           results.push(await execute(entries, session, operation, this.#endpoint));
@@ -121,25 +126,33 @@ export class MongodbClient implements ServerClient {
   async #request<T>(
     work: (entries: Collection<Entry>, client: MongoClient) => Promise<T>,
   ): Promise<T> {
-    const { reads, writes } = SETTINGS.read(this.#endpoint.settings);
     this.#client ??= connectToPrimary(this.#endpoint);
     try {
       const client = await this.#client.catch((thrown) => {
         throw new DefiniteFailure(messageOf(thrown), { served: false });
       });
-      const entries = client.db(DATABASE).collection<Entry>(COLLECTION, {
-        readConcern: { level: reads },
-        writeConcern: writeConcernOf(writes),
-      });
-      return await work(entries, client);
+      return await work(this.#entriesOf(client), client);
     } catch (thrown) {
       if (thrown instanceof DefiniteFailure && thrown.served) throw thrown;
       // The next request looks up the primary again.
       this.close();
-      const { code } = thrown as { readonly code?: unknown };
-      throw REFUSALS.includes(code) ? new DefiniteFailure(String(thrown)) : thrown;
+      throw isRefusal(thrown) ? new DefiniteFailure(String(thrown)) : thrown;
     }
   }
+
+  #entriesOf(client: MongoClient): Collection<Entry> {
+    const { reads, writes } = SETTINGS.read(this.#endpoint.settings);
+    return client.db(DATABASE).collection<Entry>(COLLECTION, {
+      readConcern: { level: reads },
+      writeConcern: writeConcernOf(writes),
+    });
+  }
+}
+
+/** A write concern error comes after the write, whatever its code. */
+export function isRefusal(thrown: unknown): boolean {
+  const { code, name } = thrown as MongoError;
+  return REFUSALS.includes(code) && name !== "MongoWriteConcernError";
 }
 
 /** The padding is random, because the oplog omits a field that has not changed. */

@@ -20,9 +20,42 @@ test.each([
     commitTransaction: failWith(commitErrors),
     endSession: () => ended++,
   });
-  const result = await inTransaction({ startSession }, {}, failWith(statementErrors)).then(
+  const result = await inTransaction(
+    { client: { startSession }, reconnect: null },
+    {},
+    failWith(statementErrors),
+  ).then(
     () => "ok",
     ({ definite }) => (definite ? "fail" : "info"),
   );
   expect([result, ended]).toEqual([outcome, attempts]);
+});
+
+test.each([
+  ["has the transaction", null, "old"],
+  ["lacks the transaction, which then runs there", TRANSIENT, "new"],
+])("an unknown commit is repeated on a new primary that %s", async (_, error, ranOn) => {
+  const repeated = [];
+  const clientOf = (name, txnNumber, commitError) => ({
+    name,
+    startSession: () => ({
+      serverSession: { id: name, txnNumber },
+      startTransaction() {},
+      commitTransaction: async () => commitError && Promise.reject(commitError),
+      endSession() {},
+    }),
+    db: () => ({
+      async command(_, { session }) {
+        repeated.push({ ...session.serverSession });
+        if (error) throw error;
+      },
+    }),
+    close() {},
+  });
+  const primary = {
+    client: clientOf("old", 7, UNKNOWN),
+    reconnect: async () => clientOf("new", 0),
+  };
+  expect(await inTransaction(primary, {}, async (_, { name }) => name)).toBe(ranOn);
+  expect(repeated).toEqual([{ id: "old", txnNumber: 7 }]);
 });
