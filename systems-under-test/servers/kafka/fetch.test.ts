@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { committedIn } from "./fetch.ts";
+import { BrokerError } from "./brokers.ts";
+import { committedIn, fetchAll } from "./fetch.ts";
 
 const MARKER = null;
 
@@ -32,4 +33,25 @@ test("an abort hides only its own producer's messages, from its first offset to 
 test("an open transaction is not the end of the log", () => {
   const blocked = { abortedTransactions: [], highWatermark: 6n };
   expect(committedIn(blocked, 4)).toEqual({ from: 4, next: 4, msgs: [], end: false });
+});
+
+test("a read leaves a deposed leader, unless it is meant for that replica", async () => {
+  const leader = logOf([1n, "old"], [1n, "new"]);
+  let records = leader.slice(0, 1);
+  const fetch = () => ({
+    responses: [{ partitions: [{ records, highWatermark: records.length }] }],
+  });
+  const listOffsets = () => {
+    if (records === leader) return;
+    // After an error, `Brokers` looks up the leader again.
+    records = leader;
+    throw new BrokerError({ apiId: "NOT_LEADER_OR_FOLLOWER" });
+  };
+  const kafka = {
+    fetchV12: { api: { async: fetch } },
+    listOffsetsV8: { api: { async: listOffsets } },
+  };
+  const brokers = { send: async (_, request) => request(kafka) };
+  expect(await fetchAll(brokers, "k", ["home"])).toEqual(["old"]);
+  expect(await fetchAll(brokers, "k")).toEqual(["old", "new"]);
 });

@@ -1,9 +1,13 @@
 import type { fetchV12 } from "@platformatic/kafka";
 import type { Json } from "../../../harness/core/values/json.ts";
-import { type Brokers, type Target, topicOf } from "./brokers.ts";
+import { BrokerError, type Brokers, type Target, topicOf } from "./brokers.ts";
 
 const MAX_BYTES = 65_536;
+const READ_UNCOMMITTED = 0;
 const READ_COMMITTED = 1;
+/** The replica id of a client. */
+const CONSUMER = -1;
+const LATEST = -1n;
 /** The longest wait, the smallest and the largest response, the isolation level, and no fetch session. */
 const FETCH_OPTIONS = [0, 0, MAX_BYTES, READ_COMMITTED, 0, -1] as const;
 /** The attribute of a batch that commits or aborts a transaction. */
@@ -24,6 +28,7 @@ export async function fetchFrom(
   from: number,
   target: Target = ["leader", key],
 ): Promise<Fetched> {
+  if (target[0] === "leader") await confirmLeader(brokers, key);
   const anyEpoch = { currentLeaderEpoch: -1, lastFetchedEpoch: -1 };
   const range = { fetchOffset: BigInt(from), partitionMaxBytes: MAX_BYTES };
   const topics = [{ topicId: topicOf(key), partitions: [{ partition: 0, ...anyEpoch, ...range }] }];
@@ -33,6 +38,23 @@ export async function fetchFrom(
   const partition = responses[0]?.partitions[0];
   if (partition === undefined) throw new Error(`the response lacks the topic ${topicOf(key)}`);
   return committedIn(partition, from);
+}
+
+/**
+ * A deposed leader keeps serving Fetch as a follower, and its shorter log would look like lost writes. It refuses ListOffsets,
+ * which makes the client look up the leader again. A new leader refuses it too, until its high watermark has caught up.
+ */
+async function confirmLeader(brokers: Brokers, key: string): Promise<void> {
+  const partitions = [{ partitionIndex: 0, currentLeaderEpoch: -1, timestamp: LATEST }];
+  const topics = [{ name: topicOf(key), partitions }];
+  const listOffsets = () =>
+    brokers.send(["leader", key], (kafka, connection) =>
+      kafka.listOffsetsV8.api.async(connection, CONSUMER, READ_UNCOMMITTED, topics),
+    );
+  await listOffsets().catch((thrown) => {
+    if (!(thrown instanceof BrokerError && thrown.code === "NOT_LEADER_OR_FOLLOWER")) throw thrown;
+    return listOffsets();
+  });
 }
 
 /** A broker also returns aborted messages. It lists where each aborted transaction starts, and a marker ends it. */

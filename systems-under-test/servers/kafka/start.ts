@@ -14,13 +14,14 @@ const JAVA = [
 ].join(" ");
 
 /**
- * As in Apache's image, a variable such as `KAFKA_NODE_ID` sets the property `node.id`. Local nodes inherit the user's
- * environment, whose credentials must not be written to a file.
+ * As in Apache's image, a variable such as `KAFKA_NODE_ID` sets the property `node.id`, and `__` and `___` stand for `_` and `-`.
+ * Local nodes inherit the user's environment, whose credentials must not be written to a file.
  */
 export const START_SCRIPT = `set -e
 cd "$(dirname "$0")"
 env | awk -F= '/^KAFKA_/ && $1 !~ /OPTS|PASSWORD|SECRET|TOKEN|KEY|JAAS/ {
-  name = tolower(substr($1, 7)); gsub("_", ".", name); print name substr($0, length($1) + 1)
+  name = tolower(substr($1, 7)); gsub("___", "-", name); gsub("_", ".", name); gsub("[.][.]", "_", name)
+  print name substr($0, length($1) + 1)
 }' >server.properties
 [ -f "$KAFKA_LOG_DIRS/meta.properties" ] ||
   ${JAVA} kafka.tools.StorageTool format -t "$CLUSTER_ID" -c server.properties
