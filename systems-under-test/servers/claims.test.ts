@@ -49,7 +49,8 @@ test("no server claims more than its vendor documents", () => {
   expect(nats.claimOf({}).tolerates).not.toContain("power-loss");
   expect(postgresql.claimOf({}).models).not.toContain("strict-serializable");
   expect(cassandra.claimOf({}).tolerates).toEqual(expect.arrayContaining(["kill", "power-loss"]));
-  expect(cassandra.claimOf({ "commitlog-sync": "periodic" }).tolerates).not.toContain("kill");
+  for (const crash of ["kill", "disk-full"])
+    expect(cassandra.claimOf({ "commitlog-sync": "periodic" }).tolerates).not.toContain(crash);
   expect(cassandra.claimOf({ operations: "quorum" }).tolerates).not.toContain("clock");
   expect(cassandra.claimOf({}, "counter").models).not.toContain("linearizable");
 });

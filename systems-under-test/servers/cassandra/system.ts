@@ -12,8 +12,8 @@ import { commandOf, filesOf } from "./start.ts";
 const REPLICATION_FACTOR = 3;
 const DOCS = "https://cassandra.apache.org/doc/stable/cassandra/architecture";
 
-/** The faults that end a node without a clean shutdown. */
-const CRASHES: readonly FaultName[] = ["kill", "power-loss", "memory"];
+/** The faults that end a node without a clean shutdown. A full disk does so through the failure policy `die`. */
+const CRASHES: readonly FaultName[] = ["kill", "power-loss", "memory", "disk-full"];
 
 export const cassandra: DefinedSystem = defineSystem({
   name: "cassandra",

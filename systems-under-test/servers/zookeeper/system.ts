@@ -31,6 +31,8 @@ const JAR = "/usr/share/java/zookeeper.jar";
 /** Without an SLF4J binding, ZooKeeper logs nothing. This one writes to stderr. */
 const LOGGER = "/usr/share/java/slf4j-simple.jar";
 const MAIN_CLASS = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
+/** A hunt writes values of up to 20 kB, and a node can hold several copies of each. */
+const MEGABYTES_PER_REQUEST = 0.08;
 
 /** Excludes `kill`, which can expose a hole in a 3.8 follower's log (see README.md). */
 const SAFE_FAULTS: readonly FaultName[] = ["partition", "pause"];
@@ -52,8 +54,8 @@ export const zookeeper: DefinedSystem = defineSystem({
     "org.slf4j:slf4j-simple:2.0.13",
   ],
   program: JAR,
-  command: ({ dataFolder, installFolder }) => [
-    ...["java", "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"],
+  command: ({ dataFolder, installFolder, settings }) => [
+    ...["java", ...heapOptions(settings), "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"],
     ...(installFolder
       ? ["-Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider"]
       : ["-cp", `${JAR}:${LOGGER}`]),
@@ -142,4 +144,10 @@ function claims(given: Settings, workload?: string): ClaimDefinition {
       ? "Reads are only as fresh as the state of the leader, which may have been deposed."
       : "Reads can be stale. A client that switches nodes is never served by a node that is behind it.",
   };
+}
+
+/** A node keeps the last `commit-log-count` requests in memory. Without memory, it must exit, as under `zkServer.sh`. */
+function heapOptions(given: Settings): readonly string[] {
+  const logMegabytes = Math.ceil(SETTINGS.read(given).commitLogCount * MEGABYTES_PER_REQUEST);
+  return ["-Xms128m", `-Xmx${256 + logMegabytes}m`, "-XX:+ExitOnOutOfMemoryError"];
 }
