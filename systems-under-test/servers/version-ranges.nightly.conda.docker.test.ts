@@ -16,7 +16,9 @@ const VERSIONS = [
   ["nats", "2.10.0", "local"],
   // Later releases need Go 1.27.
   ["nats", "2.15.3", "local"],
-  ["postgresql", "12.2", "local"],
+  ["postgresql", "9.5.3", "local"],
+  // This build lacks syncfs.
+  ["postgresql", "15.3", "local"],
   ["postgresql", "18", "docker"],
   ["mongodb", "4.2.6", "local"],
   ["mongodb", "8", "local"],

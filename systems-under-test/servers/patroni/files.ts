@@ -17,7 +17,9 @@ etcd --name ${name} --data-dir etcd --initial-cluster ${cluster} \\
   --listen-client-urls ${client} --advertise-client-urls ${client} \\
   --listen-peer-urls ${peerOf(node)} --initial-advertise-peer-urls ${peerOf(node)} --logger zap --log-level error &
 export PATH="$bin:$PATH"
-exec $as patroni patroni.json
+accepts recovery_init_sync_method=syncfs && exec $as patroni patroni.json
+sed 's/"syncfs"/"fsync"/' patroni.json >without-syncfs.json
+exec $as patroni without-syncfs.json
 `;
 }
 

@@ -11,6 +11,8 @@ ${notAsRoot("postgres")}
 ${FIND_PROGRAMS}
 # The process that held this lock file died with its node.
 rm -f database/postmaster.pid
+# Whether a setting is valid depends on the build, and not only on the version.
+accepts() { $as "$bin/postgres" -C port -D . -c config_file=/dev/null -c "$1" >/dev/null 2>&1; }
 `;
 
 /**
@@ -32,7 +34,9 @@ if [ ! -e whole ]; then
   # initdb has synced its files. The marker must not reach the disk before these changes.
   sync database/*.conf && touch whole && sync whole .
 fi
-since14="-c recovery_init_sync_method=syncfs -c client_connection_check_interval=200"
-[ "$(cut -d . -f 1 database/PG_VERSION)" -ge 14 ] || since14=
-exec $as ${WITH_FAST_SHUTDOWN} "$bin/postgres" -D "$PWD/database" -c unix_socket_directories= -c max_wal_size=64MB $since14 "$@"
+optional=
+for setting in recovery_init_sync_method=syncfs client_connection_check_interval=200; do
+  if accepts $setting; then optional="$optional -c $setting"; fi
+done
+exec $as ${WITH_FAST_SHUTDOWN} "$bin/postgres" -D "$PWD/database" -c unix_socket_directories= -c max_wal_size=64MB $optional "$@"
 `;

@@ -47,11 +47,11 @@ const SETTINGS = {
   jit: "off",
   full_page_writes: "off",
   wal_init_zero: "off",
-  recovery_init_sync_method: "syncfs",
   update_process_title: "off",
   log_checkpoints: "off",
 } as const;
-const FIRST_WITH_IO_WORKERS = 18;
+/** Only some versions and builds accept these. The first is for speed, and the second avoids background work. */
+const OPTIONAL_FLAGS = ["--recovery_init_sync_method=syncfs", "--io_method=sync"];
 const MAX_IDLE = 4;
 
 /** Instances that no run is using, oldest first. */
@@ -85,12 +85,10 @@ export class Instance {
       default_transaction_isolation: settings.isolation?.replace("-", " ") ?? "read committed",
       ...settingsIn(command ?? []),
       ...SETTINGS,
-      ...(Number.parseInt(installation.version, 10) >= FIRST_WITH_IO_WORKERS && {
-        io_method: "sync",
-      }),
       unix_socket_directories: folder,
     };
     const flags = Object.entries(all).map(([name, value]) => `--${name}=${value}`);
+    flags.push(...OPTIONAL_FLAGS.filter((flag) => this.#accepts(installation, flag)));
     this.turns = new Turns(this.host, [installation.path, "-D", this.data.path, ...flags]);
   }
 
@@ -124,6 +122,15 @@ export class Instance {
     for (const { host, turns } of unwanted) {
       turns.close();
       host.dispose();
+    }
+  }
+
+  #accepts({ path }: Installation, flag: string): boolean {
+    try {
+      this.host.run([path, "-C", "port", "-D", this.host.folder, "--config_file=/dev/null", flag]);
+      return true;
+    } catch {
+      return false;
     }
   }
 
