@@ -18,8 +18,8 @@ const RUN_TIME_S = 4;
 /** A second of a Node.js service costs far more CPU time. */
 const SERVICE_RUN_TIME_S = 1;
 
-/** The planted bugs of the other systems are left to the nightly run. */
-const BUGS_IN_CI = ["raft-kv", "quorum-kv", "two-phase-commit"];
+/** Of each other system, CI tests only the first planted bug, and the nightly run the rest. */
+const ALL_BUGS_IN_CI = ["raft-kv", "quorum-kv", "two-phase-commit"];
 
 /** Returns a function that builds each seed's plan as `faultline hunt` does. */
 function plansOf(system, more) {
@@ -55,9 +55,15 @@ export function testContract(system) {
 
   testConfigurations(system, configurations.slice(0, 1));
 
-  test.each(system.bugs)(
+  const inCi = ALL_BUGS_IN_CI.includes(system.name) ? system.bugs.length : 1;
+  testBugs(system, system.bugs.slice(0, inCi), []);
+  testBugs(system, system.bugs.slice(inCi), ["nightly"]);
+}
+
+function testBugs(system, bugs, tags) {
+  test.each(bugs)(
     "$name is found, and the same run is valid without the bug",
-    { tags: BUGS_IN_CI.includes(system.name) ? [] : ["nightly"] },
+    { tags },
     async (bug) => {
       const { found, name } = bug;
       const planOf = plansOf(system, { bug: [name] });

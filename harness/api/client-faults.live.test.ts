@@ -60,7 +60,7 @@ test("a custom fault of the same name wins", { tags: ["nightly"] }, async () => 
   expect(verdict.nemesis["late-request"].verified).toBe(calls / 2);
 });
 
-test("a run finds the bug, and so does its replay", { tags: ["nightly"] }, async () => {
+test("a run finds the bug, and so does its replay", async () => {
   const out = temporaryOut();
   for (const command of [ledgerRun("late-request", false), `replay ${out}/latest --on local`]) {
     const { all, exitCode } = await inLedgerFolder(command, out);

@@ -33,7 +33,7 @@ async function runWith(worker, args) {
   const options = { cwd: project, reject: false, stdin: "ignore", all: true };
   const { all } = await execa(
     "node_modules/.bin/faultline",
-    [...args, "--time-limit", "12"],
+    [...args, "--time-limit", "12", "--seed", "1"],
     options,
   );
   return {
@@ -53,9 +53,7 @@ test("a kill of the worker causes a double charge", async () => {
   expect(verdict.checkers.tasks.findings.map((it) => it.anomaly)).not.toContain("lost-task");
 });
 
-test("the fixed worker is valid, even when the database is partitioned", {
-  tags: ["nightly"],
-}, async () => {
+test("the fixed worker is valid, even when the database is partitioned", async () => {
   const { all, verdict } = await runWith(FIXED_WORKER, checkFix);
   expect(verdict.valid, all).toBe(true);
   expect(verdict.nemesis.kill.installed).toBeGreaterThan(0);
