@@ -1,14 +1,15 @@
 import type { JetStreamClient, JetStreamManager } from "@nats-io/jetstream";
 import type { KV, KvOptions } from "@nats-io/kv";
 import type * as Transport from "@nats-io/transport-node";
-import type * as Deprecated from "nats";
 import { installedVersion } from "../../../harness/core/optional-packages.ts";
 
 const MAINTAINED = ["@nats-io/transport-node", "@nats-io/jetstream", "@nats-io/kv"];
-const USES_DEPRECATED = installedVersion("nats") !== null && !MAINTAINED.every(installedVersion);
+const DEPRECATED = "nats";
+const USES_DEPRECATED =
+  installedVersion(DEPRECATED) !== null && !MAINTAINED.every(installedVersion);
 
 /** The deprecated package `nats` serves the projects that have it and lack its successors. */
-export const CLIENT_PACKAGES = USES_DEPRECATED ? ["nats"] : MAINTAINED;
+export const CLIENT_PACKAGES = USES_DEPRECATED ? [DEPRECATED] : MAINTAINED;
 
 type Connection = Transport.NatsConnection;
 
@@ -21,7 +22,7 @@ interface Library {
 }
 
 export async function loadLibrary(): Promise<Library> {
-  if (USES_DEPRECATED) return (await loadDeprecated()) as unknown as Library;
+  if (USES_DEPRECATED) return loadDeprecated();
   const { connect } = await import("@nats-io/transport-node");
   const { jetstream, jetstreamManager } = await import("@nats-io/jetstream");
   const { Kvm } = await import("@nats-io/kv");
@@ -33,19 +34,24 @@ export async function loadLibrary(): Promise<Library> {
   };
 }
 
-async function loadDeprecated() {
+/** In the deprecated package, the entries are methods. */
+interface Methods {
+  jetstream(options: object): JetStreamClient;
+  jetstreamManager(options: object): Promise<JetStreamManager>;
+  readonly views: { kv(name: string, options: object): Promise<KV> };
+}
+
+async function loadDeprecated(): Promise<Library> {
   return {
-    connect: (await import("nats")).connect,
-    jetstream: (it: Deprecated.NatsConnection, options: object) => it.jetstream(options),
-    jetstreamManager: (it: Deprecated.NatsConnection, options: object) =>
-      it.jetstreamManager(options),
-    createBucket: (it: Deprecated.JetStreamClient, name: string, options: object) =>
-      it.views.kv(name, options),
+    connect: (await import(DEPRECATED)).connect,
+    jetstream: (it: Connection & Methods, options) => it.jetstream(options),
+    jetstreamManager: (it: Connection & Methods, options) => it.jetstreamManager(options),
+    createBucket: (it: JetStreamClient & Methods, name, options) => it.views.kv(name, options),
   };
 }
 
 /** JetStream's error code. The deprecated package has it in `api_error`. */
 export function apiCodeOf(thrown: unknown): unknown {
-  const { api_error, code } = thrown as Deprecated.NatsError;
+  const { api_error, code } = thrown as { api_error?: { err_code?: number }; code?: unknown };
   return api_error?.err_code ?? code;
 }
