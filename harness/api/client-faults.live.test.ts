@@ -62,7 +62,10 @@ test("a custom fault of the same name wins", { tags: ["nightly"] }, async () => 
 
 test("a run finds the bug, and so does its replay", async () => {
   const out = temporaryOut();
-  for (const command of [ledgerRun("late-request", false), `replay ${out}/latest --on local`]) {
+  for (const command of [
+    `${ledgerRun("late-request", false)} --seed 1`,
+    `replay ${out}/latest --on local`,
+  ]) {
     const { all, exitCode } = await inLedgerFolder(command, out);
     expect(exitCode, all).toBe(1);
   }
