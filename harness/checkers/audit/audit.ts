@@ -120,7 +120,10 @@ function whyUnfinished(replicas: readonly Replica[], history: History): Doubt | 
   if (failed) {
     const { error = "", isDown, node } = failed;
     const reason = `The replica on ${node} could not be audited: ${error.split("\n")[0]?.replace(/\.?$/, ".")}`;
-    return isDown ? { name: failedStartName(error), node, reason } : { reason };
+    // Any other error of a restart is the driver's.
+    return isDown && error.includes("did not start")
+      ? { name: failedStartName(error), node, reason }
+      : { reason };
   }
   if (notedLines(history).some(({ note }) => note.note === "audit-end")) return null;
   return {

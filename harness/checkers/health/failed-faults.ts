@@ -27,7 +27,7 @@ export interface OwnFailure {
   readonly damageIndex: number;
 }
 
-/** The faults that Faultline could not undo, and those that it broke off in a way that can damage a node. */
+/** The nodes that Faultline lost, the faults that it could not undo, and those that it broke off in a way that can damage a node. */
 export function ownFailures(history: History): readonly OwnFailure[] {
   const unhealed = lastFailedHeals(history);
   const recorded = faultRecords(history).flatMap(({ op, record }) => {
@@ -57,7 +57,12 @@ export function ownFailures(history: History): readonly OwnFailure[] {
       damageIndex,
     );
   });
-  return [...recorded, ...unfinished];
+  const lost = notedLines(history).flatMap(({ note }) =>
+    note.note === "incident" && note.kind === "infrastructure"
+      ? { reason: note.message, damageIndex: Infinity }
+      : [],
+  );
+  return [...lost, ...recorded, ...unfinished];
 }
 
 /** A node that stays down has not recovered, even if the other nodes serve the clients. */
