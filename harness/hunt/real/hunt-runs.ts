@@ -32,15 +32,16 @@ export async function huntRuns(options: RunsOptions): Promise<void> {
   const errors: unknown[] = [];
   /** The time that each run took besides its workloads. */
   const overheadsMs: number[] = [];
+  let longestCheckMs = 0;
   let startedCount = 0;
   let failedStarts = 0;
 
   const runOne = async (planned: PlannedRun, onFree: () => void): Promise<void> => {
     const startedMs = elapsedMs();
-    let hasStopped = false;
+    let stoppedMs: number | undefined;
     const onStopped = (observation: Observation): void => {
-      if (hasStopped || observation.workMs === 0) return;
-      hasStopped = true;
+      if (stoppedMs !== undefined || observation.workMs === 0) return;
+      stoppedMs = elapsedMs();
       overheadsMs.push(elapsedMs() - startedMs - observation.workMs);
       search.learn(planned, observation, elapsedMs());
     };
@@ -54,6 +55,8 @@ export async function huntRuns(options: RunsOptions): Promise<void> {
     });
     onStopped(run.observation);
     const { error, summary } = run;
+    if (summary.valid === true)
+      longestCheckMs = Math.max(longestCheckMs, elapsedMs() - (stoppedMs ?? Infinity));
     // A run that was cut short says nothing, unless it has already failed.
     if (interrupt.aborted && (run.wasInterrupted || error) && summary.valid !== false) return;
     if (error && planned.isFirst)
@@ -71,7 +74,9 @@ export async function huntRuns(options: RunsOptions): Promise<void> {
     while (!interrupt.aborted && startedCount < (seedCount ?? Infinity)) {
       // One slow recovery must not count as the usual overhead.
       const overheadMs = median(overheadsMs) ?? 0;
-      const leftMs = (timeLimitMs ?? Infinity) - elapsedMs() - overheadMs;
+      // The next cluster may be larger than the usual one, and the last check overlaps with no run.
+      const reserveMs = Math.min(Math.max(0, ...overheadsMs), 2 * overheadMs) + longestCheckMs;
+      const leftMs = (timeLimitMs ?? Infinity) - elapsedMs() - reserveMs;
       if (startedCount > 0 && leftMs < SHORTEST_RUN_MS) break;
       startedCount++;
       const previous = checking;

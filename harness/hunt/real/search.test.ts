@@ -250,3 +250,13 @@ describe("the audit", () => {
     await expect(plansOf({ audit: false, auditTimeout: 5 })).rejects.toThrow("--audit-timeout 5");
   });
 });
+
+it("plans no run beyond the rest of the budget", async () => {
+  const search = new Search(
+    await requestOf(varied, { on: "local" }),
+    ALL_CAPABILITIES,
+    noKnowledge(),
+  );
+  for (let leftMs = 8_000; leftMs < 36_000; leftMs += 2_000)
+    expect(search.next({ leftMs, overheadMs: 5_000 }).plan.timeLimitMs).toBeLessThanOrEqual(leftMs);
+});

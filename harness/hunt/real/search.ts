@@ -111,7 +111,7 @@ export class Search {
     };
     const base = usualPlan(hunt, this.#capabilities, flags);
     for (const fault of base.faults) this.faults.add(fault);
-    const { chained, phases } = this.#faultsOf(base, choices, this.#runMsOf(time, base));
+    const { chained, phases } = this.#faultsOf(base, choices, this.#runMsOf(time, base), time);
     const whole = { fromMs: 0, untilMs: chained.timeLimitMs };
     const steady = isAlone ? [loneLoad(loads, main, base)] : steadyLoads(loads, main);
     const added = phases.map((it) =>
@@ -172,6 +172,7 @@ export class Search {
     base: Plan,
     choices: Choices,
     runMs: number,
+    { leftMs }: TimeLeft,
   ): { chained: Plan; phases: readonly Phase[] } {
     const { definedFaults = [], system } = this.#hunt.subject;
     const isTimedByUser =
@@ -181,7 +182,9 @@ export class Search {
       isTimedByUser || (traitsOf(system).entry !== null && choices.share("scenarios", 0.5));
     const timeLimitMs = Math.max(
       runMs + RECOVERY_MS,
-      isTimedByUser && this.#hunt.runTimeMs === null ? base.timeLimitMs : 0,
+      isTimedByUser && this.#hunt.runTimeMs === null
+        ? Math.min(base.timeLimitMs, this.#count > 1 ? Math.round(leftMs) : Infinity)
+        : 0,
     );
     const timed = base.overload
       ? base
@@ -199,10 +202,11 @@ export class Search {
     const phases: Phase[] = [];
     for (let fromMs = 0; fromMs === 0 || fromMs + PHASE_MS / 2 < runMs; ) {
       const phase = this.#phaseAt(base, phases.length, runMs - fromMs < 2 * PHASE_MS);
-      // A phase that is cut short is wasted, so the last one may overrun, unless the user has set the time.
+      // A phase that is cut short is wasted, so the last one may overrun, within the user's time and budget.
       const untilMs = Math.min(
         fromMs + phase.lengthMs,
-        this.#hunt.runTimeMs ?? Math.round(1.25 * runMs),
+        this.#hunt.runTimeMs ??
+          Math.round(Math.max(runMs, Math.min(1.25 * runMs, leftMs - RECOVERY_MS))),
       );
       phases.push({ ...phase, fromMs, untilMs, workloads: [] });
       fromMs = untilMs;
