@@ -1,7 +1,7 @@
 // The entry for history files. `HistoryWriter` writes a run's history, and `readHistoryFile` reads it back.
 // `readHistory` also reads the formats of other tools.
 
-import { existsSync, realpathSync, statSync } from "node:fs";
+import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { UsageError } from "../core/errors.ts";
 import { FORMATS } from "./formats/index.ts";
@@ -25,6 +25,13 @@ export function historyFileAt(given: string): string {
   const path = realpathSync(given);
   if (!statSync(path).isDirectory()) return path;
   const ofRun = join(path, "history.jsonl");
+  if (readdirSync(path).sort().join() === "plan.json,verdict.json")
+    throw new UsageError(
+      `${given} has only a plan and a verdict, as a run that its hunt has pruned`,
+      {
+        hint: "Repeat it with faultline replay. To keep every history, hunt with --no-prune.",
+      },
+    );
   return existsSync(ofRun) ? ofRun : historyFileIn(path);
 }
 

@@ -66,6 +66,7 @@ export function huntFlagsOf(values: HuntValues, subject: Subject): HuntFlags {
     seedTimeout,
     shrink,
     feedback: _feedback,
+    prune: _prune,
     shrinkBudget: _shrinkBudget,
     ...ofRuns
   } = values;

@@ -85,6 +85,10 @@ export const HUNT_OPTIONS = {
     feedback: toggle("on real nodes: aim at the I/O sites and log lines of earlier runs", {
       default: true,
     }),
+    prune: toggle(
+      "on real nodes: past 500 MB, keep only the plan and verdict of older passing runs",
+      { default: true },
+    ),
     shrinkBudget: option(seconds(), "on real nodes: seconds to shrink", {
       defaultText: String(SHRINK_BUDGET_S),
     }),

@@ -12,6 +12,7 @@ import { isInThisProcess } from "../subject.ts";
 import { Tally } from "../tally.ts";
 import { huntRuns } from "./hunt-runs.ts";
 import type { RealFind, RealOutcome } from "./outcome.ts";
+import { Pruner } from "./pruning.ts";
 import { findLines, introduction, pageOf, progressLine, runLine } from "./real-report.ts";
 import type { RealHunt } from "./real-request.ts";
 import { failuresOf, type RealRun, type RealRunner, runReal } from "./real-run.ts";
@@ -74,6 +75,7 @@ export async function huntReal(
     store.save();
     writeWhole(join(folder, "index.html"), pageOf(outcome));
   };
+  const pruner = hunt.prune ? new Pruner(printStatus) : null;
   const processes = new RunProcesses();
   const here: RealRunner = (job, { interrupt }) => runReal(job, subject, { interrupt });
   const runner = remote ?? (isInThisProcess(subject) ? here : processes.run);
@@ -87,6 +89,7 @@ export async function huntReal(
     onResult(planned, run) {
       outcome.elapsedMs = elapsedMs();
       record(outcome, planned, run, printStatus);
+      pruner?.add(run);
       save();
     },
   }).finally(() => processes.close());

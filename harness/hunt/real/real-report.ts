@@ -1,5 +1,6 @@
 // A hunt on real nodes as text, as JSON and as a page.
 
+import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import { displayFaultName } from "../../core/faults/fault-types.ts";
 import { unmetGoals } from "../../core/history/sometimes.ts";
@@ -253,7 +254,8 @@ export function pageOf(outcome: RealOutcome): string {
       ...summary,
       seed: planned.plan.seed,
       description: describe(planned),
-      folder: folder && linked(folder),
+      // A pruned run has no report.
+      folder: folder && existsSync(join(folder, "report.html")) ? linked(folder) : null,
     })),
   });
 }

@@ -16,6 +16,7 @@ import { isInThisProcess, type Subject } from "../subject.ts";
 /** A hunt on real nodes. Its `runTimeMs` is real time, and without `run.seed`, it continues after the last hunt's seeds. */
 export interface RealHunt extends HuntFlags {
   readonly feedback: boolean;
+  readonly prune: boolean;
   readonly shrinkBudgetMs: number;
   /** The command that starts the same hunt. */
   readonly command: string;
@@ -60,6 +61,7 @@ export async function realHuntOf(
     ),
     jobs: isInThisProcess(subject) ? 1 : jobs,
     feedback,
+    prune: values.prune,
     shrinkBudgetMs: 1_000 * shrinkBudget,
     command: faultlineCommand(["hunt", ...changed, ...(args.length > 0 ? ["--", ...args] : [])]),
   };
@@ -111,7 +113,7 @@ function whyNotSimulated(system: System): string | null {
 function assertOptionsApply(values: HuntValues, on: Plan["driver"]): void {
   const names =
     on === "sim"
-      ? ([...REAL_ONLY, "feedback"] as const)
+      ? ([...REAL_ONLY, "feedback", "prune"] as const)
       : (["everyBug", "everyConfiguration", "ioFaults"] as const);
   const given = Object.fromEntries(names.map((name) => [name, values[name]]));
   const [flag] = argumentsOf(
