@@ -1,7 +1,7 @@
 import { faultRecords } from "../../core/faults/faults.ts";
 import { type AuditedWrite, type AuditRange, auditedWrites } from "../../core/history/audit.ts";
 import type { History } from "../../core/history/history.ts";
-import { notedLines } from "../../core/history/notes.ts";
+import { harnessNotes, notedLines } from "../../core/history/notes.ts";
 import type { Audit } from "../../core/plans/plan.ts";
 import { plural } from "../../core/values/plural.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
@@ -83,6 +83,7 @@ export function audit(plan: Audit, claimed: readonly ClaimedModel[] | null): Che
       const details = { ...total, replicas: counts };
       const doubts = [
         ...(unfinished ? [unfinished] : []),
+        ...ifReadOnly(history, plan),
         ...(undecided > 0 && replicas.some((it) => !it.error) ? [{ reason: whyUndecided }] : []),
         ...(plan.repairsOnRequest ? [] : replicas.flatMap((it) => ifStuck(it, present, plan))),
       ];
@@ -129,6 +130,13 @@ function whyUnfinished(replicas: readonly Replica[], history: History): Doubt | 
   return {
     reason: "The replicas were not all audited, because the run ended early or no write succeeded.",
   };
+}
+
+function ifReadOnly(history: History, { operation, timeoutMs }: Audit): readonly Doubt[] {
+  const last = harnessNotes(history).findLast((it) => it.note === "audit");
+  if (!last?.isReadOnly) return [];
+  const reason = `The system did not recover: no write succeeded in the ${timeoutMs / 1_000} s after the audit restarted ${last.node}. If it needs longer, raise --audit-timeout.`;
+  return [{ name: `availability/no-recovery: ${operation} not served`, node: last.node, reason }];
 }
 
 /** The audit waits for as long as a replica gains writes, so one that is still behind has stopped. */

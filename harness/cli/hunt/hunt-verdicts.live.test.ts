@@ -32,15 +32,20 @@ test("a correct store passes a hunt with several workloads, kills and an audit",
   expect(replicas).toMatchObject([{ present: acknowledged }]);
 });
 
-test("a store that serves only reads after a kill makes the hunt exit with 2", async () => {
-  const flags =
-    "--set bug=read-only-after-restart --faults kill:duration=200ms --fault-interval 6 --seeds 1 --run-time 8 --no-audit";
-  const { all, exitCode, stdout } = await hunt(flags, temporaryOut());
-  expect(exitCode, all).toBe(2);
-  expect(JSON.parse(stdout).notRecovered, all).toMatchObject([
-    { fingerprint: "availability/no-recovery" },
-  ]);
-});
+test.each([
+  "--faults kill:duration=200ms --fault-interval 6 --run-time 8 --no-audit",
+  "--faults none --run-time 2 --audit-timeout 15",
+])(
+  "a store that serves only reads after a restart makes a hunt with %s exit with 2",
+  async (given) => {
+    const flags = `--set bug=read-only-after-restart --seeds 1 ${given}`;
+    const { all, exitCode, stdout } = await hunt(flags, temporaryOut());
+    expect(exitCode, all).toBe(2);
+    expect(JSON.parse(stdout).notRecovered, all).toMatchObject([
+      { fingerprint: "availability/no-recovery" },
+    ]);
+  },
+);
 
 test("a recorded violation survives the death of its run's process", async () => {
   const out = temporaryOut();

@@ -170,6 +170,8 @@ const noteSchema = z.discriminatedUnion("note", [
     error: z.string().exactOptional(),
     /** With an error: the node is not running. */
     isDown: z.literal(true).exactOptional(),
+    /** No node has accepted a write since this one's restart. */
+    isReadOnly: z.literal(true).exactOptional(),
   }),
   /** All replicas have been audited. */
   z.object({ note: z.literal("audit-end") }),

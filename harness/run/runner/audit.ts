@@ -1,6 +1,7 @@
 import { messageOf } from "../../core/errors.ts";
 import { type AuditedWrite, type AuditRange, auditedWrites } from "../../core/history/audit.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
+import { RECOVERY_WAIT_MS } from "../../core/history/recovery-status.ts";
 import { NEMESIS, type NodeId, NS_PER_MS } from "../../core/ids.ts";
 import type { Audit } from "../../core/plans/plan.ts";
 import { sleep, withDeadline } from "../../core/time/waiting.ts";
@@ -30,7 +31,21 @@ export async function auditReplicas(options: Options, journal: Journal): Promise
   if (interrupt.aborted || writes.length === 0) return;
   options.onPhase("final");
   if (finalPhaseIndex(history) === Infinity) journal.note({ note: "final-phase" });
-  let nextMarker = FIRST_MARKER;
+  const nextMarker = markersAfter(writes);
+  const acceptsWrites = async (): Promise<boolean> => {
+    const set = audit.operation === "add" ? writes[0]?.key : null;
+    for (const node of clientNodes) {
+      const write = succeeds(options, node, { f: audit.operation, ...nextMarker(set ?? null) });
+      if (await write.catch(() => false)) return true;
+    }
+    return false;
+  };
+  // The simulator has its own probes, and a short wait says nothing about recovery.
+  const mustRecover =
+    cluster.driver !== "sim" &&
+    audit.restarts &&
+    audit.timeoutMs >= RECOVERY_WAIT_MS &&
+    (await acceptsWrites());
   for (const node of clientNodes) {
     // A node that detects corruption rightly refuses to start.
     if (cluster.processes.isCorrupted(node)) continue;
@@ -45,8 +60,10 @@ export async function auditReplicas(options: Options, journal: Journal): Promise
             throw new Error("its restart timed out");
           },
         );
-      const ranges = await awaitCatchUp(options, node, writes, () => nextMarker--);
-      journal.note({ note: "audit", node, ranges });
+      const { isMarked, ranges } = await awaitCatchUp(options, node, writes, nextMarker);
+      // A follower may refuse writes by design, so the other nodes get a try.
+      const isReadOnly = mustRecover && !isMarked && !(await acceptsWrites()) && !interrupt.aborted;
+      journal.note({ note: "audit", node, ranges, ...(isReadOnly && { isReadOnly }) });
     } catch (thrown) {
       const isDown = cluster.processes.state(node) === "down";
       const failure = { error: messageOf(thrown), ...(isDown && { isDown }) };
@@ -56,6 +73,16 @@ export async function auditReplicas(options: Options, journal: Journal): Promise
     }
   }
   journal.note({ note: "audit-end" });
+}
+
+/** Gives a new key, or a new element of a set. A running cluster has the markers of earlier runs, so keys shift with those of the writes. */
+function markersAfter(writes: readonly AuditedWrite[]) {
+  const offset = Number(/\d*$/.exec(String(writes[0]?.key))?.[0]);
+  let count = 0;
+  return (set: Json) => {
+    const value = FIRST_MARKER - count++;
+    return { key: set ?? `marker${value - offset}`, value };
+  };
 }
 
 /** A graceful shutdown could save the node's memory, and so cover a hole in its log. */
@@ -73,8 +100,8 @@ async function awaitCatchUp(
   options: Options,
   node: NodeId,
   writes: readonly AuditedWrite[],
-  nextMarker: () => number,
-): Promise<AuditRange[]> {
+  nextMarker: ReturnType<typeof markersAfter>,
+): Promise<{ readonly ranges: AuditRange[]; readonly isMarked: boolean }> {
   const { audit, clock, interrupt } = options;
   const unmarked = new Set(audit.operation === "add" ? writes.map(({ key }) => key) : [null]);
   const markers: AuditedWrite[] = [];
@@ -83,9 +110,7 @@ async function awaitCatchUp(
   for (; ; await sleep(clock, POLL_MS, interrupt)) {
     const isLastTry = clock.now() - progressNs >= audit.timeoutMs * NS_PER_MS;
     for (const set of unmarked) {
-      const value = nextMarker();
-      // A running cluster has the markers of earlier runs, whose writes had other keys.
-      const key = set ?? `marker-${writes[0]?.key}${value}`;
+      const { key, value } = nextMarker(set);
       if (!(await succeeds(options, node, { f: audit.operation, key, value }))) break;
       markers.push({ key, value, invoked: Infinity, acknowledged: Infinity });
       unmarked.delete(set);
@@ -98,7 +123,7 @@ async function awaitCatchUp(
     const missing = copies.filter(({ state }) => state !== "present" && state !== "elsewhere");
     const hasGained = missing.length < fewestMissing;
     if (missing.length + unmarked.size === 0 || (isLastTry && !hasGained))
-      return rangesOf(copies.slice(0, writes.length));
+      return { ranges: rangesOf(copies.slice(0, writes.length)), isMarked: markers.length > 0 };
     if (hasGained) [fewestMissing, progressNs] = [missing.length, clock.now()];
     await triggerReadRepair(options, node, missing);
   }
