@@ -13,7 +13,13 @@ const NO_READ = "No read succeeded, so nothing could have shown a violation.";
 /** Makes a valid result unknown if clients tried to read, but no operation observed the state. */
 export function unlessUnread(history: History, result: CheckerResult): CheckerResult {
   if (result.valid !== true || whyUnread(history) === null) return result;
-  return { valid: "unknown", reason: NO_READ, details: { isIdle: true } };
+  const { setAside } = result;
+  return {
+    valid: "unknown",
+    reason: NO_READ,
+    ...(setAside && { setAside }),
+    details: { isIdle: true },
+  };
 }
 
 /** Null if an operation observed the state, or if no client tried to read. */

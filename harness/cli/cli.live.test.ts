@@ -137,7 +137,7 @@ test("echo: program arguments can be paths relative to the working directory", a
     "own.mjs",
   );
   expect(exitCode).toBe(0);
-  expect(JSON.parse(stdout).checkers.echo).toEqual({ valid: true });
+  expect(JSON.parse(stdout).checkers.echo).toMatchObject({ valid: true });
 });
 
 test("echo: a wrong response is INVALID, and the report shows the finding", async () => {

@@ -28,7 +28,7 @@ export async function withOwnFailures(
   const endIndex = Math.min(damageIndex, finalPhaseIndex(history));
   const trusted = endIndex === Infinity ? history : history.before(endIndex);
   const doubts = [...new Set(failures.map((it) => it.reason))].map((reason) => ({ reason }));
-  const judged: Record<string, CheckerResult> = {
+  const revised: Record<string, CheckerResult> = {
     faultline: withDoubts({ valid: "unknown" }, doubts),
     ...results,
   };
@@ -40,10 +40,10 @@ export async function withOwnFailures(
     const earlier = result?.valid === false && (await checkSafely(checker, trusted, budget));
     const reason = `Faultline's own failure can explain ${groupName(name, first)}, so the system is not blamed for it.`;
     const details = result?.valid === "unknown" && result.details;
-    judged[name] =
+    revised[name] =
       earlier && earlier.valid === false
         ? earlier
         : withDoubts({ valid: "unknown", ...(details && { details }) }, [{ reason }]);
   }
-  return judged;
+  return revised;
 }

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { TRANSACTION_MODELS } from "../../core/verdicts/consistency.ts";
+import { whyUnread } from "../no-read-succeeded.ts";
 import { isolation } from "./levels/isolation.ts";
 import { levelsByDefinition } from "./levels/testing/by-definition.ts";
 import { randomSessions } from "./levels/testing/random-sessions.ts";
@@ -33,6 +34,7 @@ describe("the checkers agree with brute force on every model that they accept", 
       const lines = generate(seed);
       fc.pre(lines.some(([, type]) => type === "ok"));
       const history = txnHistory(lines);
+      fc.pre(whyUnread(history) === null);
       const holding = modelsByDefinition(history);
       const expected = Object.fromEntries(
         TRANSACTION_MODELS.map((each) => [each, holding.has(each)]),
@@ -58,6 +60,7 @@ describe("the checkers agree with brute force on every model that they accept", 
       const lines = isFaulty ? randomRegisters(seed) : randomViews(seed, "w");
       fc.pre(lines.some(([, type]) => type === "ok"));
       const history = txnHistory(lines);
+      fc.pre(whyUnread(history) === null);
       for (const { model } of STRONG_MODELS) {
         const { valid } = await isolation({ initial: null, consistencyModels: [model] }).check(
           history,
@@ -73,6 +76,7 @@ describe("the checkers agree with brute force on every model that they accept", 
     const shape = { sessions: 3, keys: 2, maxTransactions: 5, maxOps: 3 };
     const property = fc.asyncProperty(randomSessions(shape), async (sessions) => {
       fc.pre(sessions.flat().some(({ outcome }) => outcome === "ok"));
+      fc.pre(whyUnread(historyOf(sessions)) === null);
       const expected = levelsByDefinition(sessions);
       for (const [at, model] of (
         ["read-committed", "read-atomic", "causal-cerone"] as const

@@ -120,9 +120,9 @@ test.each([
   expect([valid, n2.present]).toEqual([true, details.acknowledged]);
 });
 
-test("a replica that stays behind is reported, but is no violation", async () => {
+test("a replica that stays behind leaves the run unknown", async () => {
   expect(await audited("stuck")).toMatchObject({
-    valid: true,
+    valid: "unknown",
     n2: { present: 5, holes: 0 },
     notTested: [{ kind: "audit" }],
   });
