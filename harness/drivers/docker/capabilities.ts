@@ -21,7 +21,7 @@ export function probeDocker(
   daemon: { readonly docker: Dockerode },
   image: string,
 ): Promise<UnmetNeeds<DockerNeed>> {
-  return inTrialRun(async (runId) => {
+  return inTrialRun(daemon, async (runId) => {
     const network = probeNetwork(daemon.docker, image, runId);
     const storage = probeStorage(daemon, image, runId);
     // Wait for both, so that a failed probe cannot exit the process before the other has cleaned up.

@@ -88,7 +88,7 @@ export async function prepareDaemon(
 }
 
 function probeServerFaults(daemon: Daemon, image: string): Promise<ServerProbes> {
-  return inTrialRun(async (runId) => {
+  return inTrialRun(daemon, async (runId) => {
     const probes = [
       whyNoServerClocks(daemon, image, runId),
       whyNoStrace(daemon, image, runId),

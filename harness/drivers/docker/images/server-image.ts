@@ -68,7 +68,7 @@ export async function versionInImage(
 }
 
 function askVersion(daemon: ImageOptions["daemon"], image: string, command: readonly string[]) {
-  return inTrialRun(async (runId) => {
+  return inTrialRun(daemon, async (runId) => {
     const { container, remove, streams } = await startAttached(
       daemon.docker,
       `faultline-${runId}-version`,

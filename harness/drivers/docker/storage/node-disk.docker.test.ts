@@ -17,7 +17,7 @@ import { newRun, startProgram, type TrialNode } from "./testing/trial.ts";
 const docker = await dockerForTests();
 
 it("this machine supports all disk faults", async () => {
-  const capabilities = await inTrialRun((runId) =>
+  const capabilities = await inTrialRun(docker.daemon, (runId) =>
     probeStorage(docker.daemon, docker.image, runId),
   );
   expect(capabilities).toEqual({ powerLoss: null, diskFull: null, corruption: null });
