@@ -44,9 +44,9 @@ export function signalGroup(groupId: number, signal: NodeJS.Signals): boolean {
 /** Polls until `holds` returns true. Returns false after `timeoutMs`. */
 export async function waitUntil(timeoutMs: number, holds: () => boolean): Promise<boolean> {
   const deadlineMs = performance.now() + timeoutMs;
-  while (!holds()) {
+  for (let polls = 1; !holds(); polls++) {
     if (performance.now() >= deadlineMs) return false;
-    await sleep(POLL_MS);
+    await sleep(Math.min(polls, POLL_MS));
   }
   return true;
 }

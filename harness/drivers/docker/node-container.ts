@@ -83,6 +83,8 @@ export class NodeContainer {
   readonly ended: Promise<Ended>;
   /** Resolves when the container has been removed, which frees its name for the next incarnation. */
   readonly removed: Promise<void>;
+  /** The id of the main process on the Docker host. 0 if unknown. */
+  readonly hostPid: Promise<number>;
   #isEnded = false;
   #savingLogs: Promise<void> | null = null;
 
@@ -121,6 +123,10 @@ export class NodeContainer {
     this.#spec = spec;
     this.#container = container;
     this.#logs = logs;
+    this.hostPid = this.state().then(
+      ({ Pid }) => Pid,
+      () => 0,
+    );
     this.ended = this.#watchEnd();
     this.removed = this.ended.then(() => this.saveLogs()).then(() => discard(container));
   }

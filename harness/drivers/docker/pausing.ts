@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Verification } from "../../cluster/cluster.ts";
+import { continueFromHost, stopFromHost } from "./host-signals.ts";
 import type { ContainerState, NodeContainer } from "./node-container.ts";
 
 /** Pauses and resumes a node's container, and verifies the result. */
@@ -7,8 +8,15 @@ import type { ContainerState, NodeContainer } from "./node-container.ts";
 const TIMEOUT_MS = 2_000;
 const POLL_MS = 10;
 
-/** Sends SIGSTOP to the main process. If that has children, which the signal would miss, uses the freezer. */
+const stoppedFromHost = new WeakSet<NodeContainer>();
+
+/** Sends SIGSTOP. Docker can signal only the main process, so if that has children, it uses the freezer. */
 export async function pauseContainer(container: NodeContainer): Promise<Verification> {
+  const stopped = await stopFromHost(container.container.id, await container.hostPid);
+  if (stopped) {
+    stoppedFromHost.add(container);
+    return stopped;
+  }
   if ((await container.processCount()) > 1) return freezeContainer(container);
   await container.signal("SIGSTOP");
   const state = await awaitState(container, (letter) => letter === "T" || letter === null);
@@ -16,6 +24,11 @@ export async function pauseContainer(container: NodeContainer): Promise<Verifica
 }
 
 export async function resumeContainer(container: NodeContainer): Promise<Verification> {
+  if (stoppedFromHost.has(container)) {
+    const resumed = continueFromHost(container.container.id, await container.hostPid);
+    if (resumed.holds) stoppedFromHost.delete(container);
+    return resumed;
+  }
   if ((await container.state()).Paused) return thawContainer(container);
   await container.signal("SIGCONT");
   const state = await awaitState(container, (letter) => letter !== "T");

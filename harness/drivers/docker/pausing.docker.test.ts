@@ -1,0 +1,42 @@
+import { mkdtempSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { labelsOf } from "./labels.ts";
+import { NodeContainer } from "./node-container.ts";
+import { pauseContainer, resumeContainer } from "./pausing.ts";
+import { dockerForTests } from "./testing/docker-for-tests.ts";
+
+it("pauses a container's children too, and uses Docker if the pid is from another machine", async () => {
+  const { daemon, image } = await dockerForTests();
+  const { docker } = daemon;
+  const labels = labelsOf(`pausing-${process.pid}`);
+  const net = await docker.createContainer({
+    ...{ Image: image, Cmd: ["sleep", "60"], Labels: labels },
+    HostConfig: { NetworkMode: "none" },
+  });
+  onTestFinished(() => net.remove({ force: true }));
+  await net.start();
+  const node = await NodeContainer.start({
+    ...{ docker, image, labels, program: null, logs: [], files: [], mounts: [], env: [] },
+    name: `faultline-pausing-${process.pid}`,
+    command: ["sh", "-c", "sleep 60 & sleep 60 & wait"],
+    netContainerId: net.id,
+    stderrFile: `${mkdtempSync(`${tmpdir()}/faultline-pausing-`)}/stderr.log`,
+  });
+  onTestFinished(() => node.kill().then(() => node.removed));
+  const states = async (container = node.container) =>
+    (await container.top({ ps_args: "-o pid,state" })).Processes.map(([, it]) => it).join("");
+  await vi.waitUntil(async () => (await states()) === "SSS", { timeout: 30_000 });
+
+  if (daemon.isLocal && process.getuid() === 0) {
+    expect(await pauseContainer(node)).toMatchObject({ holds: true, evidence: { processes: 3 } });
+    expect(await states()).toBe("TTT");
+    expect((await resumeContainer(node)).holds).toBe(true);
+    expect(await states()).not.toContain("T");
+  }
+
+  node.hostPid = (await net.inspect()).State.Pid;
+  expect(await pauseContainer(node)).toMatchObject({ holds: true, evidence: { paused: true } });
+  expect(await states(net)).toBe("S");
+  expect(await resumeContainer(node)).toMatchObject({ holds: true, evidence: { paused: false } });
+});
