@@ -24,3 +24,11 @@ test("waits longer for a node only after a slow response", async () => {
   }
   expect(found).toEqual([false, true, true, false]);
 });
+
+test("only queries that are made together share a request", async () => {
+  const views = new NodeViews(clock);
+  const control = { call: vi.fn(async () => ({})) };
+  await Promise.all(["n1", "n1", "n2"].map((node) => views.ask(control, node)));
+  await views.ask(control, "n1");
+  expect(control.call.mock.calls.map(([node]) => node)).toEqual(["n1", "n2", "n1"]);
+});

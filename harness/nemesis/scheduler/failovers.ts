@@ -124,12 +124,16 @@ export class Failovers {
     const { target = "", failoverWithinMs = 0 } = startSchema.safeParse(value).data ?? {};
     // Querying the nodes first would spoil a crash that is timed to follow a write.
     const isTimed = fault.isCrash && ["all", "majority", "minority"].includes(target);
+    // Such a fault starts with the same query, and real nodes respond once to queries that are made together.
+    const isShared = cluster.driver !== "sim" && /^(leader(s|-.*)?|followers)$/.test(target);
+    const injected = isShared ? inject() : null;
+    injected?.catch(() => {});
     const views = isTimed ? [] : [...(await viewsOf(cluster))];
     const incumbents = new Map(
       views.flatMap(([node, { leader, term }]) => (leader ? [[node, term] as const] : [])),
     );
     const writers = cluster.nodes.filter((node) => writes?.isServing(node));
-    const record = await inject();
+    const record = await (injected ?? inject());
     if (record.outcome === "installed") this.#impaired.set(fault.name, record.nodes);
     const known = record.nodes.find((node) => incumbents.has(node));
     const from = known ?? (takesOutLeader(target) ? record.nodes[0] : undefined);

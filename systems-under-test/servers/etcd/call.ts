@@ -10,15 +10,15 @@ export async function call<Answer>(
   request: object,
   signal: AbortSignal | null = null,
 ): Promise<Answer> {
-  return JSON.parse(await post(`${url}/v3/${path}`, JSON.stringify(request), signal)) as Answer;
+  return JSON.parse(await textAt(`${url}/v3/${path}`, JSON.stringify(request), signal)) as Answer;
 }
 
 /** With `fetch`, the clients need more CPU time than etcd does, which limits the load. */
-function post(url: string, body: string, signal: AbortSignal | null): Promise<string> {
+export function textAt(url: string, body?: string, signal?: AbortSignal | null): Promise<string> {
   return new Promise((resolve, reject) => {
     const onError = (error: NodeJS.ErrnoException) =>
       reject(error.code === "ECONNREFUSED" ? new DefiniteFailure("connection refused") : error);
-    send(url, { agent, method: "POST", ...(signal && { signal }) }, (response) => {
+    send(url, { agent, method: body ? "POST" : "GET", ...(signal && { signal }) }, (response) => {
       let text = "";
       response.setEncoding("utf8").on("error", reject);
       response.on("data", (part) => {

@@ -10,6 +10,7 @@ import {
   VERSION_SETTINGS,
 } from "../server-settings.ts";
 import { ETCD_ADMINISTRATION } from "./administration.ts";
+import { textAt } from "./call.ts";
 import { EtcdClient } from "./client.ts";
 import { START_SCRIPT } from "./start.ts";
 
@@ -126,10 +127,8 @@ function variablesOf(options: object, settings: Settings): string {
 
 /** Reads the metrics, because a status request crashes an etcd 3.4 member that is being removed. */
 async function isLeader({ url }: ServerEndpoint): Promise<boolean> {
-  // Under load, unpacking a compressed response takes seconds.
-  const headers = { "accept-encoding": "identity" };
-  const metrics = await (await fetch(`${url}/metrics`, { headers })).text();
-  return /^etcd_server_is_leader 1$/m.test(metrics);
+  // `/metrics` takes many times longer, and the status request can crash a member that was removed.
+  return (await textAt(`${url}/debug/vars`)).includes('"raftState":"StateLeader"');
 }
 
 /**

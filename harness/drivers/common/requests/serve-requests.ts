@@ -6,8 +6,8 @@ import type { Reply } from "./reply.ts";
 
 export interface Helper<R> {
   readonly requestSchema: z.ZodType<R>;
-  /** Requests in the same lane run sequentially. */
-  readonly laneOf: (request: R) => string;
+  /** Requests in the same lane run sequentially. A request without a lane starts at once. */
+  readonly laneOf: (request: R) => string | null;
   readonly perform: (request: R) => Promise<Json>;
   /** Called when the controller exits or closes stdin, with a promise for the last request of each lane. */
   readonly end: (lanes: ReadonlyMap<string, Promise<void>>) => Promise<void>;
@@ -23,9 +23,11 @@ export function serveRequests<R extends { readonly id: number }>(
   eachLine(input, (line) => {
     try {
       const request = requestSchema.parse(JSON.parse(line));
-      const before = lanes.get(laneOf(request)) ?? Promise.resolve();
+      const lane = laneOf(request);
+      if (lane === null) return void response(request, perform);
+      const before = lanes.get(lane) ?? Promise.resolve();
       lanes.set(
-        laneOf(request),
+        lane,
         before.then(() => response(request, perform)),
       );
     } catch (thrown) {
