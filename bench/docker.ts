@@ -1,7 +1,12 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import type { Session } from "../harness/client/client.ts";
-import type { Cluster, Grudge, Verification } from "../harness/cluster/cluster.ts";
+import {
+  afterProbes,
+  type Cluster,
+  type Grudge,
+  type Verification,
+} from "../harness/cluster/cluster.ts";
 import { createRealClock } from "../harness/core/time/real-clock.ts";
 import { sleep } from "../harness/core/time/waiting.ts";
 import { median } from "../harness/core/values/statistics.ts";
@@ -91,7 +96,7 @@ async function firstWrite(session: Session): Promise<void> {
 
 /** Times a fault. @throws Error if the fault was not verified, because its timing would be meaningless. */
 async function timeFault(what: string, work: () => Promise<Verification>): Promise<void> {
-  const { holds, evidence } = await timed(what, work);
+  const { holds, evidence } = await timed(what, () => work().then(afterProbes));
   if (!holds) throw new Error(`${what}: the fault was not verified: ${JSON.stringify(evidence)}`);
 }
 

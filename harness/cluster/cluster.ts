@@ -120,10 +120,27 @@ export interface Verification {
    * probes. The evidence has the same field. Absent if the driver cannot count.
    */
   readonly droppedTraffic?: number;
+  /** Present if the links are still being probed. `holds` then says only that the rules were read back. */
+  readonly probes?: Probes;
+}
+
+export interface Probes {
+  /** The result for the links that have one. Probes do not complete if network faults change in the meantime. */
+  soFar(): Verification & { readonly isComplete: boolean };
+  /** Waits for the result of every link. Call this at once, and change no partition until it resolves. */
+  finish(): Promise<Verification>;
+}
+
+/** Waits for the probes that are still running, and adds their result. @throws HarnessError if an agent has exited. */
+export async function afterProbes({ probes, ...applied }: Verification): Promise<Verification> {
+  if (!probes) return applied;
+  const { evidence, holds } = await probes.finish();
+  const both = { ...evidence, ...applied.evidence };
+  return { ...applied, holds: holds && applied.holds, evidence: both };
 }
 
 export interface Network {
-  /** Replaces the current partition with `grudge` and reopens all other links. Verified by probing every link. */
+  /** Replaces the current partition with `grudge`, with no gap, and reopens all other links. Verified by probing every link. */
   partition(grudge: Grudge): Promise<Verification>;
   /** Reopens every link. Idempotent. Verified by probing every link between running nodes. */
   heal(): Promise<Verification>;
@@ -197,7 +214,7 @@ export interface WriteWait {
 
 export type ProcessState = "running" | "paused" | "frozen" | "down";
 
-export interface CorruptionVerification extends Verification {
+export interface CorruptionVerification extends Omit<Verification, "probes"> {
   readonly isDetected: boolean;
 }
 

@@ -9,6 +9,7 @@ import { aiming, checkAim } from "./aim/aim.ts";
 import { isAimed } from "./aim/fault-list.ts";
 import { roleTargets } from "./aim/role-targets.ts";
 import type { Fault, NemesisContext } from "./fault.ts";
+import { FINAL_HEAL } from "./faults/partition/partition-nemesis.ts";
 import { FAULTS, TURNS } from "./faults/registry.ts";
 import { NodeHolds } from "./node-holds.ts";
 import type { Nemesis, NemesisPackage } from "./package.ts";
@@ -175,11 +176,12 @@ function packageOf(
   policy: Policy | null,
   context: NemesisContext & FaultSetting,
 ): NemesisPackage {
+  const probesLater = fault.name === "partition" && context.cluster.driver !== "sim";
   return {
     name: fault.name,
     nemesis: nemesisOf(fault, context),
     generator: policy && faultScheduler(policy, { failovers: context.failovers ?? null }),
-    finalGenerator: finalHeal(fault),
+    finalGenerator: finalHeal(fault, probesLater ? FINAL_HEAL : null),
   };
 }
 

@@ -28,13 +28,13 @@ function eventsIn(history: History): readonly FaultEvent[] {
     records.map(({ op, record: { fault, phase } }) => [op.f, { fault, phase }] as const),
   );
   const recorded = records.map(
-    ({ op: { index }, record: { fault, phase, outcome, description, evidence } }): FaultEvent => ({
+    ({ op: { index }, record: { fault, phase, outcome, description, ...rest } }): FaultEvent => ({
       index,
       fault,
       phase,
       outcome,
       description,
-      isEvident: !isEmpty(evidence),
+      isEvident: !isEmpty(rest.evidence) && !rest.isUnconfirmed,
     }),
   );
   const errors = history.nemesisOps.flatMap(({ index, f, error }): readonly FaultEvent[] => {

@@ -1,5 +1,6 @@
 import { expect } from "vitest";
 import type { NodeId } from "../../core/ids.ts";
+import { afterProbes } from "../cluster.ts";
 import type { ContractFixture } from "./testing/fixture.ts";
 import { grudgeOf, isolate, linksOf } from "./testing/grudges.ts";
 import { PATIENT_MS } from "./testing/timeouts.ts";
@@ -33,11 +34,14 @@ export function describeNetwork(stage: ContractFixture): void {
       await expectBlocked(session, []);
       for (const [partition, refusals] of Object.entries(PARTITIONS)) {
         const grudge = grudgeOf(refusals);
-        expect((await stage.cluster.network.partition(grudge)).holds, partition).toBe(true);
+        expect(
+          (await stage.cluster.network.partition(grudge).then(afterProbes)).holds,
+          partition,
+        ).toBe(true);
         await expectBlocked(session, linksOf(grudge), partition);
       }
       for (let times = 0; times < 2; times++) {
-        expect((await stage.cluster.network.heal()).holds).toBe(true);
+        expect((await stage.cluster.network.heal().then(afterProbes)).holds).toBe(true);
         await expectBlocked(session, []);
       }
     });

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import { CallTimeout } from "../../client/client.ts";
 import type { NodeId } from "../../core/ids.ts";
-import { PERFECT_LINKS } from "../cluster.ts";
+import { afterProbes, PERFECT_LINKS } from "../cluster.ts";
 import { expectToHold } from "./testing/expectations.ts";
 import type { ContractFixture } from "./testing/fixture.ts";
 import { grudgeOf } from "./testing/grudges.ts";
@@ -50,10 +50,12 @@ export function describeNodeFaults(stage: ContractFixture): void {
       } as const;
       expectToHold(await nodeFaults.inject("n1", { kind: "packet", conditions }));
       await expectBlocked(session, []);
-      expectToHold(await stage.cluster.network.partition(grudgeOf({ n2: ["n1"] })));
+      expectToHold(
+        await stage.cluster.network.partition(grudgeOf({ n2: ["n1"] })).then(afterProbes),
+      );
       await expectBlocked(session, ["n1->n2"]);
       for (let times = 0; times < 2; times++) expectToHold(await nodeFaults.heal("n1", "packet"));
-      expectToHold(await stage.cluster.network.heal());
+      expectToHold(await stage.cluster.network.heal().then(afterProbes));
       await expectBlocked(session, []);
     });
 

@@ -1,5 +1,6 @@
 import { describe, expect } from "vitest";
 import { CallTimeout, NodeUnreachable } from "../../client/client.ts";
+import { afterProbes } from "../cluster.ts";
 import { expectToHold } from "./testing/expectations.ts";
 import type { ContractFixture } from "./testing/fixture.ts";
 import { grudgeOf } from "./testing/grudges.ts";
@@ -41,10 +42,11 @@ export function describeProcesses(stage: ContractFixture): void {
     test("verifies partitions and healing among the running nodes only", async () => {
       await start();
       await stage.cluster.processes.kill("n3");
-      expect((await stage.cluster.network.partition(grudgeOf({ n1: ["n2", "n3"] }))).holds).toBe(
-        true,
-      );
-      expect((await stage.cluster.network.heal()).holds).toBe(true);
+      expect(
+        (await stage.cluster.network.partition(grudgeOf({ n1: ["n2", "n3"] })).then(afterProbes))
+          .holds,
+      ).toBe(true);
+      expect((await stage.cluster.network.heal().then(afterProbes)).holds).toBe(true);
     });
   });
 

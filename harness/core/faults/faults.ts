@@ -64,6 +64,10 @@ export interface FaultRecord {
   readonly description: string;
   /** Observations made afterward: probes, process states, firewall rules. */
   readonly evidence: Json;
+  /** The rules were read back, but no probe or dropped packet has shown their effect yet. Such a fault is not counted. */
+  readonly isUnconfirmed?: boolean;
+  /** The evidence that followed this fault's last unconfirmed record. `holds` is null if it was inconclusive. */
+  readonly previous?: { readonly holds: boolean | null; readonly evidence: Json };
   /** Absent for stops, for skipped starts, and in records from older versions. */
   readonly effect?: FaultEffect;
   /** Why the injection was skipped or incomplete, if the driver could not apply all of it. Listed under "Not tested". */
@@ -97,16 +101,30 @@ export interface FaultWindow {
   readonly toNs: TimeNs | null;
 }
 
-/** The fault records of a history, in order. Other nemesis lines are ignored. */
+/** The fault records of a history, in order, each with the evidence that followed it. Other nemesis lines are ignored. */
 export function faultRecords(history: History): readonly { op: Op; record: FaultRecord }[] {
   return history.view(recordsIn);
 }
 
 function recordsIn({ nemesisOps }: History): readonly { op: Op; record: FaultRecord }[] {
+  const unconfirmed = new Map<string, { record: FaultRecord }>();
   return nemesisOps.flatMap((op) => {
     const record = faultRecord(op);
-    return record ? [{ op, record }] : [];
+    if (!record) return [];
+    const earlier = unconfirmed.get(record.fault);
+    if (earlier && record.previous) earlier.record = amended(earlier.record, record.previous);
+    const entry = { op, record };
+    if (record.isUnconfirmed) unconfirmed.set(record.fault, entry);
+    return [entry];
   });
+}
+
+function amended(record: FaultRecord, later: NonNullable<FaultRecord["previous"]>): FaultRecord {
+  const evidence = { ...membersOf(later.evidence), ...membersOf(record.evidence) };
+  const known = { ...record, evidence, isUnconfirmed: later.holds === null };
+  if (later.holds !== false) return known;
+  const prefix = record.phase === "start" ? "not verified:" : "not verified as";
+  return { ...known, outcome: "failed", description: `${prefix} ${record.description}` };
 }
 
 /** The outcome of each fault that took out a leader, in order. */

@@ -1,4 +1,10 @@
-import type { Grudge, LinkConditions, ProcessState, Verification } from "../../cluster/cluster.ts";
+import {
+  afterProbes,
+  type Grudge,
+  type LinkConditions,
+  type ProcessState,
+  type Verification,
+} from "../../cluster/cluster.ts";
 import { withDroppedTraffic } from "../../cluster/common/dropped-traffic.ts";
 import type { InjectionOf } from "../../core/faults/fault-types.ts";
 import type { NodeId } from "../../core/ids.ts";
@@ -134,7 +140,8 @@ export class PodNetwork {
     for (;;) {
       const agents = nodes.flatMap((node) => this.#agentOf(node) ?? []);
       const members = nodes.map((node) => this.#memberOf(node));
-      const result = await unlessLost(agents, partitionLinks(members, this.#grudge, blockedPorts));
+      const verified = partitionLinks(members, this.#grudge, blockedPorts).then(afterProbes);
+      const result = await unlessLost(agents, verified);
       if (result === null) continue;
       const { droppedTraffic: _, ...evidence } = result.evidence ?? {};
       this.#droppedPackets += evidence.droppedPackets ?? 0;

@@ -56,12 +56,12 @@ it("does not retry the links of a node whose network is gone", async () => {
     return "silent";
   };
   const nodes = [{ ...n1, isGone: async () => true }, n2];
-  const { holds } = await probeLinks({ nodes, isBlocked, ports: [7000], facts: {} });
+  const { holds } = await probeLinks({ nodes, isBlocked, ports: [7000] }).finish();
   expect({ holds, probes }).toEqual({ holds: true, probes: 1 });
 });
 
 function probe() {
-  return probeLinks({ nodes: [n1, n2], isBlocked, ports: [7000], facts: {} });
+  return probeLinks({ nodes: [n1, n2], isBlocked, ports: [7000] }).finish();
 }
 
 function node(id: string, address: string): Probed & { readonly fake: FakeAgent } {

@@ -1,7 +1,7 @@
-import type { Verification } from "../../cluster/cluster.ts";
+import { setImmediate } from "node:timers/promises";
+import type { Probes } from "../../cluster/cluster.ts";
 import { meanMsOf } from "../../cluster/common/message-outcome.ts";
 import type { NodeId } from "../../core/ids.ts";
-import type { JsonObject } from "../../core/values/json.ts";
 import type { AgentClient } from "./agent/agent-client.ts";
 import type { ProbeOutcome, ProbeTarget } from "./agent/protocol.ts";
 import type { Traffic } from "./traffic.ts";
@@ -24,8 +24,6 @@ export interface ProbePlan {
   readonly isBlocked: (from: NodeId, to: NodeId) => boolean;
   /** If empty, each node is probed on its peer port. */
   readonly ports: readonly number[];
-  /** Additional fields for the evidence. */
-  readonly facts: JsonObject;
 }
 
 interface Link {
@@ -50,21 +48,43 @@ const TRIES = 5;
  * Connects from every node to every other node and compares the results with the partition. A blocked link must not
  * respond. An open link must respond, and a refusal counts because it comes from the peer's kernel. If only one
  * direction is blocked, connecting works but data must not arrive.
- * @throws HarnessError if an agent has exited.
  */
-export async function probeLinks(plan: ProbePlan): Promise<Verification> {
-  const links = linksOf(plan);
+export function probeLinks(plan: ProbePlan): Probes {
   const slowestMs = Math.max(0, ...plan.nodes.map(({ traffic }) => meanMsOf(traffic.conditions)));
-  const settled: Answer[] = [];
-  let open = links;
-  for (let attempt = 0; attempt < TRIES && open.length > 0; attempt++) {
-    const timeoutMs = Math.round((TIMEOUT_MS + 8 * slowestMs) * 2 ** attempt);
-    const responses = await withoutGone(await probeOnce(open, timeoutMs), plan.nodes);
-    const needsRetry = ({ link, outcome }: Answer): boolean =>
-      outcome === "silent" && link.expected === "open" && attempt < TRIES - 1;
-    settled.push(...responses.filter((response) => !needsRetry(response)));
-    open = responses.filter(needsRetry).map(({ link }) => link);
-  }
+  const faults = new Map(plan.nodes.map((node) => [node, node.traffic.faults]));
+  const unfinished = new Set(linksOf(plan));
+  const answers = new Map<Link, Answer>();
+  let isAwaited = false;
+  const probe = async (link: Link): Promise<void> => {
+    const ends = [link.from, link.to];
+    for (let attempt = 0; attempt < TRIES; attempt++) {
+      const timeoutMs = Math.round((TIMEOUT_MS + 8 * slowestMs) * 2 ** attempt);
+      const [probed] = await link.from.agent.probe([targetOf(link)], timeoutMs);
+      const outcome = probed?.outcome ?? "silent";
+      // After another change, the response may be due to that change. A caller that waits needs every link.
+      if (!isAwaited && ends.some((it) => it.traffic.faults !== faults.get(it))) return;
+      // A node that was killed during the probes is silent, which says nothing about its links.
+      if (!agrees(link, outcome) && (await isAnyGone(ends))) return void answers.delete(link);
+      const mayBeLost = outcome === "silent" && link.expected === "open";
+      const isLossy = ends.some(({ traffic }) => traffic.conditions.lossPpm > 0);
+      if (!mayBeLost || attempt >= (isLossy ? TRIES - 1 : 1)) answers.set(link, { link, outcome });
+      if (!mayBeLost) break;
+    }
+    unfinished.delete(link);
+  };
+  const soFar = () => resultOf([...answers.values()], unfinished.size);
+  // The caller records the fault first.
+  const done = setImmediate().then(() => Promise.all([...unfinished].map(probe)));
+  // Only a caller that waits needs the error. To the others, the probes are unfinished.
+  done.catch(() => {});
+  const finish = () => {
+    isAwaited = true;
+    return done.then(soFar);
+  };
+  return { soFar, finish };
+}
+
+function resultOf(settled: readonly Answer[], unfinished: number) {
   const wrong = settled.filter(({ link, outcome }) => !agrees(link, outcome));
   const evidence = {
     linksProbed: settled.length,
@@ -72,10 +92,10 @@ export async function probeLinks(plan: ProbePlan): Promise<Verification> {
     open: settled.filter(({ link, outcome }) => link.expected !== "reset" && isResponse(outcome))
       .length,
     reset: settled.filter(({ link }) => link.expected === "reset").length,
-    disagreeing: wrong.map(describe),
-    ...plan.facts,
+    disagreeing: wrong.map(describe).sort(),
+    ...(unfinished > 0 && { unfinished }),
   };
-  return { holds: wrong.length === 0, evidence };
+  return { holds: wrong.length === 0, evidence, isComplete: unfinished === 0 };
 }
 
 /** Whether one of the ports accepts a connection from inside the node's own network namespace. */
@@ -127,27 +147,8 @@ function expectation(
   return isBlocked(to.id, from.id) ? "blocked" : "unheard";
 }
 
-async function probeOnce(links: readonly Link[], timeoutMs: number): Promise<readonly Answer[]> {
-  const senders = [...new Set(links.map(({ from }) => from))];
-  const responses = await Promise.all(
-    senders.map(async (from) => {
-      const own = links.filter((link) => link.from === from);
-      const outcomes = await from.agent.probe(own.map(targetOf), timeoutMs);
-      return own.map((link, index) => ({ link, outcome: outcomes[index]?.outcome ?? "silent" }));
-    }),
-  );
-  return responses.flat();
-}
-
-/** A node that was killed during the probes is silent, which says nothing about its links. */
-async function withoutGone(
-  responses: readonly Answer[],
-  nodes: readonly Probed[],
-): Promise<readonly Answer[]> {
-  if (responses.every(({ link, outcome }) => agrees(link, outcome))) return responses;
-  const isGone = await Promise.all(nodes.map((node) => node.isGone?.()));
-  const gone = nodes.filter((_, at) => isGone[at]);
-  return responses.filter(({ link }) => !gone.includes(link.from) && !gone.includes(link.to));
+async function isAnyGone(nodes: readonly Probed[]): Promise<boolean> {
+  return (await Promise.all(nodes.map((node) => node.isGone?.()))).includes(true);
 }
 
 function targetOf({ address, expected, to, port }: Link): ProbeTarget {

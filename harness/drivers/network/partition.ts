@@ -9,8 +9,8 @@ export interface Partitionable extends Probed {
 }
 
 /**
- * Replaces the current partition with `grudge`. All agents apply their rules concurrently and read them back. Then
- * every link between running nodes is probed.
+ * Replaces the current partition with `grudge`. All agents apply their rules concurrently and read them back. The
+ * probes of every link between running nodes are still running when this resolves.
  * @param ports the ports to probe. If empty, each node is probed on its peer port.
  * @throws HarnessError if an agent has exited.
  */
@@ -34,11 +34,18 @@ export async function partitionLinks(
   const unheardBy = (node: NodeId) => linksOf(node, isBlocked);
   const unheardAt = (node: NodeId) => linksOf(node, (to, from) => isBlocked(from, to));
   const startMs = performance.now();
-  const applied = await Promise.all(
-    members.map(({ id, traffic }) =>
-      traffic.change({ unheard: unheardBy(id), unheardAt: unheardAt(id) }),
-    ),
-  );
+  const apply = (keepsOld: boolean) =>
+    Promise.all(
+      members.map(({ id, traffic }) =>
+        traffic.change({
+          unheard: [...unheardBy(id), ...(keepsOld ? traffic.faults.unheard : [])],
+          unheardAt: [...unheardAt(id), ...(keepsOld ? traffic.faults.unheardAt : [])],
+        }),
+      ),
+    );
+  // Agents do not act at the same instant, so all block their new links before any reopens an old one.
+  if (grudge.size > 0 && !isFirst) await apply(true);
+  const applied = await apply(false);
   const appliedMs = Math.round((performance.now() - startMs) * 10) / 10;
   const droppedPackets = members.reduce(
     (sum, { traffic }) => sum + traffic.takeDroppedPackets(),
@@ -54,7 +61,7 @@ export async function partitionLinks(
   };
   const unsupported = applied.find(({ evidence }) => evidence.leftOut)?.evidence.leftOut;
   if (unsupported) return { holds: false, evidence: facts, unsupported: String(unsupported) };
-  const { holds, evidence } = await probeLinks({ nodes: up, isBlocked, ports, facts });
-  const verification = { holds: holds && facts.readBack, evidence };
+  const probes = probeLinks({ nodes: up, isBlocked, ports });
+  const verification = { holds: facts.readBack, evidence: facts, probes };
   return isFirst ? verification : withDroppedTraffic(verification, droppedPackets);
 }

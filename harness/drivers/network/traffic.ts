@@ -61,6 +61,11 @@ export class Traffic {
     return this.#faults.unheard.length > 0;
   }
 
+  /** A new object after each change. */
+  get faults(): Faults {
+    return this.#faults;
+  }
+
   get isReset(): boolean {
     return this.#faults.reset;
   }

@@ -86,8 +86,10 @@ export function observe(history: History, folder: RunFolder, plan: Plan): Observ
   const tested = [...new Set(records.map(({ record }) => record.fault))].filter(
     (it) => whyUntested(it, history) === null,
   );
-  const faults = records.flatMap(({ op, record: { fault, outcome } }) =>
-    outcome === "installed" && tested.includes(fault) ? { fault, atMs: invokedMs(op) } : [],
+  const faults = records.flatMap(({ op, record: { fault, isUnconfirmed, outcome } }) =>
+    outcome === "installed" && !isUnconfirmed && tested.includes(fault)
+      ? { fault, atMs: invokedMs(op) }
+      : [],
   );
   const restartsMs = records.flatMap(({ op, record: { fault, nodes, outcome } }) =>
     outcome === "healed" && nodes.length > 0 && hasTrait(fault, "isCrash")

@@ -11,6 +11,8 @@ export interface Injection {
   readonly fault: Lane;
   /** The value of the start operation: a target, or explicit nodes. */
   readonly value: Json;
+  /** The value of the stop operation. Default: null. */
+  readonly stopValue?: Json;
   /** When to inject the fault. If the time has passed, it is injected as soon as its lane is free. */
   readonly atNs: TimeNs;
   /** When to heal the fault, given when its injection started and completed. Null leaves it to the final heal. */

@@ -1,5 +1,6 @@
 import { isFaultRecord } from "../../core/faults/faults.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
+import type { Json } from "../../core/values/json.ts";
 import type { Context, Generator, GeneratorEvent, Next } from "../../generator/generator.ts";
 import type { Failovers } from "./failovers.ts";
 import { type Injection, isOver, type Lane, type Policy, type Step } from "./policy.ts";
@@ -33,8 +34,8 @@ export function faultScheduler(policy: Policy, waits: Waits = {}): Generator {
 }
 
 /** Heals whatever the fault left active, and undoes admin operations. */
-export function finalHeal(fault: Lane): Generator {
-  const step = stepOf({ fault, value: null, atNs: 0, healAt: () => 0 });
+export function finalHeal(fault: Lane, stopValue: Json = null): Generator {
+  const step = stepOf({ fault, value: null, stopValue, atNs: 0, healAt: () => 0 });
   return new Scheduler({ next: () => ({ kind: "done" }) }, [{ ...step, status: "active" }], {});
 }
 
@@ -111,7 +112,7 @@ class Scheduler implements Generator {
     const invoked: Step = { ...step, status: isStart ? "injecting" : "healing", invokedNs: time };
     const op = isStart
       ? { f: start, value: this.#policy.startValue?.(this.#steps, at, time) ?? step.value }
-      : { f: stop, value: null };
+      : { f: stop, value: step.stopValue ?? null };
     const rest = this.#with(this.#policy, this.#steps.with(at, invoked));
     return { kind: "op", op: { kind: "invoke", time, thread, ...op }, rest, standsUntil: time };
   }

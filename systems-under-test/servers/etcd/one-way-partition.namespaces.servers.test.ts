@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { execa } from "execa";
 import { expect, test } from "vitest";
+import { afterProbes } from "../../../harness/cluster/cluster.ts";
 import { openLocalDriver } from "../../../harness/drivers/local/local-driver.ts";
 import { createRunFolder } from "../../../harness/run/folder/run-folder.ts";
 import { runFlagsOf } from "../../../harness/run/plan/run-request.ts";
@@ -24,7 +25,9 @@ test("a one-way partition blocks all bytes in that direction, whichever node con
   const logOf = (node) => readFileSync(join(folder.nodesPath, node, "stderr.log"), "utf8");
   try {
     await cluster.start();
-    const { holds } = await cluster.network.partition(new Map([["n1", new Set(["n2"])]]));
+    const { holds } = await cluster.network
+      .partition(new Map([["n1", new Set(["n2"])]]))
+      .then(afterProbes);
     expect(holds).toBe(true);
     const before = await bytesReceived(out);
     const grown = new Set();

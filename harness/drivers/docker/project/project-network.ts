@@ -1,5 +1,10 @@
 import type Dockerode from "dockerode";
-import { type Grudge, PERFECT_LINKS, type Verification } from "../../../cluster/cluster.ts";
+import {
+  afterProbes,
+  type Grudge,
+  PERFECT_LINKS,
+  type Verification,
+} from "../../../cluster/cluster.ts";
 import { withDroppedTraffic } from "../../../cluster/common/dropped-traffic.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import { SerialQueue } from "../../common/serial-queue.ts";
@@ -142,7 +147,11 @@ export class ProjectNetwork {
     const members = [...attached]
       .filter(([, { networks }]) => networks.size > 0)
       .map(([node, attachment]) => this.#memberOf(node, attachment, attached));
-    const verification = await partitionLinks(members, this.#grudge, this.#options.blockedPorts);
+    const verification = await partitionLinks(
+      members,
+      this.#grudge,
+      this.#options.blockedPorts,
+    ).then(afterProbes);
     this.#droppedPackets += verification.evidence?.droppedPackets ?? 0;
     return verification;
   }

@@ -48,7 +48,7 @@ eachLine(process.stdin, (line) => {
 serveRequests<AgentRequest | PodRequest>(
   {
     requestSchema: z.union([network.requestSchema, podRequestSchema]),
-    laneOf: ({ op }) => op,
+    laneOf: ({ op }) => (op === "probe" ? null : op),
     perform,
     end: network.end,
   },

@@ -4,40 +4,49 @@ import {
   compareRules,
   countDropped,
   DROP_CHAIN,
+  DROP_COUNTER,
   dropChainRules,
   type Family,
   type RuleComparison,
   restoreText,
 } from "./rules.ts";
+import { standby } from "./standby.ts";
+
+/** Only the last rule has the counter. To list the others, iptables would load extensions, which waits for the kernel. */
+const LIST = `*filter\n-S ${CHAIN}\n-v -S ${DROP_CHAIN} ${dropChainRules("ipv4").length}\nCOMMIT\n`;
 
 /** Faultline's chains in the packet filter of one address family. Calls must not overlap. */
 export class Firewall {
   readonly #program: "iptables" | "ip6tables";
   readonly #hooked: Promise<void>;
-  #dropsPackets = false;
+  /** An iptables program takes far longer to start and to exit than to change the rules. */
+  readonly #restore: ReturnType<typeof standby>;
   #countedPackets = 0;
 
   constructor(family: Family) {
     this.#program = family === "ipv4" ? "iptables" : "ip6tables";
+    // Without stdbuf, the listing is printed only at the exit.
+    this.#restore = standby("stdbuf", ["-oL", `${this.#program}-restore`, "--noflush", "--wait"]);
     this.#hooked = this.#hook(family);
     // The error is reported by `replace`.
     this.#hooked.catch(() => {});
   }
 
-  /** Replaces all rules in one step. Resolves to the number of the system's packets that the old rules dropped. */
-  async replace(rules: readonly string[]): Promise<number> {
+  /** Replaces all rules in one step, and reads them back. `dropped` counts the system's packets since the last call. */
+  async replace(rules: readonly string[]): Promise<RuleComparison & { readonly dropped: number }> {
     await this.#hooked;
-    await run(`${this.#program}-restore`, ["--noflush"], restoreText(rules));
-    const hadDrops = this.#dropsPackets;
-    this.#dropsPackets = rules.some((rule) => rule.endsWith(DROP_CHAIN));
-    if (!hadDrops) return 0;
+    const text = restoreText(rules);
+    const listing = (await this.#restore(text + LIST, DROP_COUNTER)) ?? (await this.#inSteps(text));
     const before = this.#countedPackets;
-    this.#countedPackets = countDropped(await run(this.#program, ["-v", "-S", DROP_CHAIN]));
-    return this.#countedPackets - before;
+    this.#countedPackets = countDropped(listing);
+    return { ...compareRules(rules, listing), dropped: this.#countedPackets - before };
   }
 
-  async readBack(rules: readonly string[]): Promise<RuleComparison> {
-    return compareRules(rules, await run(this.#program, ["-S", CHAIN]));
+  /** Reports why the rules were refused, and also works with an iptables-restore that cannot list rules. */
+  async #inSteps(text: string): Promise<string> {
+    await run(`${this.#program}-restore`, ["--noflush"], text);
+    const rules = await run(this.#program, ["-S", CHAIN]);
+    return rules + (await run(this.#program, ["-v", "-S", DROP_CHAIN]));
   }
 
   /** Creates the chains and routes all incoming and outgoing packets through them. Idempotent. */

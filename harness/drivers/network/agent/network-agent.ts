@@ -13,7 +13,7 @@ export function createNetworkAgent(seed: number): Helper<AgentRequest> {
   const network = new NodeNetwork(queue);
   return {
     requestSchema,
-    laneOf: ({ op }) => op,
+    laneOf: ({ op }) => (op === "probe" ? null : op),
     async perform(request) {
       switch (request.op) {
         case "apply":

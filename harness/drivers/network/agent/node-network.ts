@@ -58,15 +58,12 @@ export class NodeNetwork {
     const rules = rulesOf(state, queued);
     const ipv6Rules = ipv6RulesOf(state);
     if (ipv6Rules.length > 0) this.#ipv6 ??= new Firewall("ipv6");
-    const droppedPackets =
-      (await this.#ipv4.replace(rules)) + ((await this.#ipv6?.replace(ipv6Rules)) ?? 0);
+    const ipv4 = await this.#ipv4.replace(rules);
+    const ipv6 = await this.#ipv6?.replace(ipv6Rules);
+    const droppedPackets = ipv4.dropped + (ipv6?.dropped ?? 0);
     const socketsClosed = await closeBroken(state, this.#state);
     this.#state = state;
-    const [ipv4, ipv6, problems] = await Promise.all([
-      this.#ipv4.readBack(rules),
-      this.#ipv6?.readBack(ipv6Rules),
-      this.#shapeProblems(shape),
-    ]);
+    const problems = await this.#shapeProblems(shape);
     const inOrder = ipv4.inOrder && (ipv6?.inOrder ?? true);
     const bound = !queued || isBound(QUEUE_NUMBER);
     return {

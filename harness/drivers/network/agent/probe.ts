@@ -100,7 +100,13 @@ function connect(address: string, port: number, onResponse: OnResponse): net.Soc
   const response = (outcome: ProbeOutcome): void => {
     onResponse(outcome, Math.round((performance.now() - startedMs) * 1000));
   };
-  const socket = net.connect({ port, host: address, localPort: nextProbePort() });
+  // If the peer exits, the socket must stay open to show whether its data was acknowledged.
+  const socket = net.connect({
+    port,
+    host: address,
+    localPort: nextProbePort(),
+    allowHalfOpen: true,
+  });
   socket.once("connect", () => response("open"));
   socket.on("error", (error: NodeJS.ErrnoException) => {
     if (error.code === "ECONNREFUSED") response("refused");

@@ -3,7 +3,7 @@ import { id, json } from "../../common/requests/reply.ts";
 
 /**
  * The protocol between the controller and a network agent. Each line is one JSON object, and a reply carries the id of
- * its request. Replies can arrive out of order, but requests with the same `op` run sequentially.
+ * its request. Replies can arrive out of order, but requests with the same `op` run sequentially, except for probes.
  */
 
 const count = z.int().nonnegative();

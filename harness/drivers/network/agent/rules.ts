@@ -125,9 +125,12 @@ export function restoreText(rules: readonly string[], chain = CHAIN): string {
   return ["*filter", `:${chain} - [0:0]`, ...rules, "COMMIT", ""].join("\n");
 }
 
+/** The last line of `iptables -v -S FAULTLINE-DROP`. */
+export const DROP_COUNTER = /^-A \S+ -c (\d+) \d+ -j DROP$/m;
+
 /** The number of the system's own packets dropped so far, from the output of `iptables -v -S FAULTLINE-DROP`. */
 export function countDropped(listing: string): number {
-  return Number(/^-A \S+ -c (\d+) \d+ -j DROP$/m.exec(listing)?.[1] ?? 0);
+  return Number(DROP_COUNTER.exec(listing)?.[1] ?? 0);
 }
 
 export interface RuleComparison {
@@ -138,7 +141,7 @@ export interface RuleComparison {
 
 /** Compares the requested rules with the output of `iptables -S FAULTLINE`. */
 export function compareRules(requested: readonly string[], listing: string): RuleComparison {
-  const found = listing.split("\n").filter((line) => line.startsWith("-A "));
+  const found = listing.split("\n").filter((line) => line.startsWith(`-A ${CHAIN} `));
   return {
     missing: requested.filter((rule) => !found.includes(rule)),
     unasked: found.filter((rule) => !requested.includes(rule)),

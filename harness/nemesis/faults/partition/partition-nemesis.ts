@@ -1,4 +1,10 @@
-import type { Cluster, Grudge } from "../../../cluster/cluster.ts";
+import {
+  afterProbes,
+  type Cluster,
+  type Grudge,
+  type Probes,
+  type Verification,
+} from "../../../cluster/cluster.ts";
 import {
   type EXPLICIT,
   type ExplicitPartition,
@@ -9,6 +15,7 @@ import type { FaultRecord } from "../../../core/faults/faults.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import { type Random, random, type Seed } from "../../../core/random.ts";
 import type { Clock } from "../../../core/time/clock.ts";
+import { type Json, membersOf } from "../../../core/values/json.ts";
 import { plural } from "../../../core/values/plural.ts";
 import { attempt, type TargetSpec } from "../../attempt.ts";
 import { FaultNemesis } from "../../fault-nemesis.ts";
@@ -39,6 +46,9 @@ export const PARTITION_OPERATIONS = {
   stop: "stop-partition",
 } as const;
 
+/** The value of a heal that waits for its probes, because no later record could report them. */
+export const FINAL_HEAL = { isFinal: true };
+
 const FORMAT = {
   ...PARTITION_OPERATIONS,
   targets: [...PARTITION_TARGETS, ...OTHER_PARTITION_TARGETS],
@@ -57,9 +67,12 @@ export class PartitionNemesis extends FaultNemesis<PartitionTarget, ExplicitPart
   readonly #clock: Clock | null;
   readonly #pausedFirst: boolean;
   #active: ActivePartition | null = null;
+  /** The probes of the last step, whose result goes into the record of the next one. */
+  #probes: Probes | undefined;
 
   /**
-   * @param clock used to wait for a leader when there is none. Default: do not wait.
+   * @param clock used to wait for a leader when there is none. Default: there is no schedule to keep, as in a
+   * scripted test, so a step waits for its probes and not for a leader.
    * @param pausedFirst whether to isolate paused nodes in preference to others. Default: no preference.
    */
   constructor(
@@ -87,11 +100,19 @@ export class PartitionNemesis extends FaultNemesis<PartitionTarget, ExplicitPart
         return this.skipped(target, `${plan.nodes.join(" ")} went down in the meantime`);
     }
     this.#active = { target, partition: plan };
-    const verification = await attempt(() => this.cluster.network.partition(plan.grudge));
+    const earlier = this.#probes?.soFar();
+    const applied = await attempt(() => this.cluster.network.partition(plan.grudge));
+    const waits = applied.probes && !(applied.holds && this.#clock);
+    const verification = waits ? await attempt(() => afterProbes(applied)) : applied;
+    const followUp = this.#followUp(verification, earlier);
     const { gaps = [], unsupported } = verification;
     // The driver could block only some of the links, so heal those and skip the fault.
-    if (unsupported !== undefined && (await this.stop()).outcome === "healed")
-      return { ...this.skipped(target, `not supported here: ${unsupported}`), gaps: [unsupported] };
+    if (unsupported !== undefined && (await this.stop(FINAL_HEAL)).outcome === "healed")
+      return {
+        ...this.skipped(target, `not supported here: ${unsupported}`),
+        gaps: [unsupported],
+        ...followUp,
+      };
     return {
       ...facts,
       outcome: verification.holds ? "installed" : "failed",
@@ -100,7 +121,21 @@ export class PartitionNemesis extends FaultNemesis<PartitionTarget, ExplicitPart
       evidence: verification.evidence,
       effect: effectOf(plan),
       ...(gaps.length > 0 && { gaps }),
+      ...followUp,
     };
+  }
+
+  /** A partition that ended before its probes did is confirmed by the traffic that it dropped. */
+  #followUp(
+    { droppedTraffic = 0, probes }: Verification,
+    earlier: ReturnType<Probes["soFar"]> | undefined,
+  ): Pick<FaultRecord, "isUnconfirmed" | "previous"> {
+    this.#probes = probes;
+    const own = probes ? { isUnconfirmed: true } : {};
+    if (!earlier) return own;
+    const isKnown = !earlier.holds || earlier.isComplete || droppedTraffic > 0;
+    const holds = isKnown ? earlier.holds : null;
+    return { ...own, previous: { holds, evidence: earlier.evidence } };
   }
 
   /** The partition to inject, or the reason that none is possible. */
@@ -167,9 +202,12 @@ export class PartitionNemesis extends FaultNemesis<PartitionTarget, ExplicitPart
     return this.cluster.processes.state(node) !== "down";
   }
 
-  protected override async stop(): Promise<FaultRecord> {
+  protected override async stop(value?: Json): Promise<FaultRecord> {
     const active = this.#active;
-    const verification = await attempt(() => this.cluster.network.heal());
+    const earlier = this.#probes?.soFar();
+    const applied = await attempt(() => this.cluster.network.heal());
+    const waits = applied.probes && (membersOf(value).isFinal || !(applied.holds && this.#clock));
+    const verification = waits ? await attempt(() => afterProbes(applied)) : applied;
     if (verification.holds) this.#active = null;
     const what = active?.partition.description ?? "all links (no partition was active)";
     return {
@@ -180,6 +218,7 @@ export class PartitionNemesis extends FaultNemesis<PartitionTarget, ExplicitPart
       nodes: active?.partition.nodes ?? [],
       description: verification.holds ? `healed: ${what}` : `not verified as healed: ${what}`,
       evidence: verification.evidence,
+      ...this.#followUp(verification, earlier),
     };
   }
 }
