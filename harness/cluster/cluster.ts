@@ -32,8 +32,11 @@ export interface Cluster {
   stop(): Promise<void>;
   /** Opens a client session with a unique id. */
   openSession(): Session;
-  /** The node's self-reported state. Null if the node is down, times out or does not support the request. */
-  inspect(node: NodeId): Promise<NodeView | null>;
+  /**
+   * The node's self-reported state. Null if the node is down, times out or does not support the request.
+   * @param part with `leader`, a server is spared the request for its members. Default: everything.
+   */
+  inspect(node: NodeId, part?: "leader"): Promise<NodeView | null>;
   /** Unplanned failures, such as a node crash or malformed output, oldest first. */
   incidents(): readonly Incident[];
   /** Registers a listener that is called synchronously for each new incident. */

@@ -58,7 +58,7 @@ export async function findLeaders(
   cluster: Cluster,
   among = cluster.nodes,
 ): Promise<readonly NodeId[]> {
-  const views = await viewsOf(cluster, among);
+  const views = await viewsOf(cluster, among, "leader");
   const leaders = [...views].filter(([, { leader }]) => leader === true);
   const highestTerm = Math.max(...leaders.map(([, view]) => termOf(view)));
   return leaders.filter(([, view]) => termOf(view) === highestTerm).map(([node]) => node);

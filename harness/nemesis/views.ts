@@ -6,9 +6,10 @@ import type { NodeView } from "../node/program.ts";
 export async function viewsOf(
   cluster: Cluster,
   nodes = cluster.nodes,
+  part?: "leader",
 ): Promise<ReadonlyMap<NodeId, NodeView>> {
   const running = nodes.filter((node) => cluster.processes.state(node) === "running");
-  const views = await Promise.all(running.map((node) => cluster.inspect(node)));
+  const views = await Promise.all(running.map((node) => cluster.inspect(node, part)));
   const byNode = new Map<NodeId, NodeView>();
   for (const [position, node] of running.entries()) {
     const view = views[position] ?? null;

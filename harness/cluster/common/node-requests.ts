@@ -17,9 +17,10 @@ export async function askView(
   control: Session,
   node: NodeId,
   timeoutMs = VIEW_TIMEOUT_MS,
+  part?: "leader",
 ): Promise<NodeView | null> {
   try {
-    const request: Body = { type: "faultline.inspect" };
+    const request: Body = { type: "faultline.inspect", ...(part && { part }) };
     const reply = await control.call(node, request, timeoutMs);
     const parsed = viewSchema.safeParse(reply.type === "faultline.inspect_ok" ? reply.view : null);
     return parsed.success ? parsed.data : null;

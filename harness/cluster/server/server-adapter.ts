@@ -86,7 +86,7 @@ export class ServerAdapter {
       case "init":
         return this.#init();
       case "faultline.inspect":
-        return this.#inspect();
+        return this.#inspect(body);
       case VERSION_REQUEST:
         return {
           type: `${VERSION_REQUEST}_ok`,
@@ -153,13 +153,13 @@ export class ServerAdapter {
     }
   }
 
-  async #inspect(): Promise<Body> {
+  async #inspect({ part }: Body): Promise<Body> {
     const { administration, isLeader } = this.#server;
     if (!isLeader) return errorReply(NOT_SUPPORTED, "the system does not define isLeader");
     const [leader, members] = await Promise.all([
       isLeader(this.#endpoint),
       // A node can be the leader even if it cannot list the members right now.
-      administration?.members(this.#endpoint).catch(() => undefined),
+      part !== "leader" && administration?.members(this.#endpoint).catch(() => undefined),
     ]);
     const view = { role: leader ? "leader" : "follower", leader };
     return { type: "faultline.inspect_ok", view: members ? { ...view, members } : view };

@@ -16,24 +16,25 @@ export class NodeViews {
   readonly #clock: Clock;
   readonly #tookMs = new Map<NodeId, number>();
   /** Calls with no await between them share one request. */
-  readonly #justAsked = new Map<NodeId, Promise<NodeView | null>>();
+  readonly #justAsked = new Map<string, Promise<NodeView | null>>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  ask(control: Session, node: NodeId): Promise<NodeView | null> {
-    const shared = this.#justAsked.get(node);
+  ask(control: Session, node: NodeId, part?: "leader"): Promise<NodeView | null> {
+    const key = `${node} ${part}`;
+    const shared = this.#justAsked.get(key);
     if (shared) return shared;
     const startNs = this.#clock.now();
-    const response = askView(control, node, LONGEST_TIMEOUT_MS).then((view) => {
+    const response = askView(control, node, LONGEST_TIMEOUT_MS, part).then((view) => {
       this.#tookMs.set(node, view ? Math.ceil((this.#clock.now() - startNs) / NS_PER_MS) : 0);
       return view;
     });
     const timeoutMs = Math.max(VIEW_TIMEOUT_MS, MARGIN * (this.#tookMs.get(node) ?? 0));
     const view = withDeadline(this.#clock, timeoutMs, response, () => null);
-    this.#justAsked.set(node, view);
-    void Promise.resolve().then(() => this.#justAsked.delete(node));
+    this.#justAsked.set(key, view);
+    void Promise.resolve().then(() => this.#justAsked.delete(key));
     return view;
   }
 }

@@ -60,8 +60,8 @@ export abstract class RealCluster<
     return this.clientFaults?.proxied(session) ?? session;
   }
 
-  override inspect(node: NodeId): Promise<NodeView | null> {
-    return this.#views.ask(this.control, node);
+  override inspect(node: NodeId, part?: "leader"): Promise<NodeView | null> {
+    return this.#views.ask(this.control, node, part);
   }
 
   clientProxy(nodes: readonly ReachedNode[]): Promise<ClientRoutes> | undefined {

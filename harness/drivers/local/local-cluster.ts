@@ -112,9 +112,9 @@ class LocalCluster extends RealCluster<LocalMember, LocalClusterOptions> {
     }
   }
 
-  override async inspect(node: NodeId): Promise<NodeView | null> {
+  override async inspect(node: NodeId, part?: "leader"): Promise<NodeView | null> {
     if (this.options.isForeign) return null;
-    return super.inspect(node);
+    return super.inspect(node, part);
   }
 
   override messageCounts(): LocalMessageCounts {

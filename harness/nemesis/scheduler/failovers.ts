@@ -128,7 +128,7 @@ export class Failovers {
     const isShared = cluster.driver !== "sim" && /^(leader(s|-.*)?|followers)$/.test(target);
     const injected = isShared ? inject() : null;
     injected?.catch(() => {});
-    const views = isTimed ? [] : [...(await viewsOf(cluster))];
+    const views = isTimed ? [] : [...(await viewsOf(cluster, cluster.nodes, "leader"))];
     const incumbents = new Map(
       views.flatMap(([node, { leader, term }]) => (leader ? [[node, term] as const] : [])),
     );
@@ -240,7 +240,8 @@ export class Failovers {
   async #look({ candidates, from, incumbents, sinceNs }: Outage): Promise<Failover> {
     const { clock, cluster } = this.#options;
     let to: NodeId | null = null;
-    for (const [node, { leader, term }] of await viewsOf(cluster, candidates).catch(() => [])) {
+    const views = await viewsOf(cluster, candidates, "leader").catch(() => []);
+    for (const [node, { leader, term }] of views) {
       if (!leader || incumbents.get(node) !== term) incumbents.delete(node);
       if (leader && !incumbents.has(node)) to ??= node;
     }
