@@ -102,8 +102,11 @@ export abstract class ContainerCluster<
   }
 
   #onMessage(from: NodeId, message: Message): void {
-    const incident = incidentSchema.safeParse(message);
-    if (incident.success) this.incidentLog.unknownDestination(from, incident.data.body.destination);
+    // A failed parse is too slow for every response.
+    const incident =
+      message.body.type === "faultline.incident" ? incidentSchema.safeParse(message) : null;
+    if (incident?.success)
+      this.incidentLog.unknownDestination(from, incident.data.body.destination);
     else if (!this.sessions.deliver(message))
       this.incidentLog.unknownDestination(from, message.dest);
   }
