@@ -125,9 +125,8 @@ function variablesOf(options: object, settings: Settings): string {
     .join(" ");
 }
 
-/** Reads the metrics, because a status request crashes an etcd 3.4 member that is being removed. */
+/** `/metrics` takes many times longer, and a status request crashes an etcd 3.4 member that is being removed. */
 async function isLeader({ url }: ServerEndpoint): Promise<boolean> {
-  // `/metrics` takes many times longer, and the status request can crash a member that was removed.
   return (await textAt(`${url}/debug/vars`)).includes('"raftState":"StateLeader"');
 }
 
