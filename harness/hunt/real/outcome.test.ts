@@ -9,6 +9,7 @@ import { runFlagsOf } from "../../run/plan/run-request.ts";
 import { caseFor } from "../subject.ts";
 import { Tally } from "../tally.ts";
 import { notTestedOf, verdictOf } from "./outcome.ts";
+import { failuresOf } from "./real-run.ts";
 import { summaryOf } from "./summary.ts";
 
 const system = SYSTEMS.find((it) => it.name === "raft-kv");
@@ -27,8 +28,8 @@ const failedStart = (why) =>
   `n2 did not start: it exited with status 1.\nIts last lines:\n    ${why}`;
 
 /** A run with a partition, a power loss and an audit, in which these things go wrong. */
-function historyWith(troubles) {
-  const has = (trouble) => troubles.includes(trouble);
+function historyWith(symptoms) {
+  const has = (symptom) => symptoms.includes(symptom);
   const [ops, acknowledged] = [[], []];
   let [seconds, stored] = [0, null];
   const line = (it) => ops.push({ index: ops.length, time: seconds * 1e9 + ops.length, ...it }) - 1;
@@ -73,6 +74,12 @@ function historyWith(troubles) {
   step("power-loss", "start", has("failed injection") && "the disk is busy");
   round();
   step("power-loss", "stop", has("no restart") && failedStart("panic: segment 17 is torn"));
+  if (has("second attempt")) step("power-loss", "stop");
+  if (has("down after a disk error")) {
+    const facts = { fault: "disk-error", phase: "stop", outcome: "failed", target: "one" };
+    const evidence = { n2: { restart: { error: failedStart("the lock file exists") } } };
+    note({ ...facts, nodes: [], description: "n2", evidence }, "stop-disk-error");
+  }
   for (let n = 0; n < 5; n++)
     round({ isWritable: !has("read-only"), isGarbled: has("late garbage") });
   if (has("exit"))
@@ -84,7 +91,7 @@ function historyWith(troubles) {
     });
   if (has("problem")) note({ note: "problem", message: "the cluster did not stop" });
   const sdk = { isAboutIo: false, isLate: false, isProgram: false };
-  for (const name of troubles.filter((it) => it.includes("holds")))
+  for (const name of symptoms.filter((it) => it.includes("holds")))
     note({ note: "invariant", name, message: name, node: "n1", sdk });
   note({ note: "final-phase" });
   const range = (state, from, to) => ({
@@ -94,18 +101,26 @@ function historyWith(troubles) {
   });
   const audit = (node, ...ranges) => note({ note: "audit", node, ranges });
   audit("n1", range("present", 0, -1));
-  audit("n2", range(has("hole") ? "hole" : "present", 0, 1), range("present", 2, -1));
+  if (has("down in the audit"))
+    note({
+      note: "audit",
+      node: "n2",
+      ranges: [],
+      error: failedStart("the lock file exists"),
+      isDown: true,
+    });
+  else audit("n2", range(has("hole") ? "hole" : "present", 0, 1), range("present", 2, -1));
   audit("n3", range(has("empty replica") ? "behind" : "present", 0, -1));
   note({ note: "audit-end" });
   note({ note: "finished", messages: null });
   return new History(ops);
 }
 
-function runWith(troubles, more = {}) {
+function runWith(symptoms, more = {}) {
   // Only the nodes of a server or a service can have SDK assertions.
   const subject = { system: SYSTEMS.find((it) => it.name === "etcd") };
   return analyze(
-    historyWith(troubles),
+    historyWith(symptoms),
     caseFor({ ...PLAN, system: "etcd", settings: {}, ...more }, subject),
   );
 }
@@ -134,7 +149,7 @@ const VIOLATIONS = ["early garbage", "late garbage", "hole", "rule 1 holds"];
 
 test("a hunt of one run has the verdict of that run alone", async () => {
   const seen = new Set();
-  const troubles = fc.subarray([...GAPS, ...DOUBTS, ...VIOLATIONS], { maxLength: 3 });
+  const symptoms = fc.subarray([...GAPS, ...DOUBTS, ...VIOLATIONS], { maxLength: 3 });
   const known = fc.subarray([
     ...Object.values(NAMED_DOUBTS),
     "linearizable",
@@ -143,7 +158,7 @@ test("a hunt of one run has the verdict of that run alone", async () => {
   ]);
   await fc.assert(
     fc.asyncProperty(
-      troubles,
+      symptoms,
       known,
       fc.boolean(),
       fc.option(fc.constant(9)),
@@ -204,18 +219,18 @@ describe("a hunt", () => {
 });
 
 describe("a known failure", () => {
-  test.each(Object.entries(NAMED_DOUBTS))("can be the doubt '%s'", async (trouble, name) => {
-    expect((await runWith([trouble])).doubts).toMatchObject([{ name }]);
-    expect(await runWith([trouble], { knownFailures: [name] })).toMatchObject({
+  test.each(Object.entries(NAMED_DOUBTS))("can be the doubt '%s'", async (symptom, name) => {
+    expect((await runWith([symptom])).doubts).toMatchObject([{ name }]);
+    expect(await runWith([symptom], { knownFailures: [name] })).toMatchObject({
       valid: true,
       knownFailures: [name],
     });
   });
 
-  test.each([...GAPS, ...DOUBTS])("does not excuse '%s'", async (trouble) => {
+  test.each([...GAPS, ...DOUBTS])("does not excuse '%s'", async (symptom) => {
     const knownFailures = ["audit/replica-hole", "rule 1 holds"];
-    const run = await runWith(["hole", "rule 1 holds", trouble], { knownFailures });
-    expect(huntOf([run, ...(GAPS.includes(trouble) ? [] : [await runWith([])])]).valid).toBe(
+    const run = await runWith(["hole", "rule 1 holds", symptom], { knownFailures });
+    expect(huntOf([run, ...(GAPS.includes(symptom) ? [] : [await runWith([])])]).valid).toBe(
       "unknown",
     );
   });
@@ -247,8 +262,8 @@ describe("a known failure", () => {
 
 describe("Faultline's own failure", () => {
   test("comes first, with its error, and the system is not blamed for what follows", async () => {
-    const troubles = ["failed injection", "no restart", "exit", "late garbage", "hole"];
-    const { doubts, reason, valid } = await runWith(troubles);
+    const symptoms = ["failed injection", "no restart", "exit", "late garbage", "hole"];
+    const { doubts, reason, valid } = await runWith(symptoms);
     expect(valid).toBe("unknown");
     expect(reason).toMatch(/^Faultline could not inject .*the disk is busy/);
     expect(doubts.filter((it) => it.name)).toEqual([]);
@@ -261,10 +276,36 @@ describe("Faultline's own failure", () => {
   test.each([
     ["failed injection", "early garbage"],
     ["failed undo", "late garbage"],
-  ])("'%s' does not hide '%s', which it cannot cause", async (...troubles) => {
-    expect(await runWith(troubles)).toMatchObject({
+  ])("'%s' does not hide '%s', which it cannot cause", async (...symptoms) => {
+    expect(await runWith(symptoms)).toMatchObject({
       valid: false,
       reason: expect.stringMatching(/^Faultline could not/),
     });
+  });
+});
+
+describe("a node that does not start again", () => {
+  test.each(["no restart", "down after a disk error", "down in the audit"])(
+    "is named with its log: %s",
+    async (symptom) => {
+      const nodeLogs = ["n1", "n2"].map((node) => ({
+        node,
+        name: "stderr.log",
+        tail: `the log of ${node}`,
+      }));
+      const verdict = await runWith([symptom]);
+      const failures = failuresOf({
+        plan: PLAN,
+        history: historyWith([symptom]),
+        verdict,
+        nodeLogs,
+      });
+      expect(failures).toMatchObject([{ fingerprint: "nodes/no-restart", isViolation: false }]);
+      expect(failures[0].storyLines.join()).toContain("the log of n2");
+    },
+  );
+
+  test("is no failure if it starts at the second attempt", async () => {
+    expect((await runWith(["no restart", "second attempt"])).valid).toBe(true);
   });
 });
