@@ -14,7 +14,11 @@ test("0b58d5d: the plan of a real hunt replays with its phases, workloads and au
   const { exitCode, stderr } = await faultline("replay", file, "--on", "docker");
   expect(VERDICT_CODES, stderr).toContain(exitCode);
   const replayed = (name) => JSON.parse(read(cwd, "results/latest", name));
-  expect(replayed("plan.json")).toMatchObject({ audit, chains, groups, settings });
+  expect(replayed("plan.json")).toMatchObject({ audit, groups, settings });
+  const aimsOf = ({ steps }) => steps.map(({ fault, target }) => [fault, target]);
+  expect(replayed("plan.json").phases.map((it) => it.episodes.flatMap(aimsOf))).toEqual(
+    chains.map(aimsOf),
+  );
   const { checkers, nemesis } = replayed("verdict.json");
   expect(nemesis.pause.installed).toBe(1);
   expect(Object.keys(checkers)).toEqual(

@@ -2,7 +2,7 @@ import type { NodeId } from "../core/ids.ts";
 import { timingWith } from "../core/plans/overload.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import { random, type Seed } from "../core/random.ts";
-import { replicasOf } from "../run/scenario-shape.ts";
+import { replicasOf } from "../run/system-shape.ts";
 import { traitsOf } from "../system/node-traits.ts";
 import type { System } from "../system/system.ts";
 import { LONG_OUTAGE_MS } from "./outages.ts";

@@ -18,6 +18,8 @@ export interface FaultTraits {
   readonly isCrash?: true;
   /** Takes its targets out of the cluster, so a system should replace a leader that it hits. */
   readonly deposes?: true;
+  /** A new injection takes the place of the active one, in a single update. */
+  readonly isReplaceable?: true;
   /** Acts only on the links between nodes, so it is skipped with a single node. */
   readonly needsLinks?: true;
   /** Takes no node out of the cluster, so it can overlap with a fault that does. */
@@ -84,7 +86,7 @@ export interface NemesisContext {
   /** Nodes that corruption may destroy permanently. Default: none. */
   readonly endangered?: readonly NodeId[];
   /** True if scenarios control the timing, so faults wait only for a leader. Default: false. */
-  readonly usesScenarios?: boolean;
+  readonly usesEpisodes?: boolean;
   /** The clock used to wait for a leader when there is none. Default: faults do not wait. */
   readonly clock?: Clock | undefined;
   /** The largest error that the clock fault may give a wall clock. Default: no bound. */

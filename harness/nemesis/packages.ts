@@ -1,6 +1,6 @@
 import type { Cluster } from "../cluster/cluster.ts";
 import { UsageError } from "../core/errors.ts";
-import type { Chain } from "../core/faults/chains.ts";
+import type { Phase } from "../core/faults/episodes.ts";
 import type { FaultAim, FaultName } from "../core/faults/faults.ts";
 import type { ScheduledFault } from "../core/faults/schedule.ts";
 import type { Generator } from "../generator/generator.ts";
@@ -8,6 +8,9 @@ import { any } from "../generator/index.ts";
 import { aiming, checkAim } from "./aim/aim.ts";
 import { isAimed } from "./aim/fault-list.ts";
 import { roleTargets } from "./aim/role-targets.ts";
+import { type EpisodeOptions, inEpisodes } from "./episodes/interpreter.ts";
+import { inPhases } from "./episodes/phases.ts";
+import { forSingleRun, type SingleRunOptions } from "./episodes/single-run/single-run.ts";
 import type { Fault, NemesisContext } from "./fault.ts";
 import { FINAL_HEAL } from "./faults/partition/partition-nemesis.ts";
 import { FAULTS, TURNS } from "./faults/registry.ts";
@@ -15,15 +18,13 @@ import { NodeHolds } from "./node-holds.ts";
 import type { Nemesis, NemesisPackage } from "./package.ts";
 import { faultsNamed } from "./parse-faults.ts";
 import { aimed, atChosenIo } from "./policies/aimed.ts";
-import { type ChainOptions, inChains } from "./policies/chains.ts";
 import { adminOperations, flipFlop } from "./policies/random.ts";
-import { withRareLogs } from "./policies/rare-logs.ts";
 import { replay } from "./policies/replay.ts";
 import { inRounds, roundOf } from "./policies/rounds.ts";
-import { type ScenarioOptions, scenarios } from "./policies/scenarios/scenarios.ts";
 import { triggered } from "./policies/triggered.ts";
 import { pickVictims, victimStream } from "./processes/victims.ts";
 import type { Failovers } from "./scheduler/failovers.ts";
+import type { LeaderWatch } from "./scheduler/leader-watch.ts";
 import type { Policy } from "./scheduler/policy.ts";
 import type { RejoinGate } from "./scheduler/rejoin.ts";
 import { faultScheduler, finalHeal, type Waits } from "./scheduler/scheduler.ts";
@@ -44,6 +45,8 @@ export interface FaultSetting extends Omit<NemesisContext, "endangered" | "holds
   readonly rejoin?: RejoinGate | null;
   /** Default: the system has no leaders. */
   readonly failovers?: Failovers | null;
+  /** Default: each fault asks the nodes for their leader. */
+  readonly leaders?: LeaderWatch | null;
   /** Default: no fault waits for a trigger. */
   readonly triggers?: Triggers | null;
   /** Whether faults wait for I/O events. Naming the events takes time. Default: false. */
@@ -53,26 +56,24 @@ export interface FaultSetting extends Omit<NemesisContext, "endangered" | "holds
 
 export interface NemesisOptions
   extends FaultSetting,
-    Pick<ChainOptions, "onUnhealed">,
+    Pick<EpisodeOptions, "onUnhealed" | "startMs" | "toleratedOutageMs">,
     Pick<Waits, "operationWaitMs">,
-    Omit<ScenarioOptions, "endNs" | "failovers" | "faults" | "membersChange" | "roleNames"> {
+    Omit<SingleRunOptions, "endNs" | "failovers" | "faults" | "membersChange" | "roleNames"> {
   readonly faults: readonly string[];
   /** Additional user-defined faults. Default: none. */
   readonly defined?: readonly Fault<string>[];
   /** The entries of the user's fault list, for each fault that has an aimed entry. Default: none. */
   readonly aims?: readonly (FaultAim & { readonly fault: string })[];
   /** Replaces all other policies. Its faults must be among `faults`. */
-  readonly chains?: readonly Chain[] | undefined;
+  readonly phases?: readonly Phase[] | undefined;
   /** When the fault phase ends. Default: never. */
-  readonly endNs?: ScenarioOptions["endNs"];
+  readonly endNs?: SingleRunOptions["endNs"];
   /** The targets to choose from for each fault. Default: those listed in {@link FAULTS}. */
   readonly targets?: Readonly<Partial<Record<string, readonly string[]>>>;
   /** Restart nodes within milliseconds after about half of the crashes. */
   readonly quickRestarts?: boolean;
   /** Each fault is injected only once, so no target gets to be first. */
   readonly injectsOnce?: boolean;
-  /** Add faults at rare log lines to the scenarios. `triggers` must watch `rare-log`. */
-  readonly usesRareLogs?: boolean;
   /** Start and stop each fault at independent random times, as Jepsen does, instead of taking turns. */
   readonly flipFlops?: boolean;
 }
@@ -85,7 +86,7 @@ export interface Nemeses {
 
 /**
  * Gives each fault its policy. Admin operations and aimed faults are scheduled independently. Other built-in faults run
- * in scenarios if `usesScenarios` is set, and the rest take turns in rounds. The nodes and severity of a fault's n-th
+ * in scenarios if `usesEpisodes` is set, and the rest take turns in rounds. The nodes and severity of a fault's n-th
  * injection depend only on the seed and the fault's name, not on the other faults.
  * @throws UsageError for an unknown fault or target, or an admin operation that the system does not support.
  */
@@ -96,9 +97,7 @@ export function createNemeses(given: NemesisOptions): Nemeses {
     defined = [],
     operationWaitMs = 0,
     roles = {},
-    triggers,
-    usesRareLogs,
-    usesScenarios,
+    usesEpisodes,
     voters = cluster.nodes,
   } = options;
   const names = faultsNamed(options.faults);
@@ -107,7 +106,7 @@ export function createNemeses(given: NemesisOptions): Nemeses {
   );
   const faults = [...builtIn, ...defined].map((fault) => withTargets(fault, options));
   const free = faults.filter((it) => !it.isAdminOperation && !it.aims?.some(isAimed));
-  const staged = free.filter(({ name }) => usesScenarios && names.some((it) => it === name));
+  const staged = free.filter(({ name }) => usesEpisodes && names.some((it) => it === name));
   const builtInTurns = TURNS.filter((name) => names.includes(name));
   const turns = [...builtInTurns, ...defined.map(({ name }) => name)].filter((name) =>
     free.some((fault) => fault.name === name && !staged.includes(fault)),
@@ -116,10 +115,12 @@ export function createNemeses(given: NemesisOptions): Nemeses {
     ? pickVictims(cluster.nodes, voters, victimStream(options.seed))
     : [];
   const context = { ...options, holds: new NodeHolds(), endangered };
-  if (options.chains)
+  if (options.phases)
     return {
       nemeses: faults.map((fault) => packageOf(fault, null, context)),
-      scheduler: faultScheduler(inChains(options.chains, options), options),
+      scheduler: faultScheduler(inEpisodes(inPhases(options.phases), options), {
+        failovers: options.failovers,
+      }),
     };
   // A package's own generator sees only its lane, so one that waits for operations joins the scheduler.
   const waiting = faults.filter(
@@ -134,10 +135,7 @@ export function createNemeses(given: NemesisOptions): Nemeses {
     voters.length < cluster.nodes.length || faults.some((it) => it.losesMembers);
   const roleNames = Object.keys(roles).length > 1 ? Object.keys(roles) : undefined;
   const shape = { ...options, faults: staged, membersChange, roleNames };
-  const policy =
-    usesRareLogs && triggers
-      ? withRareLogs(scenarios(shape), { ...shape, triggers })
-      : scenarios(shape);
+  const policy = inEpisodes(forSingleRun(shape), { ...options, onUnhealed: undefined });
   const policies = [policy, ...waiting.map((fault) => policyOf(fault, turns, options))];
   return { nemeses, scheduler: any(...policies.map((it) => faultScheduler(it, options))) };
 }
@@ -163,7 +161,9 @@ export function createScheduledPackages(
 
 /** Creates the fault's nemesis, which also accepts roles and nodes as targets, and records failovers. */
 export function nemesisOf(fault: Fault<string>, context: NemesisContext & FaultSetting): Nemesis {
-  const own = fault.create(context);
+  // Admin operations and crash points verify a change of leader, so they ask the nodes.
+  const leaders = fault.isAdminOperation || fault.name === "crash-point" ? null : context.leaders;
+  const own = fault.create(leaders ? { ...context, cluster: leaders.cluster } : context);
   const waiting = context.ioFaults ? atIoEvents(fault, own, context, context.ioSearch) : own;
   const nemesis = aiming(fault, waiting, layoutOf(context));
   const watched = context.failovers?.watch(fault, nemesis) ?? nemesis;
@@ -188,7 +188,7 @@ function packageOf(
 function policyOf(
   fault: Fault<string>,
   turns: readonly string[],
-  options: NemesisOptions & Pick<ScenarioOptions, "endNs" | "failovers">,
+  options: NemesisOptions & Pick<SingleRunOptions, "endNs" | "failovers">,
 ): Policy {
   const { aims = [], flaps = false, isAdminOperation, isCrash = false, name: lane } = fault;
   if (isAdminOperation) {

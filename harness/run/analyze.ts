@@ -44,8 +44,8 @@ export function checkedRunOf(testCase: Case): CheckedRun {
 /** Options for the fault coverage checker. A run that ends with a liveness check leaves some faults unhealed. */
 function coverageOf(testCase: Case): CheckedRun["coverage"] {
   const { definedFaults = [], plan, system } = testCase;
-  // The hunts of earlier releases did not store which faults of their chains the user had named.
-  const { chains, faults, livenessMs, optionalFaults = chains ? faults : [] } = plan;
+  // The hunts of earlier releases did not store which faults of their phases the user had named.
+  const { phases, faults, livenessMs, optionalFaults = phases ? faults : [] } = plan;
   const isLenient = mayHaveGaps(plan);
   const named = faults.filter((fault) => !optionalFaults.includes(fault));
   return {

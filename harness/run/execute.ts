@@ -8,18 +8,18 @@ import type { Trace } from "../core/history/trace.ts";
 import { deriveSeed } from "../core/random.ts";
 import { createRealClock } from "../core/time/real-clock.ts";
 import { HistoryWriter } from "../history/histories.ts";
-import { RecentWrites } from "../nemesis/scheduler/recent-writes.ts";
 import { traitsOf } from "../system/node-traits.ts";
 import type { Telemetry } from "../telemetry/telemetry.ts";
 import type { Case } from "./case.ts";
 import { ClientErrorWatch } from "./client-errors.ts";
+import { faultEventsOf } from "./fault-events.ts";
 import type { RunFolder } from "./folder/run-folder.ts";
 import { logsOf } from "./logs/file-feed.ts";
 import { LogWatch } from "./logs/log-watch.ts";
 import { guardMemory } from "./memory-guard.ts";
 import { MessageRecorder } from "./message-recorder.ts";
 import { clientsOf, type SessionObservers } from "./run-clients.ts";
-import { activityOf, triggersOf } from "./run-schedule.ts";
+import { activityOf } from "./run-schedule.ts";
 import type { Journal } from "./runner/journal.ts";
 import { runPlan } from "./runner/run.ts";
 import type { RunOptions } from "./runner/run-options.ts";
@@ -151,7 +151,7 @@ export function runOnCluster(
   const { plan, system, workload } = testCase;
   const traits = traitsOf(system);
   const logs = logsOf(testCase, stage, folder);
-  const triggers = triggersOf(testCase, stage, logs);
+  const events = faultEventsOf(testCase, stage, logs);
   const observers = { ...given, ...stage.bridge?.(given) };
   let journal: Journal;
   const clients = clientsOf(
@@ -161,7 +161,6 @@ export function runOnCluster(
     () => journal,
   );
   const logWatch = new LogWatch(logs, clock, testCase, folder, stage.onSdkOutput);
-  const writes = cluster.driver === "sim" ? null : new RecentWrites(clock);
   const history = stage.play(() =>
     runPlan({
       clock,
@@ -169,7 +168,7 @@ export function runOnCluster(
       watch,
       seed: deriveSeed(plan.seed, "threads"),
       concurrency: plan.concurrency,
-      ...activityOf(testCase, stage, clients.workloadOptions, given.log, { triggers, writes }),
+      ...activityOf(testCase, stage, clients.workloadOptions, given.log, events),
       ...clients.runOptions,
       recover: stage.recover,
       onJournal(opened) {
@@ -185,15 +184,16 @@ export function runOnCluster(
       stopMs: traits.server ? longestGracePeriodMs(traits.server) : 0,
       ...observers,
       sink(op) {
-        writes?.onOp(op);
+        events.writes?.onOp(op);
         clients.onOp(op);
         observers.sink(op);
       },
       logWatch,
       programs: templateRunOf(testCase, stage, observers, logWatch, () => journal, folder),
       onPhase(phase) {
-        if (phase === "faults") triggers?.begin();
-        else if (phase !== "starting") triggers?.stop();
+        for (const watcher of [events.triggers, events.leaders])
+          if (phase === "faults") watcher?.begin((note) => journal.note(note));
+          else if (phase !== "starting") watcher?.stop();
         observers.onPhase(phase);
       },
     }),

@@ -108,19 +108,19 @@ export function clientsOf(
  * one. All clients then also resend some requests that already got a response.
  */
 function sessionFor(process: Process, testCase: Case, { clock, cluster }: ClusterSetup): Session {
-  const { nodes, requestCopies: copies = 1, scenes: usesScenarios = false } = testCase.plan;
+  const { nodes, requestCopies: copies = 1, scenes: usesEpisodes = false } = testCase.plan;
   const isServer = traitsOf(testCase.system).isOpaque;
   const opened = isServer ? notifyingOnClose(cluster.openSession()) : cluster.openSession();
   const wanted = process === NEMESIS ? null : matchingResponsesNeeded(testCase);
   const session = wanted === null ? opened : broadcastSession(opened, { nodes, wanted });
   const waitsForResponse =
-    usesScenarios && process !== NEMESIS && process % WAITING_CLIENT_EVERY === 0;
+    usesEpisodes && process !== NEMESIS && process % WAITING_CLIENT_EVERY === 0;
   if (copies === 1) return session;
   return retryingSession(session, {
     clock,
     nodes,
     copies: waitsForResponse ? 1 : copies,
-    repeats: usesScenarios,
+    repeats: usesEpisodes,
   });
 }
 
@@ -168,7 +168,7 @@ function livenessOf(
 
 function workloadOptionsOf(plan: Plan): WorkloadOptions {
   const { nodes, concurrency, keyCount, valueCount, callTimeoutMs, settings } = plan;
-  const { readers = false, scenes: usesScenarios = false, topology } = plan;
+  const { readers = false, scenes: usesEpisodes = false, topology } = plan;
   const { transactions = DEFAULT_TRANSACTION_SHAPE } = plan;
   const seed = deriveSeed(plan.seed, "workload");
   return {
@@ -181,7 +181,7 @@ function workloadOptionsOf(plan: Plan): WorkloadOptions {
     settings,
     readers,
     burstSize: burstSizeOf(plan),
-    turns: usesScenarios,
+    turns: usesEpisodes,
     nodesStayAway: plan.livenessMs > 0,
     transactions,
     ...(topology === undefined ? {} : { topology }),

@@ -1,10 +1,8 @@
 import type { WorkloadOptions } from "../../workloads/registry.ts";
-import type { Cluster } from "../cluster/cluster.ts";
 import type { ClusterSetup } from "../cluster/driver.ts";
 import { clockSpreadMs } from "../core/faults/fault-bands.ts";
 import { isFaultRecord } from "../core/faults/faults.ts";
 import type { Schedule } from "../core/faults/schedule.ts";
-import type { LogFeed } from "../core/history/log-lines.ts";
 import { RECOVERY_WAIT_MS } from "../core/history/recovery-status.ts";
 import { NS_PER_MS } from "../core/ids.ts";
 import { mayHaveGaps, type Plan } from "../core/plans/plan.ts";
@@ -19,18 +17,17 @@ import {
   type FaultSetting,
 } from "../nemesis/packages.ts";
 import { Failovers } from "../nemesis/scheduler/failovers.ts";
-import type { RecentWrites } from "../nemesis/scheduler/recent-writes.ts";
 import { RejoinGate } from "../nemesis/scheduler/rejoin.ts";
-import { Triggers } from "../nemesis/triggers/triggers.ts";
 import { traitsOf } from "../system/node-traits.ts";
-import { aimsOf, type Case } from "./case.ts";
+import type { Case } from "./case.ts";
+import { type FaultEvents, usesRareLogs } from "./fault-events.ts";
 import { normalizePlan } from "./normalize-schedule.ts";
 import { atRate } from "./request-rate.ts";
 import { FINAL_TIMEOUT_MS } from "./runner/run-end.ts";
 import type { RunOptions } from "./runner/run-options.ts";
 import { notBefore } from "./runner/until.ts";
-import { shapeOf } from "./scenario-shape.ts";
 import { scheduledOperations } from "./scheduled-operations.ts";
+import { shapeOf } from "./system-shape.ts";
 import { votersOf } from "./voters.ts";
 import { wantsAllNodes } from "./wants-all-nodes.ts";
 
@@ -72,14 +69,14 @@ export function activityOf(
   { clock, cluster }: Pick<ClusterSetup, "clock" | "cluster">,
   options: WorkloadOptions,
   log: (message: string) => void,
-  { triggers, writes }: { triggers: Triggers | null; writes: RecentWrites | null },
+  events: FaultEvents,
 ): RunActivity {
   const { plan, system } = testCase;
   const { template, ...workload } = testCase.workload;
   if (template) {
     // Programs run in place of clients, so only the faults are scheduled here.
     const idle = { ...testCase, workload, plan: { ...plan, rate: 0 } };
-    const faults = activityOf(idle, { clock, cluster }, options, log, { triggers, writes });
+    const faults = activityOf(idle, { clock, cluster }, options, log, events);
     return { ...faults, generator: scheduledOperations([], plan.timeLimitMs) };
   }
   const { extendsForFailover: extendsRun = false, roles, unboundedDamage = false } = plan;
@@ -88,7 +85,7 @@ export function activityOf(
     clock,
     cluster,
     roles,
-    triggers,
+    ...events,
     unboundedDamage,
     maxClockErrorMs: system.claimOf(plan.settings).maxClockErrorMs,
     administered: administeredBy(testCase, clock),
@@ -98,12 +95,12 @@ export function activityOf(
         ? null
         : new Failovers({
             clock,
-            cluster,
+            cluster: events.leaders?.cluster ?? cluster,
             extendsRun,
             log,
             roles,
             timeoutMs,
-            writes,
+            ...events,
             expectedMs: system.failoverMs,
           }),
   };
@@ -155,30 +152,6 @@ function finalOperations(
   };
 }
 
-/** Watches for the events that the run's faults wait for. Null if there are none, as in a fixed schedule. */
-export function triggersOf(
-  testCase: Case,
-  { clock, cluster }: ClusterSetup,
-  logs: LogFeed,
-): Triggers | null {
-  if (testCase.plan.schedule !== null) return null;
-  const wanted = [
-    ...aimsOf(testCase).flatMap(({ after }) => after ?? []),
-    ...(testCase.plan.chains ?? []).flatMap(({ steps }) => steps.flatMap((it) => it.after ?? [])),
-    ...(usesRareLogs(testCase, cluster) ? ["rare-log"] : []),
-  ];
-  return wanted.length === 0 ? null : new Triggers({ clock, cluster, logs, wanted });
-}
-
-/**
- * Whether scenarios get extra faults at rare log lines: for real servers, unless the user chose the faults by name. The
- * simulator has its own ways to reach rare moments.
- */
-function usesRareLogs({ plan, system }: Case, { driver }: Cluster): boolean {
-  const hasDefaultFaults = plan.optionalFaults !== undefined && plan.chains === undefined;
-  return driver !== "sim" && traitsOf(system).isOpaque && hasDefaultFaults;
-}
-
 /** Each group has a low rate, and only a request after the whole wait shows that the system did not recover. */
 const LAST_TRY_MS = 3_000;
 
@@ -191,7 +164,7 @@ function generated(
 ): RunActivity {
   const { definedFaults: defined = [], plan, system, workload } = testCase;
   const { faults, faultTargets: targets = {}, nemesisIntervalMs: intervalMs } = plan;
-  const { flipFlops = false, quickRestarts = false, scenes: usesScenarios = false } = plan;
+  const { flipFlops = false, quickRestarts = false, scenes: usesEpisodes = false } = plan;
   const { aimedFaults: aims = [], livenessMs, recoveryMs, timeLimitMs } = plan;
   const faultsMs = timeLimitMs - (livenessMs > 0 ? 0 : recoveryMs);
   // Allows for gaps between the outages.
@@ -207,7 +180,8 @@ function generated(
         faults,
         defined,
         aims,
-        chains: plan.chains,
+        phases: plan.phases,
+        toleratedOutageMs: plan.phases && system.toleratedOutageMs,
         onUnhealed(nowNs) {
           cutMs ??= Math.min(0, Math.ceil(nowNs / NS_PER_MS) - faultsMs);
         },
@@ -218,8 +192,8 @@ function generated(
         injectsOnce: plan.longOutage !== undefined,
         ioFaults: plan.ioFaults === true,
         ioSearch: plan.ioSearch,
-        usesScenarios,
-        usesRareLogs: usesRareLogs(testCase, setting.cluster),
+        usesEpisodes,
+        usesRareLogs: usesRareLogs(testCase),
         flipFlops,
         voters: votersOf(testCase),
         mayStop: (f) => wantsAllNodes(testCase, f),
@@ -235,7 +209,7 @@ function generated(
   const { lookInstead } = workload;
   const operations = workload.generator(options);
   const withReads =
-    usesScenarios && lookInstead
+    usesEpisodes && lookInstead
       ? mapAfter(
           READ_AFTER_FAULTS,
           (op) => ({ ...op, value: null, ...lookInstead(op) }),

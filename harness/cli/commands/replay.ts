@@ -46,12 +46,12 @@ export const replayCommand: Command = {
 /** A user's own system runs on real nodes only with `--on`, because a real process can call real services. */
 function defaultDriver(run: string): Plan["driver"] {
   const plan = readPlanFile(planFileOf(run));
-  const { binary, chains, driver, service, system } = plan;
+  const { binary, phases, driver, service, system } = plan;
   if (binary !== null || service !== undefined || driver === "kubernetes") return "sim";
   const { server } = traitsOf(recordedSystem(plan, SYSTEMS));
   // Of the shipped systems, only the Node.js services have a folder.
   const isServer = server !== null && server.folder === undefined;
-  return chains || (isServer && !SIMULATED_SERVERS.includes(system)) ? driver : "sim";
+  return phases || (isServer && !SIMULATED_SERVERS.includes(system)) ? driver : "sim";
 }
 
 async function replay(flags: ReplayFlags): Promise<ExitCode> {

@@ -72,7 +72,7 @@ export interface FaultRecord {
   readonly effect?: FaultEffect;
   /** Why the injection was skipped or incomplete, if the driver could not apply all of it. Listed under "Not tested". */
   readonly gaps?: readonly string[];
-  /** Present in the stop record of a fault that took out a leader. */
+  /** Present in the record that heals or replaces a fault that took out a leader. */
   readonly failover?: Failover;
   /** Present in the start record of a fault that followed a trigger: the node of the event, and its log line. */
   readonly trigger?: {

@@ -96,6 +96,10 @@ const noteSchema = z.discriminatedUnion("note", [
     request: z.string(),
     value: z.union([z.boolean(), z.number(), z.string()]).exactOptional(),
   }),
+  /** `node` was seen to become a leader. `isChange` is false for the leaders that the run started with. */
+  z.object({ note: z.literal("leader"), node: z.string(), isChange: z.boolean() }),
+  /** `node` was a leader, and has stepped down or is down. A paused or silent leader gets no such note. */
+  z.object({ note: z.literal("not-leader"), node: z.string() }),
   /** An error in the harness itself. */
   z.object({ note: z.literal("problem"), message: z.string() }),
   /** An invariant of the system was violated after an event on `node`. */

@@ -79,3 +79,21 @@ function splitByType({ columns, lineCount, lines }: History): ReadonlyMap<string
 function wasServedAt(lines: LineColumns, at: number): boolean {
   return wasServed({ type: lines.type(at), error: lines.error(at) });
 }
+
+const READING_TYPES = new Set([
+  "read",
+  "read-only txn",
+  "read-log",
+  "scan",
+  "list",
+  "find",
+  "poll",
+  "poll-watches",
+  "watch",
+  "assign",
+]);
+
+/** Whether an operation may change data. A node that is cut off can often still complete the others. */
+export function isWrite({ f, value = null }: Partial<Pick<Op, "f" | "value">>): boolean {
+  return f !== undefined && !READING_TYPES.has(operationType({ f, value }));
+}

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { chainSchema } from "../faults/chains.ts";
+import { phaseSchema } from "../faults/episodes.ts";
 import { FAULT_NAMES, faultAimSchema } from "../faults/faults.ts";
 import { scheduleSchema } from "../faults/schedule.ts";
 import { AUDITED_OPERATIONS } from "../history/audit.ts";
@@ -180,7 +180,7 @@ export const planSchema = z
     /** A fixed schedule of operations and faults. Null: they are generated from the seed during the run. */
     schedule: scheduleSchema.nullable(),
     /** The faults of each phase of a hunt on real nodes. A `schedule` replaces them. Default: `scenes` decides. */
-    chains: z.array(chainSchema).readonly().exactOptional(),
+    phases: z.array(phaseSchema).readonly().exactOptional(),
     /** Seeds the simulator's network, disk and timing randomness. Other drivers ignore it. */
     noiseSeed: z.number().int().nonnegative(),
     /**

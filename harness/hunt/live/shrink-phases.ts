@@ -1,4 +1,4 @@
-import type { Chain } from "../../core/faults/chains.ts";
+import type { Phase } from "../../core/faults/episodes.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { keepingGroups } from "./live-plans.ts";
 import type { LiveShrinkOptions, LiveShrunk } from "./shrink-live.ts";
@@ -9,8 +9,8 @@ const FINAL_RUNS = 6;
 const RESERVED_RUNS = 2;
 
 /**
- * Shrinks the plan of a hunt, whose faults come from chains. Only about ten runs fit in a budget, so this guesses, and one
- * failure accepts a guess. The result keeps its chains, because they aim at roles and repeat, unlike recorded faults.
+ * Shrinks the plan of a hunt, whose faults come from phases. Only about ten runs fit in a budget, so this guesses, and one
+ * failure accepts a guess. The result keeps its phases, because they aim at roles and repeat, unlike recorded faults.
  */
 export async function shrinkPhases<F extends Failure>(
   plan: Plan,
@@ -51,30 +51,30 @@ export async function shrinkPhases<F extends Failure>(
 
 /** Only the phase of a moment and `neighbors` phases on each side, moved to the start and made `stretch` times as long. */
 function around(plan: Plan, atMs: number, neighbors: number, stretch: number): Plan {
-  const { chains = [], groups = [], recoveryMs } = plan;
+  const { phases = [], groups = [], recoveryMs } = plan;
   const at = Math.max(
     0,
-    chains.findLastIndex(({ fromMs }) => fromMs <= atMs),
+    phases.findLastIndex(({ fromMs }) => fromMs <= atMs),
   );
-  const kept = chains.slice(Math.max(0, at - neighbors), at + neighbors + 1);
+  const kept = phases.slice(Math.max(0, at - neighbors), at + neighbors + 1);
   const [fromMs, untilMs] = [kept[0]?.fromMs ?? 0, kept.at(-1)?.untilMs ?? plan.timeLimitMs];
   const timeLimitMs = Math.ceil(stretch * (untilMs - fromMs) + recoveryMs);
   const movedMs = (ms: number) => Math.min(timeLimitMs, Math.max(0, stretch * (ms - fromMs)));
-  const moved = <T extends Pick<Chain, "fromMs" | "untilMs">>(windows: readonly T[]) =>
+  const moved = <T extends Pick<Phase, "fromMs" | "untilMs">>(windows: readonly T[]) =>
     windows
       .filter((it) => it.fromMs < untilMs && it.untilMs > fromMs)
       .map((it) => ({ ...it, fromMs: movedMs(it.fromMs), untilMs: movedMs(it.untilMs) }));
-  return keepingGroups(withChains({ ...plan, timeLimitMs }, moved(kept)), moved(groups));
+  return keepingGroups(withPhases({ ...plan, timeLimitMs }, moved(kept)), moved(groups));
 }
 
 /** Each function removes a part that could be unnecessary. The largest parts come first. */
-function removalsFrom({ failure, plan: { chains = [], groups = [] } }: Candidate<Failure>) {
-  const withoutSteps = (removed: Chain["steps"]) => (plan: Plan) =>
-    withChains(
+function removalsFrom({ failure, plan: { phases = [], groups = [] } }: Candidate<Failure>) {
+  const withoutSteps = (removed: Phase["episodes"]) => (plan: Plan) =>
+    withPhases(
       plan,
-      (plan.chains ?? []).map((it) => ({
+      (plan.phases ?? []).map((it) => ({
         ...it,
-        steps: it.steps.filter((step) => !removed.includes(step)),
+        episodes: it.episodes.filter((step) => !removed.includes(step)),
       })),
     );
   const withoutGroups = (firstKeys: readonly number[]) => (plan: Plan) =>
@@ -85,17 +85,19 @@ function removalsFrom({ failure, plan: { chains = [], groups = [] } }: Candidate
   // A crash names no client, so any group may do.
   const needed = failure?.group ?? groups[0];
   const others = groups.map((it) => it.firstKey).filter((it) => it !== needed?.firstKey);
-  const steps = chains.flatMap((it) => it.steps);
+  const episodes = phases.flatMap((it) => it.episodes);
   return [
     withoutGroups(others),
-    withoutSteps(steps),
-    ...chains.map((it) => withoutSteps(it.steps)),
-    ...steps.toReversed().map((it) => withoutSteps([it])),
+    withoutSteps(episodes),
+    ...phases.map((it) => withoutSteps(it.episodes)),
+    ...episodes.toReversed().map((it) => withoutSteps([it])),
     ...others.map((it) => withoutGroups([it])),
   ];
 }
 
-function withChains(plan: Plan, chains: readonly Chain[]): Plan {
-  const used = chains.flatMap(({ steps }) => steps.map(({ fault }) => fault));
-  return { ...plan, chains, faults: plan.faults.filter((it) => used.includes(it)) };
+function withPhases(plan: Plan, phases: readonly Phase[]): Plan {
+  const used = phases.flatMap(({ episodes }) =>
+    episodes.flatMap((it) => it.steps.map(({ fault }) => fault)),
+  );
+  return { ...plan, phases, faults: plan.faults.filter((it) => used.includes(it)) };
 }

@@ -70,8 +70,8 @@ export class Trials<F extends Failure> {
 
   /** Equal plans share their results. */
   of(plan: Plan): Candidate<F> {
-    const { chains, concurrency, groups, keyCount, schedule, timeLimitMs } = plan;
-    const key = JSON.stringify([schedule, timeLimitMs, concurrency, keyCount, chains, groups]);
+    const { phases, concurrency, groups, keyCount, schedule, timeLimitMs } = plan;
+    const key = JSON.stringify([schedule, timeLimitMs, concurrency, keyCount, phases, groups]);
     const known = this.#candidates.get(key);
     const candidate = known ?? {
       plan,

@@ -9,7 +9,7 @@ const JITTER = 1_000;
  */
 export class Choices {
   /** The counts that this object has raised. */
-  readonly made: string[] = [];
+  readonly #made: string[] = [];
   readonly stream: Random;
   readonly #counts: Record<string, number>;
 
@@ -44,9 +44,22 @@ export class Choices {
         return { key, option, turn: turn / weightOf(option) };
       })
       .reduce((best, it) => (it.turn < best.turn ? it : best));
-    this.#counts[key] = (this.#counts[key] ?? 0) + 1;
-    this.made.push(key);
+    this.add(topic, option.name, 1);
+    this.#made.push(key);
     return option;
+  }
+
+  countOf(topic: string, option: string): number {
+    return this.#counts[`${topic}: ${option}`] ?? 0;
+  }
+
+  add(topic: string, option: string, turns: number): void {
+    this.#counts[`${topic}: ${option}`] = this.countOf(topic, option) + turns;
+  }
+
+  /** Has the same counts and stream, but its choices can be retried separately. */
+  fork(): Choices {
+    return new Choices(this.#counts, this.stream);
   }
 
   /** True in this share of the calls. */
@@ -57,10 +70,8 @@ export class Choices {
   /**
    * Makes the choices come up again soon.
    * @param part how much of their turn they get back.
-   * @param topic the start of their topics. Default: all of them.
    */
-  retry(part: number, topic = ""): void {
-    for (const key of this.made)
-      if (key.startsWith(topic)) this.#counts[key] = (this.#counts[key] ?? 1) - part;
+  retry(part: number): void {
+    for (const key of this.#made) this.#counts[key] = (this.#counts[key] ?? 1) - part;
   }
 }

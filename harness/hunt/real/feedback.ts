@@ -1,41 +1,37 @@
-// Keeps the phases that reached something new, and varies them.
+// Keeps the episodes that reached something new, and varies them.
 
-import { type Chain, type ChainStep, SAME_NODE } from "../../core/faults/chains.ts";
+import {
+  type EpisodeStep,
+  type Phase,
+  PREVIOUS_NODE,
+  SAME_NODE,
+} from "../../core/faults/episodes.ts";
 import type { IoSite } from "../../core/faults/io-sites.ts";
 import type { Plan } from "../../core/plans/plan.ts";
-import { ownTargets } from "../../nemesis/aim/aim.ts";
-import { roleTargets } from "../../nemesis/aim/role-targets.ts";
-import { faultNamed } from "../../nemesis/faults/registry.ts";
-import type { Choices } from "./choices.ts";
+import { ANY_CRASH } from "../../nemesis/episodes/catalog.ts";
+import { drawStep, type Setting } from "../../nemesis/episodes/draw.ts";
 import type { Observation } from "./observe.ts";
-import { type Pattern, type Situation, withCrash } from "./patterns.ts";
-import type { KeptPhase, Knowledge } from "./store.ts";
-
-/** A part of a run with its own faults and load. */
-export interface Phase extends Chain {
-  readonly pattern: string;
-  readonly needsBurst: boolean;
-  readonly workloads: readonly string[];
-  /** Those that led to its faults. */
-  readonly choices: Choices;
-}
+import { type PlannedPhase, type Situation, TRIED } from "./phases.ts";
+import type { KeptEpisode, Knowledge } from "./store.ts";
 
 /** These keep the store small, however many nights it lasts. */
-const MOST = { behaviors: 20_000, kept: 100, reached: 20, sites: 200, steps: 4 } as const;
-const VARIED_SHARE = 0.15;
+const MOST = { behaviors: 20_000, kept: 100, reached: 20, sites: 200, steps: 8 } as const;
 /** An assertion marks a state that the system's authors think is hard to reach. */
 const ASSERTION_WEIGHT = 10;
 const LOG = "log: ";
 
 /** The faults that took effect in a phase. */
-export function faultsIn({ fromMs, untilMs }: Chain, { faults }: Observation): readonly string[] {
+export function faultsIn(
+  { fromMs, untilMs }: Omit<Phase, "episodes">,
+  { faults }: Observation,
+): readonly string[] {
   return faults.filter(({ atMs }) => fromMs <= atMs && atMs < untilMs).map(({ fault }) => fault);
 }
 
 /** @returns the times at which the run reached something new, in order. */
 export function learnFrom(
   knowledge: Knowledge,
-  { phases, plan }: { readonly phases: readonly Phase[]; readonly plan: Plan },
+  { phases, plan }: { readonly phases: readonly PlannedPhase[]; readonly plan: Plan },
   observation: Observation,
 ): readonly number[] {
   const { behaviors } = knowledge;
@@ -48,27 +44,33 @@ export function learnFrom(
   const fresh = seen.filter(({ name }) => !(name in behaviors)).slice(0, room);
   for (const { name } of seen) if (name in behaviors) behaviors[name] = 1 + (behaviors[name] ?? 0);
   for (const { name } of fresh) behaviors[name] = 1;
-  for (const phase of phases) {
-    const { choices, fromMs, needsBurst, steps, untilMs } = phase;
-    const [first] = steps;
-    if (first === undefined) continue;
-    const reached = fresh
-      .filter(({ atMs }) => fromMs <= atMs && atMs < untilMs)
-      .map(({ name }) => name);
-    const hadChance = fromMs < observation.workMs && observation.unhealed.length === 0;
-    const tookEffect = faultsIn(phase, observation).includes(first.fault);
-    // A pattern that had its chance comes again with other details. It counts half, or one that never works would take every turn.
-    if (!tookEffect && hadChance) choices.retry(0.5, "pattern");
-    else if (!tookEffect) choices.retry(1);
-    else if (reached.length > 0)
-      knowledge.kept.push({
-        steps,
-        needsBurst,
-        nodeCount,
-        reached: reached.slice(0, MOST.reached),
-        variations: 0,
-      });
-  }
+  for (const [phase, { choices, episodes, needsBurst }] of phases.entries())
+    for (const [position, episode] of episodes.entries()) {
+      const at = observation.episodes.findIndex(
+        (it) => it.phase === phase && it.position === position,
+      );
+      const fromMs = observation.episodes[at]?.atMs;
+      if (fromMs === undefined) {
+        choices[position]?.retry(1);
+        continue;
+      }
+      const untilMs = observation.episodes[at + 1]?.atMs ?? observation.workMs;
+      const effective = faultsIn({ fromMs, untilMs }, observation);
+      // A failed try still counts a little, or a fault that never works would take every turn.
+      for (const fault of new Set(episode.steps.map((it) => it.fault)))
+        if (!effective.includes(fault)) choices[position]?.add(TRIED, fault, -0.75);
+      const reached = fresh.flatMap(({ atMs, name }) =>
+        fromMs <= atMs && atMs < untilMs ? name : [],
+      );
+      if (effective.length > 0 && reached.length > 0)
+        knowledge.kept.push({
+          episode,
+          needsBurst,
+          nodeCount,
+          reached: reached.slice(0, MOST.reached),
+          variations: 0,
+        });
+    }
   knowledge.kept = byPromise(knowledge).slice(0, MOST.kept);
   knowledge.sites[nodeCount] = mergedSites([
     ...(knowledge.sites[nodeCount] ?? []),
@@ -78,39 +80,45 @@ export function learnFrom(
   return fresh.map(({ atMs }) => atMs).sort((a, b) => a - b);
 }
 
-/** Sometimes, a pattern that repeats the most promising kept phase with another load and one more crash. */
-export function variation(knowledge: Knowledge, at: Situation): Omit<Pattern, "weight"> | null {
+/** Repeats the most promising kept episode with one more crash: at its new log line, or else right after it. */
+export function variation(
+  knowledge: Knowledge,
+  setting: Setting,
+  nodeCount: number,
+): Situation["vary"] {
   const kept = byPromise(knowledge).find(
-    ({ nodeCount, steps }) => nodeCount === at.nodes.length && steps.every((it) => fits(it, at)),
+    (it) => it.nodeCount === nodeCount && it.episode.steps.every((step) => fits(step, setting)),
   );
-  if (kept === undefined || !at.choices.share("variation", VARIED_SHARE)) return null;
-  kept.variations++;
-  const triggers = kept.reached.flatMap((name) =>
-    (knowledge.behaviors[name] ?? 0) <= kept.variations ? triggerFor(name) : [],
-  );
-  const { stream } = at.choices;
-  const trigger = triggers.length > 0 && stream.chance(2, 3) ? stream.pick(triggers) : null;
-  return {
-    name: "a variation",
-    steps: () => withCrash(at, kept.steps.slice(0, MOST.steps - 1), trigger),
-    ...(kept.needsBurst && { needsBurst: true }),
+  if (kept === undefined) return null;
+  return (choices) => {
+    kept.variations++;
+    const triggers = kept.reached.flatMap((name) =>
+      (knowledge.behaviors[name] ?? 0) <= kept.variations ? triggerFor(name) : [],
+    );
+    const { stream } = choices;
+    const awaits = triggers.length > 0 && stream.chance(2, 3) && stream.pick(triggers);
+    const moment = awaits ? { targets: [SAME_NODE], awaits } : ({ start: "after" } as const);
+    const crash = drawStep("variation", { faults: ANY_CRASH, ...moment }, setting, choices);
+    const steps = [...kept.episode.steps.slice(0, MOST.steps), ...crash];
+    return { ...kept, episode: { ...kept.episode, steps } };
   };
 }
 
-/** The user may have changed the faults or the roles since the phase was kept. */
-function fits({ fault, options, target }: ChainStep, at: Situation): boolean {
-  if (at.keepsPower && fault === "crash-point" && options?.by !== "kill") return false;
-  const isKnown =
-    target === SAME_NODE ||
-    [...ownTargets(faultNamed(fault)), ...roleTargets(faultNamed(fault), at)].includes(target);
-  return at.faults.includes(fault) && isKnown;
+/** The user may have changed the faults or the roles since the episode was kept. */
+function fits(
+  { fault: name, target }: EpisodeStep,
+  { faults, replicas = [], targetsOf }: Setting,
+): boolean {
+  const fault = faults.find((it) => it.name === name);
+  const known = fault ? [SAME_NODE, PREVIOUS_NODE, ...replicas, ...(targetsOf?.(fault) ?? [])] : [];
+  return [target].flat().every((it) => known.includes(it));
 }
 
-/** A phase is promising while few other runs have reached its behaviors, and until it has been varied a few times. */
-function byPromise({ behaviors, kept }: Knowledge): KeptPhase[] {
+/** An episode is promising while few other runs have reached its behaviors, and until it has been varied a few times. */
+function byPromise({ behaviors, kept }: Knowledge): KeptEpisode[] {
   const rarityOf = (name: string) =>
     (name.startsWith("assertion: ") ? ASSERTION_WEIGHT : 1) / (behaviors[name] ?? 1) ** 2;
-  const promiseOf = ({ reached, variations }: KeptPhase): number =>
+  const promiseOf = ({ reached, variations }: KeptEpisode): number =>
     reached.reduce((sum, name) => sum + rarityOf(name), 0) / 4 ** variations;
   return kept.toSorted((a, b) => promiseOf(b) - promiseOf(a));
 }

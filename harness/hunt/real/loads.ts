@@ -57,13 +57,9 @@ export function steadyLoads(at: LoadSituation, main: Workload): readonly GroupLo
 }
 
 /** The additional load of one phase, or null if no workload can run twice. */
-export function phaseLoad(
-  at: LoadSituation,
-  pattern: string,
-  needsBurst: boolean,
-): GroupLoad | null {
+export function phaseLoad(at: LoadSituation, theme: string, needsBurst: boolean): GroupLoad | null {
   const { audited, choices, nodeCount, rate, shapes } = at;
-  if (audited === writeOnce && (needsBurst || choices.share(`burst in ${pattern}`, 0.15))) {
+  if (audited === writeOnce && (needsBurst || choices.share(`burst in ${theme}`, 0.15))) {
     const isLarge =
       !needsBurst && shapes.includes("valueSize") && choices.share("large burst", 0.5);
     return {
@@ -75,10 +71,8 @@ export function phaseLoad(
   }
   const repeatable = at.workloads.filter((it) => it.keys === "any" && it !== writeOnce);
   if (repeatable.length === 0) return null;
-  const workload = choices.pickNamed(`workload in ${pattern}`, repeatable, (it) =>
-    weightOf(at, it),
-  );
-  return extremeLoad(at, workload, pattern);
+  const workload = choices.pickNamed(`workload in ${theme}`, repeatable, (it) => weightOf(at, it));
+  return extremeLoad(at, workload, theme);
 }
 
 /** The load of a workload that has the cluster to itself. Each operation of a template starts a process. */

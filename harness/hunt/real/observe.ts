@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { whyUntested } from "../../checkers/check-run.ts";
+import { episodesIn } from "../../core/faults/episodes.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
 import { ioSiteSchema } from "../../core/faults/io-sites.ts";
 import { beforeFinalReads } from "../../core/history/final-phase.ts";
@@ -33,7 +34,12 @@ export const observationSchema = z.object({
     .optional(),
   /** The faults after which a node did not come back. */
   unhealed: z.array(z.string()),
+  /** The episodes that began, by their positions in the plan. */
+  episodes: z.array(z.object({ phase: z.int(), position: z.int(), atMs: z.number() })).default([]),
+  /** The number of changes of leader, whatever caused them. */
   failovers: z.number(),
+  /** The time from a fault on the leader until another node was seen to lead. */
+  failoversMs: z.array(z.number()).default([]),
   /** For each fault that was aimed at a leader, whether it hit one. */
   leaderHits: z.array(z.boolean()),
   /** How long crashed nodes took to be ready again. */
@@ -48,7 +54,9 @@ export const NOTHING_OBSERVED: Observation = {
   behaviors: [],
   faults: [],
   unhealed: [],
+  episodes: [],
   failovers: 0,
+  failoversMs: [],
   leaderHits: [],
   restartsMs: [],
   sites: [],
@@ -103,7 +111,11 @@ export function observe(history: History, folder: RunFolder, plan: Plan): Observ
     unhealed: records.flatMap(({ record: it }) =>
       it.phase === "stop" && it.outcome === "failed" ? it.fault : [],
     ),
-    failovers: failovers.length,
+    episodes: episodesIn(history).flatMap(({ op, planned }) =>
+      planned ? { phase: planned[0], position: planned[1], atMs: op.time / NS_PER_MS } : [],
+    ),
+    failovers: harnessNotes(history).filter((it) => it.note === "leader" && it.isChange).length,
+    failoversMs: failovers.flatMap(({ record }) => record.failover?.afterMs ?? []),
     leaderHits: records.flatMap(({ record: it }) =>
       it.phase === "start" && needsLeader(it.target) ? it.outcome !== "skipped" : [],
     ),

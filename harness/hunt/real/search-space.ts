@@ -6,10 +6,17 @@ import { UsageError } from "../../core/errors.ts";
 import { isClientFault } from "../../core/faults/fault-types.ts";
 import { FAULT_NAMES, type FaultName } from "../../core/faults/faults.ts";
 import type { Plan } from "../../core/plans/plan.ts";
-import { hasTrait } from "../../nemesis/faults/registry.ts";
+import type { Random } from "../../core/random.ts";
+import { ownTargets } from "../../nemesis/aim/aim.ts";
+import { roleTargets } from "../../nemesis/aim/role-targets.ts";
+import type { Setting } from "../../nemesis/episodes/draw.ts";
+import { faultNamed, hasTrait } from "../../nemesis/faults/registry.ts";
+import { needsLeader } from "../../nemesis/targets.ts";
 import { planOf } from "../../run/plan/plan.ts";
 import type { RunFlags } from "../../run/plan/run-request.ts";
+import { replicasOf } from "../../run/system-shape.ts";
 import { traitsOf } from "../../system/node-traits.ts";
+import type { System } from "../../system/system.ts";
 import { caseFor, listedWorkloads } from "../subject.ts";
 import type { Choices } from "./choices.ts";
 import type { GroupLoad } from "./loads.ts";
@@ -49,21 +56,52 @@ export function usualPlan(
   return { ...plan, faults, optionalFaults: faults, leftOutFaults };
 }
 
-/** A stress value is in most runs, but not in all, because frequent snapshots and the like also repair damage. */
+/** The faults and targets that suit the cluster of a run. */
+export function settingOf(plan: Plan, system: System, stream: Random): Setting {
+  const isSingle = plan.nodes.length === 1;
+  const suits = (target: string): boolean =>
+    needsLeader(target)
+      ? system.hasLeaders !== false && !isSingle
+      : !isSingle || !["followers", "minority", "majority"].includes(target);
+  const faults = plan.faults
+    .filter((name) => !isSingle || (name !== "hand-over" && name !== "membership"))
+    .map(faultNamed)
+    .map((it) => ({
+      ...it,
+      targets: roleTargets(it, plan).filter(suits),
+      otherTargets: it.targets,
+    }));
+  const [replicas = []] = stream.shuffle(Object.values(replicasOf(plan, system)));
+  return {
+    faults: faults.filter(({ targets }) => targets.length > 0),
+    targetsOf: (fault) => ownTargets(fault).filter(suits),
+    replicas: stream.shuffle(replicas),
+  };
+}
+
+/**
+ * Most runs have all stress values, which bring a system to its rare paths sooner. Some keep the defaults, because
+ * frequent snapshots and the like also repair damage.
+ * @param isBasic whether to use the default size and the stress values.
+ */
 export function chooseCluster(
   { run, subject: { system } }: RealHunt,
   choices: Choices,
+  isBasic: boolean,
 ): Partial<RunFlags> {
   if (traitsOf(system).server?.existing) return {};
   const nodeCounts = system.nodeCounts?.(run.settings);
+  const usual = nodeCounts?.filter((it) => it === system.nodeCount) ?? [];
   const nodeCount =
     run.nodeCount ??
+    // The default size is the one that most users run, so it gets half of the runs.
     (nodeCounts &&
-      choices.pick("nodes", nodeCounts, (it) =>
-        it === system.nodeCount ? 4 : it === 1 ? 2 : 0.6,
+      choices.pick("nodes", isBasic && usual.length > 0 ? usual : nodeCounts, (it) =>
+        it === system.nodeCount ? Math.max(1, nodeCounts.length - 1) : 1,
       ));
+  const isStressed = isBasic || choices.share("stress", 0.75);
   const stressed = system.settings.flatMap(({ name, stress = [] }) =>
-    stress.length > 0 && choices.stream.chance(2, 3) ? [[name, choices.pick(name, stress)]] : [],
+    stress.length > 0 && isStressed ? [[name, choices.pick(name, stress)]] : [],
   );
   const settings = { ...Object.fromEntries(stressed), ...run.settings };
   try {

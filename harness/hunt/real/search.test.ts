@@ -3,16 +3,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
-import { SAME_NODE } from "../../core/faults/chains.ts";
+import { PREVIOUS_NODE, SAME_NODE } from "../../core/faults/episodes.ts";
 import { planSchema } from "../../core/plans/plan.ts";
 import { checkAim } from "../../nemesis/aim/aim.ts";
+import { CATALOG } from "../../nemesis/episodes/catalog.ts";
 import { faultNamed } from "../../nemesis/faults/registry.ts";
 import { HUNT_OPTIONS } from "../../options/hunt-options.ts";
 import { parseOptions } from "../../options/parse-options.ts";
 import { ALL_CAPABILITIES } from "../../run/plan/plan.ts";
 import { defineSystem } from "../../system/define-system.ts";
 import { NOTHING_OBSERVED } from "./observe.ts";
-import { PATTERNS } from "./patterns.ts";
 import { realHuntOf } from "./real-request.ts";
 import { Search } from "./search.ts";
 import { noKnowledge, openStore } from "./store.ts";
@@ -53,14 +53,18 @@ async function runsOf(
   );
   return Array.from({ length: count }, () => {
     const run = search.next({ leftMs: 600_000, overheadMs: 5_000 });
-    const faults = run.phases.flatMap((it) =>
-      it.steps.map(({ fault }) => ({ fault, atMs: it.fromMs })),
+    const episodes = run.phases.flatMap(({ episodes, fromMs }, phase) =>
+      episodes.map(({ steps }, position) => ({ phase, position, steps, atMs: fromMs + position })),
+    );
+    const faults = episodes.flatMap(({ atMs, steps }) =>
+      steps.map(({ fault }) => ({ fault, atMs })),
     );
     search.learn(
       run,
       {
         ...NOTHING_OBSERVED,
         workMs: run.plan.timeLimitMs,
+        episodes,
         faults,
         sites: [SITE],
         ...observe?.(run, faults),
@@ -70,20 +74,31 @@ async function runsOf(
     return run;
   });
 }
-const stepsOf = (runs) => runs.flatMap(({ phases }) => phases.flatMap(({ steps }) => steps));
+const stepsOf = (runs) =>
+  runs.flatMap(({ phases }) => phases.flatMap((it) => it.episodes).flatMap(({ steps }) => steps));
 const distinct = (runs, of) => [...new Set(runs.flatMap(({ plan }) => of(plan)))].sort();
 const workloadsIn = (plan) => plan.groups.map((it) => it.workload);
 
 describe("the search on real nodes", () => {
-  it("covers the patterns, workloads, sizes and stress values within a dozen runs", async () => {
+  it("covers the themes, faults, workloads, sizes and stress values within a dozen runs", async () => {
     const runs = await runsOf(varied);
-    const used = runs.flatMap(({ phases }) => phases.map((it) => it.pattern));
-    expect(PATTERNS.map((it) => it.name).filter((it) => !used.includes(it))).toEqual([
-      "a fault during an admin operation",
-    ]);
+    const used = runs.flatMap(({ phases }) => phases.map((it) => it.theme));
+    expect(Object.keys(CATALOG).filter((it) => !used.includes(it))).toEqual(["admin operations"]);
+    expect(distinct(runs, (it) => it.faults)).toEqual(
+      expect.arrayContaining(["clock", "clog", "disk-full", "packet", "reset"]),
+    );
     expect(distinct(runs, workloadsIn)).toEqual(["queue", "register", "set", "write-once"]);
     expect(distinct(runs, (it) => it.nodes.length)).toEqual([1, 3]);
     expect(distinct(runs, (it) => JSON.stringify(it.settings))).toEqual(['{"segment":"10"}', "{}"]);
+  });
+
+  it("starts with the basics, at the default size and with the stress values", async () => {
+    const [first, second] = await runsOf(varied, {}, { count: 2 });
+    expect(first.phases[0].episodes.map((it) => it.name)).toEqual(Object.keys(CATALOG.basics));
+    expect(second.phases.map((it) => it.theme)).not.toContain("basics");
+    expect(distinct([first, second], (it) => `${it.nodes.length} ${it.settings.segment}`)).toEqual([
+      "3 10",
+    ]);
   });
 
   it("varies no size, and guesses no second workload, unless the definition lists them", async () => {
@@ -108,7 +123,7 @@ describe("the search on real nodes", () => {
     expect(distinct(runs, factsOf)).toEqual(["set,5,7,99,1"]);
     expect(distinct(runs, (it) => it.faults)).toEqual(["pause"]);
     const [{ plan }] = await runsOf(varied, { faults: "kill:target=leader" }, { count: 1 });
-    expect([plan.chains, plan.aimedFaults]).toEqual([
+    expect([plan.phases, plan.aimedFaults]).toEqual([
       undefined,
       [{ fault: "kill", target: "leader" }],
     ]);
@@ -132,13 +147,14 @@ describe("the search on real nodes", () => {
       });
       const steps = stepsOf(await runsOf(varied, { feedback }, { observe }));
       expect(steps.some((it) => it.options?.file === "state")).toBe(feedback);
-      expect(steps.some((it) => it.after === "/sending a snapshot to/")).toBe(feedback);
+      expect(steps.some((it) => it.awaits === "/sending a snapshot to/")).toBe(feedback);
     },
   );
 
   it("tries a fault again sooner if it did not take effect", async () => {
     const observe = (_, faults) => ({ faults: faults.filter((it) => it.fault !== "disk-slow") });
-    const countIn = (runs) => stepsOf(runs).filter((it) => it.fault === "disk-slow").length;
+    const countIn = (runs) =>
+      stepsOf(runs.slice(0, 6)).filter((it) => it.fault === "disk-slow" && !it.options).length;
     expect(countIn(await runsOf(varied, {}, { observe }))).toBeGreaterThan(
       countIn(await runsOf(varied)),
     );
@@ -159,7 +175,7 @@ describe("the search on real nodes", () => {
       for (const run of await runsOf(system, {}, { count: 8 })) {
         expect(planSchema.parse(JSON.parse(JSON.stringify(run.plan)))).toEqual(run.plan);
         for (const { fault, options, target } of stepsOf([run]))
-          if (target !== SAME_NODE)
+          if (![SAME_NODE, PREVIOUS_NODE].includes(target) && !Array.isArray(target))
             checkAim(
               faultNamed(fault),
               { options, target },
@@ -182,7 +198,7 @@ describe("the store", () => {
 
   it("lets two hunts choose what one long hunt would", async () => {
     const { knowledge } = openStore((await saved()).folder, subject, () => {});
-    const choicesIn = (runs) => runs.map(({ plan }) => [plan.seed, plan.chains, plan.groups]);
+    const choicesIn = (runs) => runs.map(({ plan }) => [plan.seed, plan.phases, plan.groups]);
     const second = await runsOf(varied, {}, { knowledge, count: 3 });
     expect(choicesIn(second)).toEqual(choicesIn(await runsOf(varied, {}, { count: 6 })).slice(3));
   });

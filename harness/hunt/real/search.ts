@@ -1,18 +1,17 @@
 // Chooses the runs of a hunt on real nodes, and learns from them. It starts no node, and knows no server and no bug.
 
 import type { Capabilities } from "../../cluster/cluster.ts";
-import type { Chain, ChainStep } from "../../core/faults/chains.ts";
-import { isClientFault } from "../../core/faults/fault-types.ts";
+import type { Phase } from "../../core/faults/episodes.ts";
 import type { FaultName } from "../../core/faults/faults.ts";
 import { KEYS_PER_GROUP, withGroups } from "../../core/plans/client-groups.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { random } from "../../core/random.ts";
 import { median } from "../../core/values/statistics.ts";
-import { hasTrait } from "../../nemesis/faults/registry.ts";
+import { assumedFailoverMs } from "../../nemesis/episodes/timing.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import { commandToReplay } from "../replay/command-to-replay.ts";
 import { Choices } from "./choices.ts";
-import { learnFrom, type Phase, variation } from "./feedback.ts";
+import { learnFrom, variation } from "./feedback.ts";
 import {
   type GroupLoad,
   type LoadSituation,
@@ -22,14 +21,14 @@ import {
   steadyLoads,
 } from "./loads.ts";
 import type { Observation } from "./observe.ts";
-import { PATTERNS, type Situation } from "./patterns.ts";
+import { choosePhase, PHASE_MS, type PlannedPhase, type Situation, TRIED } from "./phases.ts";
 import type { RealHunt } from "./real-request.ts";
-import { chooseCluster, usualPlan, withGivenLoad, workloadsOf } from "./search-space.ts";
+import { chooseCluster, settingOf, usualPlan, withGivenLoad, workloadsOf } from "./search-space.ts";
 import type { Knowledge } from "./store.ts";
 
 export interface PlannedRun {
   readonly plan: Plan;
-  readonly phases: readonly Phase[];
+  readonly phases: readonly PlannedPhase[];
   /** Whether it is the first of this hunt. */
   readonly isFirst: boolean;
 }
@@ -48,7 +47,8 @@ const RUN_MS = {
   most: 110_000,
   perOverhead: 10,
 } as const;
-const PHASE_MS = 6_000;
+/** These take about a minute. */
+const BASIC_RUNS = 2;
 const RECOVERY_MS = 1_000;
 
 export class Search {
@@ -63,6 +63,8 @@ export class Search {
   readonly #knowledge: Knowledge;
   readonly #firstSeed: number;
   readonly #restartsMs: number[] = [];
+  /** For runs with and without stress values, which can shorten timeouts. */
+  readonly #failoversMs: readonly [number[], number[]] = [[], []];
   readonly #leaderHits: boolean[] = [];
   /** A fault that has left a node down ends its run, so it comes only in a last phase from then on. */
   readonly #fatal = new Set<string>();
@@ -78,6 +80,9 @@ export class Search {
     this.workloads = [...new Set([...workloads, audited].flatMap((it) => it?.name ?? []))];
     this.isAudited = audited !== undefined;
     this.faults = new Set(usual.faults);
+    // A fault that the user named must take effect in this hunt.
+    if (!usual.optionalFaults)
+      for (const fault of usual.faults) delete knowledge.choices[`${TRIED}: ${fault}`];
   }
 
   next(time: TimeLeft): PlannedRun {
@@ -87,7 +92,7 @@ export class Search {
     const seed = this.#firstSeed + this.#count++;
     this.#knowledge.nextSeed = Math.max(this.#knowledge.nextSeed, seed + 1);
     const choices = this.#choices(seed, "run");
-    const cluster = chooseCluster(hunt, choices);
+    const cluster = chooseCluster(hunt, choices, this.#knowledge.runs < BASIC_RUNS);
     const sized = usualPlan(hunt, this.#capabilities, cluster);
     const loads: LoadSituation = {
       ...workloadsOf(hunt, sized),
@@ -111,12 +116,10 @@ export class Search {
     };
     const base = usualPlan(hunt, this.#capabilities, flags);
     for (const fault of base.faults) this.faults.add(fault);
-    const { chained, phases } = this.#faultsOf(base, choices, this.#runMsOf(time, base), time);
-    const whole = { fromMs: 0, untilMs: chained.timeLimitMs };
+    const { faulty, phases } = this.#faultsOf(base, this.#runMsOf(time, base), time);
+    const whole = { fromMs: 0, untilMs: faulty.timeLimitMs };
     const steady = isAlone ? [loneLoad(loads, main, base)] : steadyLoads(loads, main);
-    const added = phases.map((it) =>
-      isAlone ? null : phaseLoad(loads, it.pattern, it.needsBurst),
-    );
+    const added = phases.map((it) => (isAlone ? null : phaseLoad(loads, it.theme, it.needsBurst)));
     const timed = [
       ...steady.map((load) => ({ ...load, ...whole })),
       ...phases.flatMap(({ fromMs, untilMs }, at) =>
@@ -125,8 +128,8 @@ export class Search {
     ].map((load) => withGivenLoad(load, base, hunt));
     const plan =
       main.keys === undefined || base.overload
-        ? withLoad(chained, timed[0])
-        : this.#grouped(chained, timed);
+        ? withLoad(faulty, timed[0])
+        : this.#grouped(faulty, timed);
     const reproduce = `${commandToReplay(plan, hunt.run.out)} --on ${plan.driver}`;
     return {
       isFirst,
@@ -142,6 +145,7 @@ export class Search {
   learn(run: PlannedRun, observation: Observation, nowMs: number): void {
     for (const fault of observation.unhealed)
       this.#fatal.add(fault === "crash-point" ? "power-loss" : fault);
+    this.#failoversOf(run.plan).push(...observation.failoversMs);
     this.#restartsMs.push(...observation.restartsMs);
     this.#leaderHits.push(...observation.leaderHits);
     for (const atMs of learnFrom(this.#knowledge, run, observation))
@@ -170,16 +174,12 @@ export class Search {
 
   #faultsOf(
     base: Plan,
-    choices: Choices,
     runMs: number,
     { leftMs }: TimeLeft,
-  ): { chained: Plan; phases: readonly Phase[] } {
-    const { definedFaults = [], system } = this.#hunt.subject;
+  ): { faulty: Plan; phases: readonly PlannedPhase[] } {
+    const { definedFaults = [] } = this.#hunt.subject;
     const isTimedByUser =
       base.aimedFaults || base.flipFlops || base.overload || definedFaults.length > 0;
-    // The scenarios of `run` can stall the disks of built-in nodes, and see when those have unsynced writes.
-    const usesScenarios =
-      isTimedByUser || (traitsOf(system).entry !== null && choices.share("scenarios", 0.5));
     const timeLimitMs = Math.max(
       runMs + RECOVERY_MS,
       isTimedByUser && this.#hunt.runTimeMs === null
@@ -189,19 +189,21 @@ export class Search {
     const timed = base.overload
       ? base
       : { ...base, timeLimitMs, recoveryMs: RECOVERY_MS, extendsForFailover: false };
-    if (usesScenarios) {
+    if (isTimedByUser) {
       const whole = {
         fromMs: 0,
         untilMs: timed.timeLimitMs,
-        steps: [],
-        needsBurst: false,
+        episodes: [],
+        choices: [],
         workloads: [],
       };
-      return { chained: timed, phases: [{ ...whole, pattern: "scenarios", choices }] };
+      return { faulty: timed, phases: [{ ...whole, theme: "given faults", needsBurst: false }] };
     }
-    const phases: Phase[] = [];
+    const phases: PlannedPhase[] = [];
     for (let fromMs = 0; fromMs === 0 || fromMs + PHASE_MS / 2 < runMs; ) {
-      const phase = this.#phaseAt(base, phases.length, runMs - fromMs < 2 * PHASE_MS);
+      const choices = this.#choices(base.seed, phases.length);
+      const situation = this.#situationOf(base, choices, runMs - fromMs < 2 * PHASE_MS);
+      const phase = choosePhase(situation, phases.length, choices);
       // A phase that is cut short is wasted, so the last one may overrun, within the user's time and budget.
       const untilMs = Math.min(
         fromMs + phase.lengthMs,
@@ -211,59 +213,53 @@ export class Search {
       phases.push({ ...phase, fromMs, untilMs, workloads: [] });
       fromMs = untilMs;
     }
-    const chains = phases.map(({ fromMs, steps, untilMs }) => ({ fromMs, untilMs, steps }));
-    const faults = base.faults.filter((it) =>
-      chains.some(({ steps }) => steps.some(({ fault }) => fault === it)),
-    );
+    const stored = phases.map(({ episodes, fromMs, untilMs }) => ({ fromMs, untilMs, episodes }));
+    const steps = phases.flatMap((it) => it.episodes).flatMap((it) => it.steps);
+    const faults = base.faults.filter((it) => steps.some(({ fault }) => fault === it));
     const optionalFaults = base.optionalFaults ? faults : [];
     const endMs = (phases.at(-1)?.untilMs ?? 0) + RECOVERY_MS;
-    return { chained: { ...timed, chains, faults, optionalFaults, timeLimitMs: endMs }, phases };
+    return {
+      faulty: { ...timed, phases: stored, faults, optionalFaults, timeLimitMs: endMs },
+      phases,
+    };
   }
 
-  #phaseAt(plan: Plan, position: number, isLast: boolean) {
-    const { feedback, subject } = this.#hunt;
+  #situationOf(plan: Plan, choices: Choices, isLast: boolean): Situation {
     const {
-      failoverMs = 1_000,
-      hasLeaders = true,
-      rejoinMs = 0,
-      toleratedOutageMs = Infinity,
-    } = subject.system;
-    const choices = this.#choices(plan.seed, position);
-    const { length } = plan.nodes;
+      feedback,
+      subject: { system },
+    } = this.#hunt;
+    const { length: nodeCount } = plan.nodes;
     const known = this.#knowledge.sites;
-    const sites = (feedback && (known[length] ?? Object.values(known)[0])) || [];
     // Some deployments of a system have no leader. A few phases still look for one.
     const seemsLeaderless = this.#leaderHits.length > 1 && !this.#leaderHits.includes(true);
-    const at: Situation = {
-      ...plan,
-      faults: plan.faults.filter((it) => isLast || !this.#fatal.has(it)),
+    const hasLeaders =
+      system.hasLeaders !== false && (!seemsLeaderless || choices.share("leader", 0.1));
+    const faults = plan.faults.filter((it) => isLast || !this.#fatal.has(it));
+    const setting = {
+      ...settingOf({ ...plan, faults }, { ...system, hasLeaders }, choices.stream),
+      sites: (feedback && (known[nodeCount] ?? Object.values(known)[0])) || [],
       keepsPower: !isLast && this.#fatal.has("power-loss"),
-      choices,
-      failoverMs,
-      sites,
-      hasLeaders: hasLeaders && length > 1 && (!seemsLeaderless || choices.share("leader", 0.1)),
     };
-    const pattern =
-      (feedback && variation(this.#knowledge, at)) ||
-      choices.pickNamed(`pattern with ${length}`, PATTERNS, (it) => it.weight(at));
-    const steps = pattern
-      .steps(at)
-      .map((it) => ({ ...it, durationMs: Math.min(it.durationMs, toleratedOutageMs) }));
-    const restartMs = median(this.#restartsMs) ?? failoverMs / 2;
-    const roundMs = steps.reduce((sum, it) => sum + stepMsOf(it, restartMs, failoverMs), 0);
-    const restMs = RECOVERY_MS + (steps.every((it) => isClientFault(it.fault)) ? 0 : rejoinMs);
-    const lengthMs = Math.round(Math.max(PHASE_MS, roundMs + restMs));
+    const failoverMs = median(this.#failoversOf(plan)) ?? assumedFailoverMs(system);
     return {
-      pattern: pattern.name,
-      needsBurst: pattern.needsBurst === true,
-      steps,
-      choices,
-      lengthMs,
+      ...setting,
+      nodeCount,
+      failoverMs: Math.max(100, failoverMs),
+      restartMs: median(this.#restartsMs) ?? failoverMs,
+      rejoinMs: system.rejoinMs ?? 0,
+      vary: feedback ? variation(this.#knowledge, setting, nodeCount) : null,
     };
+  }
+
+  #failoversOf({ settings }: Plan): number[] {
+    return this.#failoversMs[
+      Object.keys(settings).every((it) => it in this.#hunt.run.settings) ? 0 : 1
+    ];
   }
 
   /** `check` does not load a user's configuration, so each group stores its models. */
-  #grouped(plan: Plan, loads: readonly (GroupLoad & Pick<Chain, "fromMs" | "untilMs">)[]): Plan {
+  #grouped(plan: Plan, loads: readonly (GroupLoad & Pick<Phase, "fromMs" | "untilMs">)[]): Plan {
     const { run, subject } = this.#hunt;
     const groups = loads.map((load, at) => {
       const models = run.consistencyModels
@@ -298,12 +294,4 @@ function withLoad(plan: Plan, load: GroupLoad | undefined): Plan {
   if (load === undefined || plan.overload) return plan;
   const { concurrency, keyCount, rate } = load;
   return { ...plan, concurrency, keyCount, rate };
-}
-
-/** An estimate, so that a phase fits its faults on a slow machine too. */
-function stepMsOf(step: ChainStep, restartMs: number, failoverMs: number): number {
-  const { awaitsFailover, delayMs, durationMs, fault, options } = step;
-  const isRestarted = hasTrait(fault, "isCrash") || fault === "disk-error" || fault === "disk-full";
-  const restarts = Number(isRestarted) + (options?.during ? 1.5 : 0);
-  return delayMs + Math.max(durationMs, awaitsFailover ? failoverMs / 2 : 0) + restarts * restartMs;
 }

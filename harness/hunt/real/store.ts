@@ -2,23 +2,29 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
-import { chainStepSchema } from "../../core/faults/chains.ts";
+import { chainAsEpisode } from "../../compat/chains.ts";
+import { episodeSchema } from "../../core/faults/episodes.ts";
 import { ioSiteSchema } from "../../core/faults/io-sites.ts";
 import { writeWhole } from "../../core/files/files.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { asJson } from "../../core/text/as-json.ts";
 import { tryParseJson } from "../../core/values/json.ts";
 
-/** A phase that reached something new. */
-const keptPhaseSchema = z.object({
-  steps: z.array(chainStepSchema).readonly(),
+const keptFacts = z.object({
   needsBurst: z.boolean(),
   nodeCount: z.int(),
   /** The behaviors that it was the first to reach. */
   reached: z.array(z.string()).readonly(),
   variations: z.int(),
 });
-export type KeptPhase = z.infer<typeof keptPhaseSchema>;
+/** An episode that reached something new. */
+const keptSchema = z.union([
+  keptFacts.extend({ episode: episodeSchema }),
+  keptFacts
+    .extend({ steps: chainAsEpisode })
+    .transform(({ steps, ...it }) => ({ ...it, episode: steps })),
+]);
+export type KeptEpisode = z.infer<typeof keptSchema>;
 
 const knowledgeSchema = z.object({
   schema: z.literal(1),
@@ -31,7 +37,7 @@ const knowledgeSchema = z.object({
   behaviors: z.record(z.string(), z.number()),
   /** By the number of nodes, because a single node often uses other files. */
   sites: z.record(z.string(), z.array(ioSiteSchema)),
-  kept: z.array(keptPhaseSchema),
+  kept: z.array(keptSchema),
 });
 /** What the hunts of one system have learned. A search updates it in place. */
 export type Knowledge = z.infer<typeof knowledgeSchema>;

@@ -37,11 +37,11 @@ export function replayable(
   // The faults that the recorded run skipped say nothing about its replay.
   if (isExact)
     return { plan: { ...plan, leftOutFaults: [] }, remarks: versionChanges(recorded, plan) };
-  // Chains aim at roles and follow the system's pace, so they repeat a failure more often than recorded nodes and times.
+  // Episodes aim at roles and follow the system's pace, so they repeat a failure more often than recorded nodes and times.
   const isPossible = driver !== "sim" && plan.faults.every((it) => capabilities[it] === null);
-  if (plan.chains && plan.schedule === null && isPossible) {
+  if (plan.phases && plan.schedule === null && isPossible) {
     const remark =
-      "Repeating the hunt's workloads and chains of faults. The timing differs, so the verdict may differ too.";
+      "Repeating the hunt's workloads and episodes of faults. The timing differs, so the verdict may differ too.";
     return { plan: { ...plan, driver, leftOutFaults: [] }, remarks: [remark] };
   }
   const remarks: string[] = [];

@@ -13,7 +13,7 @@ export const packet = defineNodeFault({
     kind: "packet",
     conditions: randomConditions(isMinority, random),
   }),
-  drawForScenario: (_isMinority, random) => ({
+  drawForEpisode: (_isMinority, random) => ({
     kind: "packet",
     conditions: {
       latency: randomDelay(30, 70, random),

@@ -53,7 +53,7 @@ export interface NodeFaultType<Name extends NodeFaultName = NodeFaultName> exten
    */
   draw(isMinority: boolean, random: Random, options?: FaultOptions): Of<Name>;
   /** Replaces `draw` in scenarios, which are too short to try one impairment at a time. Default: `draw`. */
-  drawForScenario?(isMinority: boolean, random: Random): Of<Name>;
+  drawForEpisode?(isMinority: boolean, random: Random): Of<Name>;
   /** A short description of the node fault, such as `30 % loss`. */
   describe(nodeFault: Of<Name>): string;
 }
@@ -81,7 +81,7 @@ export class NodeFaultNemesis extends FaultNemesis<NodeTarget, ExplicitNodeFault
 
   constructor(
     fault: NodeFaultType,
-    { cluster, endangered, holds, usesScenarios = false, seed }: NemesisContext,
+    { cluster, endangered, holds, usesEpisodes = false, seed }: NemesisContext,
   ) {
     const targets = withBothLeaderTargets(fault.targets ?? NODE_TARGETS);
     const example = '{"disturbances":{"n1":{"kind":"cpu","percent":20}}}';
@@ -91,7 +91,7 @@ export class NodeFaultNemesis extends FaultNemesis<NodeTarget, ExplicitNodeFault
       seed,
     );
     this.#fault = fault;
-    this.#generator = (usesScenarios && fault.drawForScenario) || fault.draw;
+    this.#generator = (usesEpisodes && fault.drawForEpisode) || fault.draw;
     this.#holds = fault.ignoresHolds ? new NodeHolds() : holds;
     this.#endangered = endangered ?? [];
   }

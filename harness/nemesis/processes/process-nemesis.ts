@@ -76,13 +76,13 @@ export class ProcessNemesis extends FaultNemesis<NodeTarget, ExplicitNodes> {
   readonly #voters: readonly NodeId[];
   readonly #endangered: readonly NodeId[];
   readonly #clock: Clock | null;
-  readonly #usesScenarios: boolean;
+  readonly #usesEpisodes: boolean;
   /** Affected nodes that are not yet verified as healed, and whether an attempt to heal them has failed. */
   readonly #affected = new Map<NodeId, "hit" | "heal-failed">();
   #target: NodeTarget | typeof EXPLICIT | "none" = "none";
 
   constructor(fault: ProcessFault, context: NemesisContext) {
-    const { clock, cluster, endangered, holds, usesScenarios = false, seed, voters } = context;
+    const { clock, cluster, endangered, holds, usesEpisodes = false, seed, voters } = context;
     const targets = withBothLeaderTargets(fault.targets);
     super({ ...fault, ...NODES_FORMAT, start: fault.name, targets }, cluster, seed);
     this.#fault = fault;
@@ -90,7 +90,7 @@ export class ProcessNemesis extends FaultNemesis<NodeTarget, ExplicitNodes> {
     this.#voters = voters ?? cluster.nodes;
     this.#endangered = endangered ?? [];
     this.#clock = clock ?? null;
-    this.#usesScenarios = usesScenarios;
+    this.#usesEpisodes = usesEpisodes;
   }
 
   protected async start(spec: Spec, start: number): Promise<FaultRecord> {
@@ -103,7 +103,7 @@ export class ProcessNemesis extends FaultNemesis<NodeTarget, ExplicitNodes> {
     // Take the nodes before any await, so that no other lane chooses them in the meantime.
     for (const node of chosen.nodes) this.#holds.take(node, name);
     const moment = random(this.seed, name, "moment", start);
-    if (spec.kind === "target" && awaitsWrites && !this.#usesScenarios)
+    if (spec.kind === "target" && awaitsWrites && !this.#usesEpisodes)
       await awaitPendingWrites(this.cluster, chosen.nodes, moment);
     const stalledMs = this.#stallMsOf(spec, moment);
     const isStalled =
@@ -179,7 +179,7 @@ export class ProcessNemesis extends FaultNemesis<NodeTarget, ExplicitNodes> {
   #stallMsOf(spec: Spec, moment: Random): number {
     if (!this.#fault.awaitsWrites) return 0;
     if (spec.kind === "explicit") return spec.explicit.stalledMs ?? 0;
-    return this.#usesScenarios ? randomStallMs(moment) : 0;
+    return this.#usesEpisodes ? randomStallMs(moment) : 0;
   }
 
   /**

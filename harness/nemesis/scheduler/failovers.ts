@@ -5,10 +5,13 @@ import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { sleep } from "../../core/time/waiting.ts";
 import type { Json, JsonObject } from "../../core/values/json.ts";
+import { overridden } from "../../core/values/overridden.ts";
+import { median } from "../../core/values/statistics.ts";
 import type { Fault } from "../fault.ts";
 import type { Nemesis } from "../package.ts";
 import { takesOutLeader } from "../targets.ts";
 import { viewsOf } from "../views.ts";
+import type { LeaderWatch } from "./leader-watch.ts";
 import type { RecentWrites } from "./recent-writes.ts";
 
 export interface FailoverOptions {
@@ -24,6 +27,8 @@ export interface FailoverOptions {
   readonly expectedMs?: number | undefined;
   /** Default: only the nodes' own reports end a wait. */
   readonly writes?: RecentWrites | null;
+  /** The watch whose `cluster` this is. Default: the nodes are asked each time. */
+  readonly leaders?: LeaderWatch | null;
   readonly log: (message: string) => void;
 }
 
@@ -44,8 +49,11 @@ interface Outage {
   failover: Failover | null;
 }
 
-const POLL_MS = 100;
-/** Scenarios allow this long for an election, so only a longer wait extends the run. */
+/** Asking a watch costs nothing. */
+const POLL_MS = { nodes: 100, watch: 5 } as const;
+/** A faster failover had begun before its fault. */
+const FASTEST_MS = 50;
+/** Episodes allow this long for an election, so only a longer wait extends the run. */
 const USUAL_MS = 1_000;
 const LONGEST_OVERLAP_MS = 3_000;
 /** How long to wait while other faults leave no majority. Those that do not depend on the wait are healed sooner. */
@@ -54,6 +62,8 @@ const WITHOUT_MAJORITY_MS = 4_000;
 const startSchema = z.object({
   target: z.string().default(""),
   failoverWithinMs: z.number().default(0),
+  /** How long the fault stays after the failover. */
+  overlapMs: z.number().optional(),
 });
 
 /**
@@ -65,12 +75,24 @@ export class Failovers {
   readonly #outages = new Map<string, Outage>();
   /** The nodes that each active fault has taken out. */
   readonly #impaired = new Map<string, readonly NodeId[]>();
+  readonly #measuredMs: number[] = [];
+  readonly #pollMs: number;
+  #typicalMs: number | null = null;
   #waitedMs = 0;
   /** The longest failover so far. Infinite after a wait that timed out, so that no later fault waits in vain. */
   #slowestMs = 0;
 
   constructor(options: FailoverOptions) {
     this.#options = options;
+    this.#pollMs = options.leaders ? POLL_MS.watch : POLL_MS.nodes;
+    if (options.leaders)
+      options.leaders.isUrgent = () =>
+        [...this.#outages.values()].some((it) => it.failover === null);
+  }
+
+  /** The median of the failovers that faults have waited for. Null before the first. */
+  get typicalMs(): number | null {
+    return this.#typicalMs;
   }
 
   /** The total time by which failovers have prolonged faults. */
@@ -104,36 +126,52 @@ export class Failovers {
   /** The earliest time to heal the lane's fault. While the failover is awaited, the time to check again. */
   heldUntilNs(lane: string, nowNs: TimeNs): TimeNs {
     const outage = this.#outages.get(lane);
-    if (outage?.isAwaited) return nowNs + POLL_MS * NS_PER_MS;
+    if (outage?.isAwaited) return nowNs + this.#pollMs * NS_PER_MS;
     // The run's time has another origin than the driver's clock.
     return outage?.failover ? nowNs + outage.heldUntilNs - this.#options.clock.now() : 0;
   }
 
   watch(fault: Fault<string>, nemesis: Nemesis): Nemesis {
+    const { leaders } = this.#options;
+    // An admin operation can change the leader at once.
+    if (fault.isAdminOperation && leaders)
+      return overridden(nemesis, {
+        invoke: (f, value) => nemesis.invoke(f, value).finally(() => void leaders.refresh()),
+      });
     if (!fault.deposes) return nemesis;
     return {
       invoke: (f, value) =>
         f === fault.start
-          ? this.#inject(fault, value, () => nemesis.invoke(f, value))
+          ? this.#replace(fault, value, () => nemesis.invoke(f, value))
           : this.#heal(fault, () => nemesis.invoke(f, value)),
     };
   }
 
+  /** An injection that replaces an active one also reports the failover of that one. */
+  async #replace(fault: Fault<string>, value: Json, inject: () => Promise<FaultRecord>) {
+    // The target may be the new leader, so the old one must be known as deposed.
+    if (this.#options.leaders)
+      for (const outage of this.#outages.values()) await this.#look(outage);
+    const failover =
+      fault.isReplaceable && this.#outages.has(fault.name) && (await this.#end(fault));
+    return { ...(await this.#inject(fault, value, inject)), ...(failover && { failover }) };
+  }
+
   async #inject(fault: Fault<string>, value: Json, inject: () => Promise<FaultRecord>) {
     const { clock, cluster, writes } = this.#options;
-    const { target = "", failoverWithinMs = 0 } = startSchema.safeParse(value).data ?? {};
+    const {
+      target = "",
+      failoverWithinMs = 0,
+      overlapMs,
+    } = startSchema.safeParse(value).data ?? {};
     // Querying the nodes first would spoil a crash that is timed to follow a write.
     const isTimed = fault.isCrash && ["all", "majority", "minority"].includes(target);
-    // Such a fault starts with the same query, and real nodes respond once to queries that are made together.
-    const isShared = cluster.driver !== "sim" && /^(leader(s|-.*)?|followers)$/.test(target);
-    const injected = isShared ? inject() : null;
-    injected?.catch(() => {});
     const views = isTimed ? [] : [...(await viewsOf(cluster, cluster.nodes, "leader"))];
     const incumbents = new Map(
       views.flatMap(([node, { leader, term }]) => (leader ? [[node, term] as const] : [])),
     );
     const writers = cluster.nodes.filter((node) => writes?.isServing(node));
-    const record = await (injected ?? inject());
+    const record = await inject();
     if (record.outcome === "installed") this.#impaired.set(fault.name, record.nodes);
     const known = record.nodes.find((node) => incumbents.has(node));
     const from = known ?? (takesOutLeader(target) ? record.nodes[0] : undefined);
@@ -157,11 +195,11 @@ export class Failovers {
       failover: null,
     };
     this.#outages.set(fault.name, outage);
-    if (isAwaited) void this.#await(outage, failoverWithinMs);
+    if (isAwaited) void this.#await(outage, failoverWithinMs, overlapMs);
     return record;
   }
 
-  async #await(outage: Outage, withinMs: number): Promise<void> {
+  async #await(outage: Outage, withinMs: number, givenOverlapMs?: number): Promise<void> {
     const { clock, extendsRun, log } = this.#options;
     let countedMs = USUAL_MS;
     const count = (untilMs: number): void => {
@@ -172,12 +210,14 @@ export class Failovers {
     let possibleMs = 0;
     let unservedMs = 0;
     for (;;) {
-      await sleep(clock, POLL_MS);
+      await sleep(clock, this.#pollMs);
       if (!outage.isAwaited) return;
       const failover = await this.#look(outage);
       const { afterMs, from, to } = failover;
       if (to !== null) {
-        const overlapMs = overlapMsOf(afterMs);
+        const overlapMs = givenOverlapMs ?? overlapMsOf(afterMs);
+        if (afterMs >= FASTEST_MS) this.#measuredMs.push(afterMs);
+        this.#typicalMs = median(this.#measuredMs) ?? null;
         Object.assign(outage, { failover, heldUntilNs: clock.now() + overlapMs * NS_PER_MS });
         count(afterMs + overlapMs);
         this.#slowestMs = Math.max(this.#slowestMs, afterMs);
@@ -196,7 +236,8 @@ export class Failovers {
         break;
       }
       if (afterMs >= withinMs) {
-        if (isAnnounced) {
+        // Amid other faults, one failover that does not come says nothing about the next.
+        if (isAnnounced && (givenOverlapMs === undefined || this.#typicalMs === null)) {
           this.#slowestMs = Number.POSITIVE_INFINITY;
           log(`No node took over from ${from} within ${seconds(withinMs)}.`);
         }
@@ -227,14 +268,19 @@ export class Failovers {
     return left < candidates.length && 2 * left <= this.#options.cluster.nodes.length;
   }
 
-  async #heal({ name }: Fault<string>, heal: () => Promise<FaultRecord>): Promise<FaultRecord> {
-    this.#impaired.delete(name);
-    const outage = this.#outages.get(name);
-    if (outage === undefined) return heal();
+  async #heal(fault: Fault<string>, heal: () => Promise<FaultRecord>): Promise<FaultRecord> {
+    this.#impaired.delete(fault.name);
+    const failover = this.#outages.has(fault.name) && (await this.#end(fault));
+    return { ...(await heal()), ...(failover && { failover }) };
+  }
+
+  async #end({ name }: Fault<string>): Promise<Failover> {
+    const outage = this.#outages.get(name) as Outage;
     this.#outages.delete(name);
     outage.isAwaited = false;
     const failover = outage.failover ?? (await this.#look(outage));
-    return { ...(await heal()), failover };
+    this.#options.leaders?.believeAfter(outage.from, LONGEST_OVERLAP_MS);
+    return failover;
   }
 
   async #look({ candidates, from, incumbents, sinceNs }: Outage): Promise<Failover> {
@@ -245,6 +291,7 @@ export class Failovers {
       if (!leader || incumbents.get(node) !== term) incumbents.delete(node);
       if (leader && !incumbents.has(node)) to ??= node;
     }
+    if (to !== null) this.#options.leaders?.depose(from);
     return { from, to, afterMs: Math.round((clock.now() - sinceNs) / NS_PER_MS) };
   }
 }

@@ -19,6 +19,8 @@ export interface Injection {
   healAt(invokedNs: TimeNs, completedNs: TimeNs): TimeNs | null;
   /** The number of retries if the fault cannot be injected at the time, as when there is no leader. Default: 0. */
   readonly retries?: number;
+  /** True if it may start while the injection before it is active on the same lane. That one then needs no heal. */
+  readonly replaces?: boolean;
   /** True if the user chose the duration, so the fault does not wait for an operation. */
   readonly hasDuration?: boolean;
 }
@@ -41,8 +43,6 @@ export type Decision =
       readonly kind: "inject";
       readonly injections: readonly Injection[];
       readonly rest: Policy;
-      /** The faults that must not be added to these injections. Default: none. */
-      readonly excluded?: readonly Lane[];
     }
   | { readonly kind: "wait"; readonly untilNs: TimeNs }
   | { readonly kind: "done" };

@@ -84,7 +84,12 @@ class Scheduler implements Generator {
   #dueNs(step: Step, at: number, context: Context): TimeNs | null {
     const { fault, status } = step;
     const first = this.#steps.findIndex((it) => it.fault.name === fault.name && !isOver(it));
-    if (first !== at || (status !== "due" && status !== "active") || !context.isFree(fault.name))
+    const mayReplace = step.replaces && first === at - 1 && this.#steps[first]?.status === "active";
+    if (
+      (first !== at && !mayReplace) ||
+      (status !== "due" && status !== "active") ||
+      !context.isFree(fault.name)
+    )
       return Number.POSITIVE_INFINITY;
     const dueNs = this.#policy.dueNs
       ? this.#policy.dueNs(this.#steps, at, context.time)
@@ -125,7 +130,15 @@ class Scheduler implements Generator {
     );
     const step = this.#steps[at];
     if (step === undefined || !context.isFree(event.thread)) return this.#steps;
-    return this.#steps.with(at, { ...step, ...afterCompletion(step, event) });
+    const steps = this.#steps.with(at, { ...step, ...afterCompletion(step, event) });
+    const replaced = steps[at - 1];
+    const hasReplaced =
+      replaced?.status === "active" &&
+      replaced.fault.name === step.fault.name &&
+      steps[at]?.status === "active";
+    return hasReplaced
+      ? steps.with(at - 1, { ...replaced, status: "done", dueNs: event.time })
+      : steps;
   }
 
   #with(policy: Policy, steps: readonly Step[]): Scheduler {

@@ -56,7 +56,7 @@ export async function runFaults(cluster: FakeCluster, list: string, setup: Setup
     intervalMs: 5_000,
     triggers,
     usesRareLogs,
-    usesScenarios: true,
+    usesEpisodes: true,
   };
   const invoke = async () => {
     onTick?.(clock.now() / NS_PER_MS);

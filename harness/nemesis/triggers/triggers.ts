@@ -4,11 +4,10 @@ import type { FaultRecord } from "../../core/faults/faults.ts";
 import { type LogFeed, logPattern } from "../../core/history/log-lines.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
-import { sleep } from "../../core/time/waiting.ts";
 import { type Json, membersOf } from "../../core/values/json.ts";
 import type { Fault } from "../fault.ts";
 import type { Nemesis } from "../package.ts";
-import { viewsOf } from "../views.ts";
+import { LeaderWatch } from "../scheduler/leader-watch.ts";
 import { TemplateCounts } from "./template-counts.ts";
 
 export interface TriggerOptions {
@@ -34,7 +33,6 @@ export const TRIGGER_POLL_NS = 5 * NS_PER_MS;
 /** A fault follows its trigger after a seeded delay of up to this many microseconds. */
 export const MAX_TRIGGER_DELAY_US = 50_000;
 
-const LEADER_POLL_MS = 50;
 /** Policies ask far more often than this, so older events are of no use. */
 const KEPT_NS = 1_000 * NS_PER_MS;
 const MAX_KEPT = 1_000;
@@ -67,7 +65,7 @@ export class Triggers {
   /** The recent events of each wanted trigger, timed by the driver's clock. */
   readonly #events: ReadonlyMap<string, Event[]>;
   readonly #templates = new TemplateCounts();
-  readonly #stopped = new AbortController();
+  #leaders: LeaderWatch | null = null;
 
   constructor(options: TriggerOptions) {
     const { logs, wanted } = options;
@@ -85,11 +83,15 @@ export class Triggers {
   begin(): void {
     this.#options.logs.flush?.();
     for (const events of this.#events.values()) events.length = 0;
-    if (this.#events.has("leader-change")) void this.#watchLeaders();
+    if (!this.#events.has("leader-change")) return;
+    this.#leaders = new LeaderWatch(this.#options.cluster, this.#options.clock);
+    this.#leaders.begin(
+      (it) => it.note === "leader" && it.isChange && this.#add("leader-change", it.node),
+    );
   }
 
   stop(): void {
-    this.#stopped.abort();
+    this.#leaders?.stop();
   }
 
   /** The first recent event of a trigger at or after `sinceNs`. Both times are in the run's time. */
@@ -132,24 +134,6 @@ export class Triggers {
     const atNs = this.#options.clock.now();
     while (events.length >= MAX_KEPT || (events[0]?.atNs ?? atNs) < atNs - KEPT_NS) events.shift();
     events.push({ after, node, line: line?.slice(0, LINE_CHARS) ?? null, atNs, commonness });
-  }
-
-  /** A node that is down or does not respond keeps its last known role, so that its return is no change. */
-  async #watchLeaders(): Promise<void> {
-    const { clock, cluster } = this.#options;
-    const { signal } = this.#stopped;
-    const terms = new Map<NodeId, Json | undefined>();
-    let hadLeader = false;
-    while (!signal.aborted) {
-      for (const [node, { leader, term }] of await viewsOf(cluster).catch(() => [])) {
-        const isNew = leader && (!terms.has(node) || terms.get(node) !== term);
-        if (isNew && hadLeader) this.#add("leader-change", node);
-        if (leader) terms.set(node, term);
-        else terms.delete(node);
-      }
-      hadLeader ||= terms.size > 0;
-      await sleep(clock, LEADER_POLL_MS, signal);
-    }
   }
 }
 

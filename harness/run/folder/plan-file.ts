@@ -1,10 +1,11 @@
 import { readFileSync } from "node:fs";
 import { z } from "zod";
+import { storedPlanSchema } from "../../compat/chains.ts";
 import { currentBugNames } from "../../compat/old-names.ts";
 import { messageOf, UsageError } from "../../core/errors.ts";
 import { textOf } from "../../core/files/encoding.ts";
 import { valueAt } from "../../core/plain-issues.ts";
-import { type Plan, planSchema } from "../../core/plans/plan.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 
 const CURRENT_SCHEMA: Plan["schema"] = 1;
 
@@ -21,7 +22,7 @@ export function readPlanFile(file: string): Plan {
   }
   const other = otherSchema(document);
   if (other !== null) throw new UsageError(`${file} ${other}`, { hint: regenerateHint(document) });
-  const parsed = planSchema.safeParse(document);
+  const parsed = storedPlanSchema.safeParse(document);
   if (parsed.success) return { ...parsed.data, bugs: currentBugNames(parsed.data.bugs) };
   const problems = parsed.error.issues.map(
     ({ path, message }) => `  ${path.join(".") || "(all)"} ${valueAt(document, path)}: ${message}`,

@@ -1,10 +1,10 @@
 import { UsageError } from "../../core/errors.ts";
 import { timingWith } from "../../core/plans/overload.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { outageMsOf } from "../../nemesis/episodes/single-run/outage.ts";
 import { targetsWithoutLeaders } from "../../nemesis/packages.ts";
-import { outageMsOf } from "../../nemesis/policies/scenarios/outage.ts";
 import type { System } from "../../system/system.ts";
-import { detectionMsOf } from "../scenario-shape.ts";
+import { detectionMsOf } from "../system-shape.ts";
 import { defaultsOf, RUN_DEFAULTS } from "./run-defaults.ts";
 import type { RunFlags } from "./run-request.ts";
 

@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import type { Redis } from "ioredis";
 import { z } from "zod";
-import { planSchema } from "../../core/plans/plan.ts";
+import { storedPlanSchema } from "../../compat/chains.ts";
 import { type RealRun, unfinishedRun } from "../../hunt/real/real-run.ts";
 import { RunProcesses } from "../../hunt/real/run-processes.ts";
 import { assertSameVersion } from "./job-queue.ts";
@@ -65,7 +65,7 @@ async function execute(
   interrupt.throwIfAborted();
   const job = jobSchema.parse(data);
   assertSameVersion(job.plan.versions.faultline);
-  const plan = planSchema.parse(job.plan);
+  const plan = storedPlanSchema.parse(job.plan);
   printStatus(`started: seed ${plan.seed} of a hunt for ${plan.system} on ${plan.driver}`);
   // A new process loads the configuration again, and a new folder keeps two attempts apart.
   const processes = new RunProcesses();

@@ -11,6 +11,7 @@ export const partition: Fault = {
   ...PARTITION_OPERATIONS,
   summary: "Partitions the network between nodes, in one or both directions. Some partitions flap.",
   deposes: true,
+  isReplaceable: true,
   needsLinks: true,
   targets: PARTITION_TARGETS,
   otherTargets: OTHER_PARTITION_TARGETS,
@@ -22,6 +23,6 @@ export const partition: Fault = {
   firstTargets: ["followers", "leader"],
   flaps: true,
   shrinking: PARTITION_SHRINKING,
-  create: ({ clock = null, cluster, usesScenarios = false, seed }) =>
-    new PartitionNemesis(cluster, seed, clock, usesScenarios),
+  create: ({ clock = null, cluster, usesEpisodes = false, seed }) =>
+    new PartitionNemesis(cluster, seed, clock, usesEpisodes),
 };

@@ -3,7 +3,7 @@ import { faultWindows } from "../../../core/faults/faults.ts";
 import { FakeCluster } from "../../testing/fake-cluster.ts";
 import { runFaults } from "../../testing/run-faults.ts";
 
-test("a server's first scenario isolates only the leader, until a failover", async () => {
+test("a server's first episode isolates only the leader, until a failover", async () => {
   const cluster = new FakeCluster(5);
   cluster.elect("n1", 1);
   const { history } = await runFaults(cluster, "partition,kill,pause", {

@@ -7,7 +7,8 @@ import { until } from "../../../run/runner/until.ts";
 import type { Fault } from "../../fault.ts";
 import { FAULTS } from "../../faults/registry.ts";
 import { faultScheduler } from "../../scheduler/scheduler.ts";
-import { scenarios } from "./scenarios.ts";
+import { inEpisodes } from "../interpreter.ts";
+import { forSingleRun } from "./single-run.ts";
 
 const faultNamed = (name, more = {}) => ({ ...FAULTS.find((it) => it.name === name), ...more });
 const PARTITION = faultNamed("partition", { targets: ["leader-minority", "followers", "halves"] });
@@ -55,7 +56,7 @@ function play({
   let heals: GeneratorEvent[] = [];
   const endNs = () => endMs * NS_PER_MS;
   const options = { seed, intervalMs, endNs, faults, failoverMs, rejoinMs, failovers: null };
-  let generator = until(endNs, faultScheduler(scenarios(options)));
+  let generator = until(endNs, faultScheduler(inEpisodes(forSingleRun(options), options)));
   const notify = (event: GeneratorEvent): void => {
     generator = generator.update(table.context(event.time), event);
   };
@@ -97,7 +98,7 @@ function play({
 
 const starts = (events: readonly Deed[], f: string) => events.filter((action) => action.f === f);
 
-test("tutorial: the first scenario isolates the leader for longer than an election takes", () => {
+test("tutorial: the first episode isolates the leader for longer than an election takes", () => {
   const [partitioned, heal] = play();
   expect(partitioned).toMatchObject({ f: "start-partition", target: "leader-minority" });
   expect(heal?.f).toBe("stop-partition");
@@ -114,8 +115,8 @@ test("each fault type occurs about once per interval, and nothing starts after t
   expect(events.at(-1)?.atMs).toBeLessThan(20_000);
 });
 
-test("a scenario waits until operations succeed again", () => {
-  // The first scenario is a partition followed by a crash.
+test("an episode waits until operations succeed again", () => {
+  // The first episode is a partition followed by a crash.
   const healedMs = play()[3]?.atMs ?? 0;
   const outageMs = 600;
   const [, , , , next] = play({ serves: (_, ms) => ms < healedMs || ms > healedMs + outageMs });
@@ -142,7 +143,7 @@ test("with a slow failover, a partition lasts until the new leader is found, and
   expect(healedMs() - partitionMs).toBeLessThan(6_000);
 });
 
-test("a run that is too short for its scenarios injects each fault on few nodes", () => {
+test("a run that is too short for its episodes injects each fault on few nodes", () => {
   const [first, , second] = play({ endMs: 4_500 });
   expect([first.f, second.f].toSorted()).toEqual(["kill", "start-partition"]);
   expect([first.target, second.target]).toEqual(["followers", "followers"]);
@@ -221,7 +222,7 @@ test("in a leaderless system, nodes crash repeatedly, each time after the previo
   expect((second?.atMs ?? 0) - (first?.atMs ?? 0)).toBeLessThan(1_000);
 });
 
-test("with slow nodes, a scenario does not repeat a fault before all types have occurred", () => {
+test("with slow nodes, an episode does not repeat a fault before all types have occurred", () => {
   const targets = ["one", "minority", "majority", "all"];
   const pause: Fault = faultNamed("pause");
   const faults = [PARTITION, KILL, pause].map((fault) => ({ ...fault, targets }));

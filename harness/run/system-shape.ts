@@ -1,11 +1,11 @@
 import type { Plan } from "../core/plans/plan.ts";
-import type { ScenarioOptions } from "../nemesis/policies/scenarios/scenarios.ts";
+import type { NemesisOptions } from "../nemesis/packages.ts";
 import { traitsOf } from "../system/node-traits.ts";
 import type { System } from "../system/system.ts";
 import type { Case } from "./case.ts";
 
 type Shape = Pick<
-  ScenarioOptions,
+  NemesisOptions,
   | "replicas"
   | "startMs"
   | "laggingAfter"
@@ -17,7 +17,7 @@ type Shape = Pick<
 
 const USUAL_FAULT_MS = 1_000;
 
-/** What the definition of a system says about the scenarios that suit it. */
+/** What the definition of a system says about the episodes that suit it. */
 export function shapeOf({ plan, system }: Case): Shape {
   const { server, startMs } = traitsOf(system);
   const { driver, isOneOfMany, nodes, optionalFaults, roles = {} } = plan;
@@ -38,7 +38,7 @@ export function shapeOf({ plan, system }: Case): Shape {
     detectionMs,
     limitsRestarts: server !== null && driver !== "sim",
     replicas: replicasOf(plan, system),
-    // A server that restarts slowly has time for few scenarios.
+    // A server that restarts slowly has time for few episodes.
     laggingAfter: isOneOfMany ? 0 : server ? 2 : undefined,
     outageTargets: startsWithFailover || detectionMs > 0 ? outageTargets : [],
     // A simulated process starts at once.

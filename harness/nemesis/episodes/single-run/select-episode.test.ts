@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { selectScenario } from "./select-scenario.ts";
+import { selectEpisode } from "./select-episode.ts";
 
 const NODES = ["one", "minority", "majority", "all"];
 const EQUALS = [
@@ -9,7 +9,7 @@ const EQUALS = [
 ];
 const POWER_LOSS = { name: "power-loss", targets: NODES };
 
-function firstScenario(faults, more = {}) {
+function firstEpisode(faults, more = {}) {
   const selection = {
     seed: 1,
     intervalMs: 5_000,
@@ -20,8 +20,8 @@ function firstScenario(faults, more = {}) {
     membersChange: false,
     isSharded: false,
   };
-  return selectScenario({ ...selection, ...more }, 0).map(
-    ({ fault, target }) => `${fault.name} ${target}`,
+  return selectEpisode({ ...selection, ...more }, 0).steps.map(
+    ({ fault, target }) => `${fault} ${target}`,
   );
 }
 
@@ -30,21 +30,21 @@ test("tutorial: in a system with leaders, the leader is paused first, and resume
     { name: "partition", targets: ["followers", "halves"] },
     { name: "pause", targets: ["leader", ...NODES] },
   ];
-  expect(firstScenario(led)).toEqual(["pause leader", "partition followers"]);
+  expect(firstEpisode(led)).toEqual(["pause leader", "partition followers"]);
 });
 
 test("replicas lose power while one of them is paused", () => {
-  expect(firstScenario([...EQUALS, POWER_LOSS])).toEqual(["power-loss minority", "pause one"]);
+  expect(firstEpisode([...EQUALS, POWER_LOSS])).toEqual(["power-loss minority", "pause one"]);
 });
 
 test("shards lose power repeatedly", () => {
-  expect(firstScenario([...EQUALS, POWER_LOSS], { isSharded: true })).toEqual([
+  expect(firstEpisode([...EQUALS, POWER_LOSS], { isSharded: true })).toEqual([
     "power-loss minority",
     "power-loss minority",
   ]);
 });
 
 test("kills replace power loss if it is not enabled", () => {
-  const faults = firstScenario(EQUALS).map((step) => step.split(" ")[0]);
+  const faults = firstEpisode(EQUALS).map((step) => step.split(" ")[0]);
   expect(faults).toEqual(["kill", "kill", "kill", "kill"]);
 });

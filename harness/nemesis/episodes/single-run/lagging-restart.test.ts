@@ -5,7 +5,7 @@ import { runFaults } from "../../testing/run-faults.ts";
 
 const running = ({ nodes, states }) => nodes.filter((node) => states.get(node) === "running");
 
-/** The faults of the first scenario, in a cluster that serves while a majority runs. */
+/** The faults of the first episode, in a cluster that serves while a majority runs. */
 async function run(nodeCount, serves = (cluster) => 2 * running(cluster).length > nodeCount) {
   const cluster = new FakeCluster(nodeCount);
   const more = { replicas: { majority: cluster.nodes }, laggingAfter: 0 };
@@ -42,7 +42,7 @@ test.each([3, 4, 5])(
   },
 );
 
-test("the scenario is abandoned if the system does not serve without a minority", async () => {
+test("the episode is abandoned if the system does not serve without a minority", async () => {
   const { windows } = await run(3, (cluster) => running(cluster).length === 3);
   expect(windows.map(({ fault, fromNs, toNs }) => [fault, (toNs - fromNs) / 1e9])).toEqual([
     ["pause", expect.closeTo(5, 1)],

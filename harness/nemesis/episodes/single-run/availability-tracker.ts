@@ -1,7 +1,7 @@
 /** After this many successes, enough operations are in flight again for a fault to disrupt. */
 const BUSY = 20;
 
-/** Tracks which operation types succeeded, to decide when the next scenario starts and which faults were survived. */
+/** Tracks which operation types succeeded, to decide when the next episode starts and which faults were survived. */
 export class AvailabilityTracker {
   readonly #used: ReadonlySet<string>;
   /** Operation types that have succeeded since the last heal. */

@@ -1,7 +1,9 @@
+import type { EpisodeStep } from "../../../core/faults/episodes.ts";
+import type { FaultName } from "../../../core/faults/faults.ts";
 import { NS_PER_MS } from "../../../core/ids.ts";
-import type { Fault } from "../../fault.ts";
+import { hasTrait } from "../../faults/registry.ts";
 import type { Step } from "../../scheduler/policy.ts";
-import { type ScenarioStep, type Situation, unseenOf } from "./select-scenario.ts";
+import { type Situation, unseenOf } from "./select-episode.ts";
 
 /** The restarts of a run so far, each from the start of the heal until the nodes were ready. */
 export interface Restarts {
@@ -15,14 +17,14 @@ export type CrashLimit = "none" | "one-node" | "one-crash" | "unlimited";
 
 export const NO_RESTARTS: Restarts = { shortestMs: null, totalMs: 0 };
 
-/** Scenarios assume that a restart is faster than this. */
+/** Episodes assume that a restart is faster than this. */
 const SLOW_MS = 3_000;
 /** The share of a run that slow restarts may take. */
 const SHARE = 1 / 3;
 /** Nodes that restart together compete for the CPU, and then have to form a cluster. */
 const ALL_NODES_FACTOR = 2;
 
-/** Adds the completed restarts of a scenario. */
+/** Adds the completed restarts of an episode. */
 export function restartsAfter(before: Restarts, steps: readonly Step[]): Restarts {
   return steps
     .filter(({ fault, status }) => fault.isCrash && status === "done")
@@ -55,23 +57,32 @@ export function crashLimitOf(restarts: Restarts, situation: Situation, nowMs: nu
 }
 
 /**
- * Reduces a scenario with crashes to its first crash. A slow restart would outlast the other steps, or wait for a
+ * Reduces an episode with crashes to its first crash. A slow restart would outlast the other steps, or wait for a
  * quorum that they prevent.
  */
 export function withinLimit(
-  scenario: readonly ScenarioStep[],
+  episode: readonly EpisodeStep[],
   limit: CrashLimit,
   { faults, hasCrashedAll }: Situation,
-): readonly ScenarioStep[] {
-  const crash = scenario.find(({ fault }) => fault.isCrash);
-  if (limit === "unlimited" || crash === undefined) return scenario;
-  const aimed = (fault: Fault<string>, targets: readonly string[]): readonly ScenarioStep[] => {
-    const target = targets.find((it) => fault.targets.includes(it));
-    return [{ ...crash, afterMs: 0, ...(target && { fault, target }) }];
+): readonly EpisodeStep[] {
+  const crash = episode.find(({ fault }) => hasTrait(fault, "isCrash"));
+  if (limit === "unlimited" || crash === undefined) return episode;
+  const aimed = (fault: FaultName, targets: readonly unknown[]): readonly EpisodeStep[] => {
+    const own = faults.find(({ name }) => name === fault)?.targets ?? [];
+    const [target = own[0] ?? "one"] = targets.flatMap((wanted) =>
+      own.filter((it) => it === wanted),
+    );
+    return [
+      { fault, target, start: "with", delay: 0, duration: crash.duration, outlastsFailover: true },
+    ];
   };
   // There may be time for only one more crash, so it is the one that tests the most.
   if (limit === "one-crash" && !hasCrashedAll)
-    return aimed(faults.find(({ name }) => name === "power-loss") ?? crash.fault, ["all"]);
-  const isTooWide = limit !== "one-crash" && ["all", "majority"].includes(crash.target);
-  return aimed(crash.fault, isTooWide ? ["leader", "one", "minority"] : []);
+    return aimed(faults.some(({ name }) => name === "power-loss") ? "power-loss" : crash.fault, [
+      "all",
+      crash.target,
+    ]);
+  const isTooWide =
+    limit !== "one-crash" && (crash.target === "all" || crash.target === "majority");
+  return aimed(crash.fault, [...(isTooWide ? ["leader", "one", "minority"] : []), crash.target]);
 }

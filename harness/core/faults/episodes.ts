@@ -1,0 +1,85 @@
+// The one language for timed faults. `nemesis/episodes/` has its interpreter and the named episodes.
+
+import { z } from "zod";
+import type { History } from "../history/history.ts";
+import type { Op } from "../history/op.ts";
+import { membersOf } from "../values/json.ts";
+import { FAULT_NAMES } from "./fault-types.ts";
+
+/** The target of a step that hits the first node of its episode again, or the node of its own trigger. */
+export const SAME_NODE = "same-node";
+/** The node of the latest step that hit one, such as the leader that was just deposed. */
+export const PREVIOUS_NODE = "previous-node";
+
+const stepSchema = z
+  .object({
+    fault: z.enum(FAULT_NAMES),
+    /** Resolved when the step starts. A list names the nodes. */
+    target: z.union([z.string(), z.array(z.string()).readonly()]),
+    options: z.record(z.string(), z.string()).readonly().exactOptional(),
+    /**
+     * The moment from which `delay` counts.
+     * - `with`: the start of the episode.
+     * - `after`: all earlier steps have ended.
+     * - `during`: the previous step is active. The nearest earlier fault of another type stays until this one is active.
+     * - `instead`: the previous step is due to end. This step replaces it with no gap.
+     */
+    start: z.enum(["with", "after", "during", "instead"]),
+    /** An event that the step waits for: `write`, or a trigger as in `FaultAim.after`. If no trigger fires, the step is skipped. */
+    awaits: z.string().exactOptional(),
+    delay: z.number().nonnegative(),
+    /**
+     * The event from which `duration` counts: a `failover`, the end of the `first-step`, a trigger, or this number of
+     * acknowledged writes. Default: the injection.
+     */
+    until: z.union([z.string(), z.int().positive()]).exactOptional(),
+    duration: z.number().nonnegative(),
+    /** Whether a fault on the leader stays until another node has led for a while, even if its time is up. */
+    outlastsFailover: z.literal(true).exactOptional(),
+  })
+  .readonly();
+export type EpisodeStep = z.infer<typeof stepSchema>;
+
+/** A short chain of faults, after which every node must come back. Removing any of its steps leaves a valid episode. */
+export const episodeSchema = z
+  .object({
+    name: z.string(),
+    steps: z.array(stepSchema).readonly(),
+    /** The unit of the steps' times. Default: the failover time that the run has measured. */
+    unitMs: z.number().positive().exactOptional(),
+    /** Whether the steps wait long for their writes, and the episode is abandoned if none succeeds. */
+    needsProgress: z.literal(true).exactOptional(),
+  })
+  .readonly();
+export type Episode = z.infer<typeof episodeSchema>;
+
+/** A window of a run. Its episodes take turns, as fast as the system recovers, and repeat if time is left. */
+export const phaseSchema = z
+  .object({
+    fromMs: z.number().nonnegative(),
+    untilMs: z.number().nonnegative(),
+    episodes: z.array(episodeSchema).readonly(),
+  })
+  .readonly();
+export type Phase = z.infer<typeof phaseSchema>;
+
+const labelSchema = z.object({
+  /** Counts the episodes of the run from 1. */
+  number: z.int(),
+  name: z.string(),
+  /** The positions of its phase in the plan, and of the episode in that phase. */
+  planned: z.tuple([z.int(), z.int()]).exactOptional(),
+});
+/** The invocation of each step has this as the member `episode` of its value. */
+export type EpisodeLabel = z.infer<typeof labelSchema>;
+
+/** The episodes that a run has started, each with the invocation of its first step. A fixed schedule has none. */
+export function episodesIn({ nemesisOps }: History): readonly (EpisodeLabel & { op: Op })[] {
+  const episodes = new Map<number, EpisodeLabel & { op: Op }>();
+  for (const op of nemesisOps) {
+    const { episode } = membersOf(op.value);
+    const label = episode && labelSchema.safeParse(episode).data;
+    if (label && !episodes.has(label.number)) episodes.set(label.number, { ...label, op });
+  }
+  return [...episodes.values()];
+}

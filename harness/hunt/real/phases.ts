@@ -1,0 +1,177 @@
+// Chooses the faults of each phase: the basics first, then each fault, and then the themes by their shares of the time.
+
+import type { Episode, EpisodeStep, Phase } from "../../core/faults/episodes.ts";
+import { isClientFault } from "../../core/faults/fault-types.ts";
+import { CATALOG, TEMPLATES, type Theme } from "../../nemesis/episodes/catalog.ts";
+import {
+  draw,
+  type EpisodeTemplate,
+  isPossible,
+  type Setting,
+} from "../../nemesis/episodes/draw.ts";
+import { canGenerate, generate } from "../../nemesis/episodes/generate.ts";
+import { MS_PER_WRITE } from "../../nemesis/episodes/timing.ts";
+import { hasTrait } from "../../nemesis/faults/registry.ts";
+import type { Choices } from "./choices.ts";
+
+/** The cluster of a run, and what the hunt has learned about the system. */
+export interface Situation extends Setting {
+  readonly nodeCount: number;
+  readonly failoverMs: number;
+  readonly restartMs: number;
+  readonly rejoinMs: number;
+  /** Repeats an episode that reached something new. Null if there is none. */
+  readonly vary: ((choices: Choices) => Drawn) | null;
+}
+
+export interface Drawn {
+  readonly episode: Episode;
+  readonly needsBurst: boolean;
+}
+
+/** A part of a run with its own faults and load. */
+export interface PlannedPhase extends Phase {
+  readonly theme: string;
+  readonly needsBurst: boolean;
+  readonly workloads: readonly string[];
+  /** Those that led to each episode. */
+  readonly choices: readonly Choices[];
+}
+
+export const PHASE_MS = 5_000;
+/** A phase has more episodes than should fit, because the estimate of their times is rough. */
+const SPARE = 1.5;
+/** The topic that counts how often each fault has been tried. */
+export const TRIED = "tried";
+
+type Kind = Exclude<Theme, "basics"> | "generated" | "no fault" | "variations";
+
+/** A theme's share follows the number of different states that it can reach. */
+const SHARES: Readonly<Record<Kind, number>> = {
+  // Sequences of failures outnumber all named episodes together.
+  generated: 6,
+  // These multiply with the operations and the I/O sites of a system.
+  "admin operations": 2,
+  disks: 2,
+  "lagging nodes": 1.5,
+  "single faults": 0.5,
+  "overlapping faults": 1,
+  crashes: 1,
+  retries: 1,
+  // Generated episodes reach much of the same.
+  "stale leaders": 0.5,
+  "late messages": 0.5,
+  // Faults starve the load that a race needs.
+  "no fault": 0.5,
+  variations: 0.5,
+};
+
+/** @param position the number of earlier phases in the run. */
+export function choosePhase(at: Situation, position: number, choices: Choices) {
+  const basics = possibleIn("basics", at).filter(
+    ({ name }) => choices.countOf("basics", name) <= 0,
+  );
+  if (basics.length > 0)
+    return filled("basics", at, choices, Infinity, (own, n) => {
+      const basic = basics[n];
+      return basic && drawn(own.pick("basics", [basic.name]), basic.template, at, own);
+    });
+  const untried = () => at.faults.filter(({ name }) => choices.countOf(TRIED, name) < 1);
+  if (position % 2 === 1 && untried().length > 0)
+    return filled("single faults", at, choices, PHASE_MS, (own) => {
+      const faults = untried().length > 0 ? untried() : at.faults;
+      return drawn("one fault", TEMPLATES["one fault"], { ...at, faults }, own);
+    });
+  const topic = `theme with ${at.nodeCount}`;
+  const kinds = (Object.keys(SHARES) as Kind[]).filter((it) => canUse(it, at));
+  // A single node fails mostly by its disk and by its races.
+  const shareOf = (it: Kind) => SHARES[it === "no fault" && at.nodeCount === 1 ? "disks" : it];
+  const kind = choices.pick(topic, kinds, shareOf);
+  const phase = filled(kind, at, choices, PHASE_MS, (own, n) => episodeOf(kind, n, at, own));
+  choices.add(topic, kind, phase.lengthMs / PHASE_MS - 1);
+  return phase;
+}
+
+function canUse(kind: Kind, at: Situation): boolean {
+  if (kind === "no fault") return true;
+  if (kind === "variations") return at.vary !== null;
+  if (kind === "generated") return at.nodeCount > 1 && canGenerate(at);
+  return possibleIn(kind, at).length > 0;
+}
+
+function episodeOf(kind: Kind, n: number, at: Situation, choices: Choices): Drawn | undefined {
+  if (kind === "no fault") return undefined;
+  if (kind === "variations") return n === 0 ? at.vary?.(choices) : undefined;
+  if (kind === "generated") return { episode: generate(at, choices), needsBurst: false };
+  const { name, template } = choices.pickNamed(
+    `${kind} with ${at.nodeCount}`,
+    possibleIn(kind, at),
+    () => 1,
+  );
+  return drawn(name, template, at, choices);
+}
+
+function possibleIn(theme: Theme, at: Situation) {
+  if (at.nodeCount === 1 && (theme === "stale leaders" || theme === "late messages")) return [];
+  const all = Object.entries<EpisodeTemplate>(CATALOG[theme]);
+  return all.flatMap(([name, template]) => (isPossible(template, at) ? { name, template } : []));
+}
+
+function drawn(name: string, template: EpisodeTemplate, at: Situation, choices: Choices): Drawn {
+  return { episode: draw(name, template, at, choices), needsBurst: template.needsBurst === true };
+}
+
+/** Adds episodes until `wantedMs` are full. The phase lasts until the end of the last one that should start in that time. */
+function filled(
+  theme: string,
+  at: Situation,
+  parent: Choices,
+  wantedMs: number,
+  next: (choices: Choices, n: number) => Drawn | undefined,
+) {
+  const all: (Drawn & { readonly choices: Choices })[] = [];
+  let lengthMs = PHASE_MS;
+  for (let totalMs = 0; totalMs < SPARE * Math.max(wantedMs, lengthMs); ) {
+    const choices = parent.fork();
+    const one = next(choices, all.length);
+    if (one === undefined) break;
+    const ownMs = estimatedMs(one.episode, at);
+    const isSpare = totalMs >= wantedMs;
+    // A long spare episode would take the time of the next phase.
+    if (isSpare && ownMs > PHASE_MS) {
+      choices.retry(1);
+      break;
+    }
+    for (const fault of new Set(one.episode.steps.map((it) => it.fault)))
+      choices.pick(TRIED, [fault]);
+    all.push({ ...one, choices });
+    totalMs += ownMs;
+    if (!isSpare) lengthMs = Math.max(lengthMs, Math.round(totalMs));
+  }
+  return {
+    theme,
+    lengthMs,
+    episodes: all.map((it) => it.episode),
+    choices: all.map((it) => it.choices),
+    needsBurst: all.some((it) => it.needsBurst),
+  };
+}
+
+/** Includes the time until all nodes are back. */
+function estimatedMs(
+  { steps, unitMs }: Episode,
+  { failoverMs, rejoinMs, restartMs }: Situation,
+): number {
+  const msOf = ({ delay, duration, fault, options, until }: EpisodeStep): number => {
+    const isRestarted =
+      hasTrait(fault, "isCrash") || fault === "disk-error" || fault === "disk-full";
+    const restarts = Number(isRestarted) + (options?.during ? 1.5 : 0);
+    const eventMs = until ? Math.max(failoverMs, MS_PER_WRITE * (Number(until) || 0)) : 0;
+    return (delay + duration) * (unitMs ?? failoverMs) + eventMs + restarts * restartMs;
+  };
+  const isBeside = (it: EpisodeStep) =>
+    it.start === "with" && (it !== steps[0] || steps[1]?.start === "during");
+  const inTurnMs = steps.reduce((sum, it) => sum + (isBeside(it) ? 0 : msOf(it)), 0);
+  const restMs = steps.every((it) => isClientFault(it.fault)) ? 0 : rejoinMs;
+  return Math.max(inTurnMs, ...steps.map(msOf)) + Math.min(failoverMs, 1_000) + restMs;
+}

@@ -1,0 +1,53 @@
+// What a run watches so that its faults can wait for it.
+
+import type { ClusterSetup } from "../cluster/driver.ts";
+import type { LogFeed } from "../core/history/log-lines.ts";
+import { LeaderWatch } from "../nemesis/scheduler/leader-watch.ts";
+import { RecentWrites } from "../nemesis/scheduler/recent-writes.ts";
+import { Triggers } from "../nemesis/triggers/triggers.ts";
+import { traitsOf } from "../system/node-traits.ts";
+import { aimsOf, type Case } from "./case.ts";
+
+/** Each is null if the run has no use for it. */
+export interface FaultEvents {
+  readonly triggers: Triggers | null;
+  readonly writes: RecentWrites | null;
+  readonly leaders: LeaderWatch | null;
+}
+
+export function faultEventsOf(
+  testCase: Case,
+  { clock, cluster }: ClusterSetup,
+  logs: LogFeed,
+): FaultEvents {
+  const { plan, system } = testCase;
+  const steps = (plan.phases ?? []).flatMap((it) => it.episodes).flatMap((it) => it.steps);
+  const wanted = [
+    ...aimsOf(testCase).flatMap(({ after }) => after ?? []),
+    ...steps.flatMap(({ awaits, until }) => [awaits, until].filter((it) => typeof it === "string")),
+    ...(usesRareLogs(testCase) ? ["rare-log"] : []),
+  ];
+  const isReal = cluster.driver !== "sim";
+  const mayFailOver =
+    system.hasLeaders !== false && plan.nodes.length > 1 && plan.faults.length > 0;
+  return {
+    triggers:
+      plan.schedule === null && wanted.length > 0
+        ? new Triggers({ clock, cluster, logs, wanted })
+        : null,
+    writes: isReal ? new RecentWrites(clock) : null,
+    leaders:
+      mayFailOver && (isReal || (plan.phases && !plan.schedule))
+        ? new LeaderWatch(cluster, clock)
+        : null,
+  };
+}
+
+/**
+ * Whether episodes get extra faults at rare log lines: for real servers, unless the user chose the faults by name. The
+ * simulator has its own ways to reach rare moments.
+ */
+export function usesRareLogs({ plan, system }: Case): boolean {
+  const hasDefaultFaults = plan.optionalFaults !== undefined && plan.phases === undefined;
+  return plan.driver !== "sim" && traitsOf(system).isOpaque && hasDefaultFaults;
+}
