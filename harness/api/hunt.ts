@@ -1,12 +1,12 @@
 import { unmetGoals } from "../core/history/sometimes.ts";
 import type { Duration } from "../core/time/duration.ts";
 import type { Validity } from "../core/verdicts/verdict.ts";
-import { huntReport, neverOccurred } from "../hunt/hunt-report.ts";
 import { huntFlagsOf } from "../hunt/hunt-request.ts";
-import { huntForSmallest } from "../hunt/hunt-smallest.ts";
 import type { RealHuntObservers } from "../hunt/real/hunt-real.ts";
 import { type RealHunt, realHuntOf } from "../hunt/real/real-request.ts";
-import { saveAndShrink, searchSeeds } from "../hunt/search-seeds.ts";
+import { huntReport, neverOccurred } from "../hunt/simulated/hunt-report.ts";
+import { huntForSmallest } from "../hunt/simulated/hunt-smallest.ts";
+import { saveAndShrink, searchSeeds } from "../hunt/simulated/search-seeds.ts";
 import { isInThisProcess } from "../hunt/subject.ts";
 import { HUNT_OPTIONS } from "../options/hunt-options.ts";
 import type { InputOf } from "../options/option.ts";

@@ -5,13 +5,13 @@ import type { ScheduledFault, ScheduledOperation } from "../core/faults/schedule
 import type { Plan } from "../core/plans/plan.ts";
 import type { Validity } from "../core/verdicts/verdict.ts";
 import { assertStartable } from "../drivers/planning.ts";
-import { huntPlans } from "../hunt/hunt-plan.ts";
 import { huntFlagsOf } from "../hunt/hunt-request.ts";
 import { nearbyPlans } from "../hunt/regression/nearby.ts";
 import { hasViolation, planOfSaved } from "../hunt/regression/saved-schedule.ts";
 import { commandToReplay } from "../hunt/replay/command-to-replay.ts";
 import { simulateAndSave } from "../hunt/save-run.ts";
 import { simulate } from "../hunt/simulate.ts";
+import { huntPlans } from "../hunt/simulated/hunt-plan.ts";
 import { isInThisProcess } from "../hunt/subject.ts";
 import { HUNT_OPTIONS } from "../options/hunt-options.ts";
 import { integer, text } from "../options/kinds.ts";

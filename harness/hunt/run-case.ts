@@ -14,10 +14,10 @@ import { openTelemetry } from "../run/open-telemetry.ts";
 import { ALL_CAPABILITIES, planOf } from "../run/plan/plan.ts";
 import type { RunFlags } from "../run/plan/run-request.ts";
 import { serverNotes } from "../run/server-notes.ts";
-import { afterControlRun } from "./control-run.ts";
 import { plantedBugDetection } from "./detection/planted-bugs.ts";
-import { assertDeterministic } from "./determinism.ts";
 import { simulate, traceWithSources } from "./simulate.ts";
+import { afterControlRun } from "./simulated/control-run.ts";
+import { assertDeterministic } from "./simulated/determinism.ts";
 import { caseFor, type Subject } from "./subject.ts";
 
 /** The driver of a series of runs with the same options. */

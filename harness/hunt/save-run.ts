@@ -7,12 +7,12 @@ import type { RunData } from "../report/run-data.ts";
 import { type Story, storyOf, TERMINAL_STORY_ROWS } from "../report/stories.ts";
 import { finish } from "../run/finish.ts";
 import { createRunFolder, type RunFolder } from "../run/folder/run-folder.ts";
-import { afterControlRun } from "./control-run.ts";
 import { plantedBugDetection } from "./detection/planted-bugs.ts";
 import { groupOf } from "./fingerprint.ts";
 import { simulate, traceWithSources } from "./simulate.ts";
+import { afterControlRun } from "./simulated/control-run.ts";
+import { unprovokedErrors } from "./simulated/unprovoked-errors.ts";
 import { caseFor, type Subject } from "./subject.ts";
-import { unprovokedErrors } from "./unprovoked-errors.ts";
 
 export interface SavedRun {
   readonly plan: Plan;

@@ -17,8 +17,8 @@ import {
   type TraceRecorder,
   type World,
 } from "../simulator/tracing.ts";
-import { afterControlRun } from "./control-run.ts";
 import { fingerprintOf, groupOf } from "./fingerprint.ts";
+import { afterControlRun } from "./simulated/control-run.ts";
 import { caseFor, type Subject } from "./subject.ts";
 
 export interface SimulatedRun {

@@ -116,7 +116,7 @@ export const SUBJECT = {
   }),
 };
 
-/** For `run`, `hunt` and suites. A hunt varies each by seed unless it is given; see `hunt/fixed-options.ts`. */
+/** For `run`, `hunt` and suites. A hunt varies each by seed unless it is given; see `hunt/simulated/fixed-options.ts`. */
 export const VARIED = {
   ...inGroup("Workload", {
     concurrency: option(

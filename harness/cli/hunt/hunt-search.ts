@@ -5,8 +5,8 @@ import {
   type HuntOutcome,
   type SaveViolation,
   searchSeeds,
-} from "../../hunt/search-seeds.ts";
-import type { WorkerPool } from "../../hunt/worker-pool.ts";
+} from "../../hunt/simulated/search-seeds.ts";
+import type { WorkerPool } from "../../hunt/simulated/worker-pool.ts";
 import { listenForInterrupts } from "../interrupts.ts";
 import { huntLine, shrinkLine, startHuntProgress } from "./hunt-progress.ts";
 

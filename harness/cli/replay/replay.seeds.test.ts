@@ -8,8 +8,8 @@ import type { Plan } from "../../core/plans/plan.ts";
 import { readRecording } from "../../hunt/replay/recording.ts";
 import { replayable } from "../../hunt/replay/replayable.ts";
 import { scheduleOf } from "../../hunt/replay/schedule-of.ts";
-import { shrink } from "../../hunt/shrink/shrink.ts";
 import type { SimulatedRun } from "../../hunt/simulate.ts";
+import { shrink } from "../../hunt/simulated/shrink/shrink.ts";
 import { BASE_PLAN } from "../../hunt/testing/base-plan.ts";
 import { simulateBuiltIn } from "../../run/testing/built-in.ts";
 

@@ -7,7 +7,7 @@ import type { Plan } from "../../core/plans/plan.ts";
 import { asJson } from "../../core/text/as-json.ts";
 import { countOf } from "../../core/text/numbers.ts";
 import { clip } from "../../core/text/visible.ts";
-import { faultsIn, withFaults } from "../../hunt/live/live-plans.ts";
+import { faultsIn, withFaults } from "../../hunt/real/shrink/live-plans.ts";
 import {
   injectedIn,
   rateText,
@@ -15,7 +15,7 @@ import {
   seconds,
   shrinkRecording,
   type Tried,
-} from "../../hunt/live/shrink-recording.ts";
+} from "../../hunt/real/shrink/shrink-recording.ts";
 import type { Recording } from "../../hunt/replay/recording.ts";
 import type { Subject } from "../../hunt/subject.ts";
 import { serverStoryOf, storyDocument, storyLines } from "../../report/stories.ts";

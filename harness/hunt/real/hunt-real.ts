@@ -6,7 +6,6 @@ import { appendTo, assertWritable, makeFolder, writeWhole } from "../../core/fil
 import { NS_PER_MS } from "../../core/ids.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { pointLatestAt } from "../../run/folder/run-folder.ts";
-import { shrinkFinding } from "../live/finding.ts";
 import { openRuns } from "../run-case.ts";
 import { isInThisProcess } from "../subject.ts";
 import { Tally } from "../tally.ts";
@@ -19,6 +18,7 @@ import { failuresOf, type RealRun, type RealRunner, runReal } from "./real-run.t
 import { RunProcesses } from "./run-processes.ts";
 import { type PlannedRun, Search } from "./search.ts";
 import { usualPlan } from "./search-space.ts";
+import { shrinkFinding } from "./shrink/finding.ts";
 import { openStore } from "./store.ts";
 
 export { verdictOf } from "./outcome.ts";

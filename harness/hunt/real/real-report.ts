@@ -10,7 +10,7 @@ import { countOf, shareText } from "../../core/text/numbers.ts";
 import { shellWord } from "../../options/command-line.ts";
 import { renderHunt } from "../../report/report.ts";
 import { traitsOf } from "../../system/node-traits.ts";
-import { type HuntFindings, huntFacts, remarks } from "../hunt-report.ts";
+import { type HuntFindings, huntFacts, remarks } from "../simulated/hunt-report.ts";
 import {
   coverageOf,
   doubtsOf,

@@ -9,8 +9,8 @@ import { runFlagsOf } from "../../run/plan/run-request.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import { isBuiltIn } from "../../system/registry.ts";
 import type { System } from "../../system/system.ts";
-import { withBugDefaults } from "../hunt-plan.ts";
 import { type HuntFlags, type HuntValues, huntFlagsOf } from "../hunt-request.ts";
+import { withBugDefaults } from "../simulated/hunt-plan.ts";
 import { isInThisProcess, type Subject } from "../subject.ts";
 
 /** A hunt on real nodes. Its `runTimeMs` is real time, and without `run.seed`, it continues after the last hunt's seeds. */

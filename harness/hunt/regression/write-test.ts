@@ -5,8 +5,8 @@ import type { ScheduledOperation } from "../../core/faults/schedule.ts";
 import { notedLines } from "../../core/history/notes.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { harmlessJson } from "../../core/text/visible.ts";
-import { mapTimes } from "../outages.ts";
 import { simulate } from "../simulate.ts";
+import { mapTimes } from "../simulated/outages.ts";
 import type { Subject } from "../subject.ts";
 import {
   nearbyPlans,

@@ -1,10 +1,10 @@
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { faultRecords } from "../../core/faults/faults.ts";
-import { huntPlans } from "../../hunt/hunt-plan.ts";
 import { huntFlagsOf } from "../../hunt/hunt-request.ts";
 import { scheduleOf } from "../../hunt/replay/schedule-of.ts";
 import { simulate } from "../../hunt/simulate.ts";
+import { huntPlans } from "../../hunt/simulated/hunt-plan.ts";
 import { HUNT_OPTIONS } from "../../options/hunt-options.ts";
 import { parseOptions } from "../../options/parse-options.ts";
 import { findSystem } from "../../system/find-system.ts";

@@ -3,10 +3,14 @@ import { FaultlineError, messageOf } from "../../core/errors.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import { type Plan, planSchema } from "../../core/plans/plan.ts";
 import type { Cancel, Clock } from "../../core/time/clock.ts";
-import { errorResponse, startHuntWorker, type WorkerResponse } from "../../hunt/hunt-worker.ts";
 import { lostRun } from "../../hunt/run-summary.ts";
-import { withinSeedLimit } from "../../hunt/seed-limit.ts";
-import { WorkerPool } from "../../hunt/worker-pool.ts";
+import {
+  errorResponse,
+  startHuntWorker,
+  type WorkerResponse,
+} from "../../hunt/simulated/hunt-worker.ts";
+import { withinSeedLimit } from "../../hunt/simulated/seed-limit.ts";
+import { WorkerPool } from "../../hunt/simulated/worker-pool.ts";
 import { assertSameVersion } from "./job-queue.ts";
 
 const jobSchema = z.object({

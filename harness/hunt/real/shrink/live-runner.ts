@@ -1,0 +1,132 @@
+import { mkdtempSync, renameSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import type { Driver } from "../../../cluster/driver.ts";
+import { HarnessError, messageOf, UsageError } from "../../../core/errors.ts";
+import { faultWindows } from "../../../core/faults/faults.ts";
+import { makeFolder } from "../../../core/files/files.ts";
+import type { Plan } from "../../../core/plans/plan.ts";
+import { resultsNamed } from "../../../core/verdicts/named-failure.ts";
+import type { VerdictDocument } from "../../../core/verdicts/verdict-document.ts";
+import type { RunData } from "../../../report/run-data.ts";
+import { analyze } from "../../../run/analyze.ts";
+import { type Execution, execute } from "../../../run/execute.ts";
+import { finish } from "../../../run/finish.ts";
+import { createRunFolder, type RunFolder } from "../../../run/folder/run-folder.ts";
+import { fingerprintOf } from "../../fingerprint.ts";
+import { commandToReplay } from "../../replay/command-to-replay.ts";
+import { caseFor, type Subject } from "../../subject.ts";
+import { failingGroup, momentsOf } from "./suspects.ts";
+import type { Failure, Outcome } from "./trials.ts";
+
+/** A failed run on real nodes, whose folder is temporary. */
+export interface LiveFailure extends Failure {
+  readonly plan: Plan;
+  readonly folder: RunFolder;
+  readonly execution: Execution;
+}
+
+export interface LiveRun {
+  readonly outcome: Outcome<LiveFailure>;
+  /** The verdict, with the violation or the reason why it is unknown. */
+  readonly text: string;
+  /** The number of faults that took effect. */
+  readonly injected: number;
+}
+
+export interface LiveRunnerOptions {
+  readonly driver: Driver;
+  readonly subject: Subject;
+  /** The results folder. */
+  readonly out: string;
+  /** The fingerprint or group to look for. Null: the first one that a run shows. */
+  readonly fingerprint: string | null;
+}
+
+/** Runs plans on real nodes, in a temporary folder, and looks for one violation. */
+export class LiveRunner {
+  fingerprint: string | null;
+  /** The other violations that runs showed. */
+  readonly others = new Set<string>();
+  readonly #options: LiveRunnerOptions;
+  readonly #scratch: string;
+  #hasRun = false;
+
+  constructor(options: LiveRunnerOptions) {
+    this.#options = options;
+    this.fingerprint = options.fingerprint;
+    // The nodes' data must be on the same disk as in other runs. The system's temporary folder may be in memory.
+    makeFolder(options.out);
+    this.#scratch = mkdtempSync(join(options.out, ".shrinking-"));
+    process.once("exit", this.close);
+  }
+
+  /** @throws if the first run cannot start. Later, such a run is unknown. */
+  async run(given: Plan, interrupt: AbortSignal): Promise<LiveRun> {
+    const { driver, out, subject } = this.#options;
+    const started = { ...given, startedAt: new Date().toISOString() };
+    const plan = { ...started, reproduce: `${commandToReplay(started, out)} --on ${given.driver}` };
+    const folder = createRunFolder(this.#scratch, plan);
+    let run: LiveRun = { outcome: "unknown", text: "interrupted", injected: 0 };
+    try {
+      const testCase = caseFor(plan, subject);
+      const quiet = { onOp() {}, onPhase() {}, log() {} };
+      const execution = await execute({ testCase, driver, folder, interrupt, ...quiet });
+      this.#hasRun = true;
+      const { history } = execution;
+      if (!interrupt.aborted) {
+        const verdict = await analyze(history, testCase);
+        const { outcome, text } = this.#outcomeOf(verdict, plan);
+        const injected = faultWindows(history).length;
+        if (outcome === "failed") {
+          const momentsMs = momentsOf(verdict, this.fingerprint ?? "", history);
+          const group = failingGroup(verdict, this.fingerprint ?? "", history, plan);
+          return { outcome: { plan, folder, execution, group, momentsMs }, text, injected };
+        }
+        run = { outcome, text, injected };
+      }
+    } catch (thrown) {
+      const isExpected = thrown instanceof HarnessError || thrown instanceof UsageError;
+      if (!isExpected || !(this.#hasRun || interrupt.aborted)) throw thrown;
+      run = { ...run, text: `did not start: ${messageOf(thrown).split("\n")[0]}` };
+    }
+    rmSync(folder.path, { recursive: true, force: true });
+    return run;
+  }
+
+  /** Makes the failure a run in the results folder, with its reports. */
+  async keep({ execution, folder: temporary, plan }: LiveFailure): Promise<RunData> {
+    const { out, subject } = this.#options;
+    const folder = createRunFolder(out, plan);
+    rmSync(folder.path, { recursive: true });
+    renameSync(temporary.path, folder.path);
+    return finish(folder, caseFor(plan, subject), execution.history, execution);
+  }
+
+  /** Removes the runs that were not kept. */
+  readonly close = (): void => {
+    process.off("exit", this.close);
+    rmSync(this.#scratch, { recursive: true, force: true });
+  };
+
+  #outcomeOf(
+    verdict: VerdictDocument,
+    { isOneOfMany }: Plan,
+  ): { outcome: Outcome<never> | "failed"; text: string } {
+    const seen = fingerprintOf(verdict);
+    this.fingerprint ??= seen;
+    const wanted = this.fingerprint ?? "";
+    // Which of several anomalies comes first varies from run to run.
+    if (Object.keys(resultsNamed(verdict.checkers, wanted)).length > 0)
+      return { outcome: "failed", text: seen === null ? "did not recover" : "INVALID" };
+    // A part of a hunt's plan need not test all that the whole did.
+    const hasOnlyGaps = isOneOfMany && verdict.doubts?.length === 0;
+    if (seen === null)
+      return verdict.valid === true || hasOnlyGaps
+        ? { outcome: "passed", text: verdict.valid === true ? "VALID" : "no violation" }
+        : { outcome: "unknown", text: `UNKNOWN: ${verdict.reason}` };
+    const { valid } = verdict.checkers[wanted.split("/")[0] ?? ""] ?? {};
+    this.others.add(seen);
+    const outcome = valid === "unknown" ? "unknown" : "passed";
+    return { outcome, text: `INVALID, but with another violation: ${seen}` };
+  }
+}
