@@ -1,4 +1,4 @@
-import { defineSettings, type SettingType } from "../../harness/system/settings.ts";
+import { defineSettings, integer, type SettingType } from "../../harness/system/settings.ts";
 import type { Settings } from "../../harness/system/system.ts";
 
 /** The settings of a server. Reading ignores other keys, because `with` lets a user add settings. */
@@ -34,6 +34,20 @@ const DEFAULT = "default";
 export function tuning(summary: string, ...stress: readonly string[]): SettingType<string> {
   const read = (text: string) => (/^[\w.]+$/.test(text) ? text : undefined);
   return { summary, stress, read, initial: DEFAULT, expected: `a value such as ${stress[0]}` };
+}
+
+/** A number from which a definition derives options that must fit each other. Null leaves those options alone. */
+export function timing(
+  summary: string,
+  range: Parameters<typeof integer>[2],
+  ...stress: readonly string[]
+): SettingType<number | null> {
+  const { expected, read } = integer(0, summary, range);
+  return {
+    ...tuning(summary, ...stress),
+    expected,
+    read: (it) => (it === DEFAULT ? null : read(it)),
+  };
 }
 
 /** Those of the `tuning` options that have a value. In their names, the server's own separator replaces each dash. */

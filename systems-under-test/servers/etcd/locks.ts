@@ -3,7 +3,7 @@ import { DefiniteFailure, type LockGrant } from "../../../harness/cluster/server
 import { call } from "./call.ts";
 import { encoded } from "./keys.ts";
 
-/** The shortest lease that etcd grants. */
+/** The shortest lease that etcd grants by default: 1.5 election timeouts, rounded up. */
 const LEASE_S = 2;
 const RENEW_EACH_MS = 500;
 /**

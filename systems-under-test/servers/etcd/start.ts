@@ -1,10 +1,14 @@
-/** Prints each member's state and peer URL. `etcdctl` is not part of the server's Go module, but Node.js is always there. */
+/**
+ * Prints the members' peer URLs, once all peers that respond list this node as new. A peer that lags would give it its
+ * old ID. Unlike the client port, the peer port also responds after a restart without a quorum.
+ */
 const LIST_MEMBERS = `
-const request = { method: "POST", body: "{}", signal: AbortSignal.timeout(2000) };
-const lines = async (url) => (await (await fetch(url + "/v3/cluster/member/list", request)).json()).members
-  .map((it) => (it.name ? "started " : "unstarted ") + it.peerURLs[0] + ",");
-Promise.any(process.env.CLIENT_URLS.split(",").map(lines))
-  .then((all) => fs.writeSync(1, all.join(os.EOL))).finally(() => process.exit());
+const list = async (node) => (await fetch(node.split("=")[1] + "/members", { signal: AbortSignal.timeout(2000) })).json();
+const isNew = (it) => !it.name && it.peerURLs[0] === process.env.ETCD_INITIAL_ADVERTISE_PEER_URLS;
+Promise.allSettled(process.env.ETCD_INITIAL_CLUSTER.split(",").map(list)).then((all) => {
+  const lists = all.map((it) => it.value).filter((it) => it?.length);
+  if (lists.every((it) => it.some(isNew))) for (const it of lists[0] ?? []) fs.writeSync(1, it.peerURLs[0] + ",");
+}).finally(() => process.exit());
 `;
 
 /**
@@ -23,8 +27,7 @@ for setting in $ONCE_EXPERIMENTAL; do
 done
 while :; do
   if [ -e removed ]; then
-    until members=$(node -e '${LIST_MEMBERS}') &&
-      echo "$members" | grep -q "unstarted.*$ETCD_INITIAL_ADVERTISE_PEER_URLS,"; do
+    until members=$(node -e '${LIST_MEMBERS}') && [ -n "$members" ]; do
       sleep 0.3
     done
     cluster=
@@ -40,7 +43,10 @@ while :; do
     exec etcd
   ) &
   trap "kill $!; wait; exit" TERM
-  wait $! || exit
+  wait $!
+  code=$?
+  # A join fails before it creates the log if the peers are unreachable or list other members. Try it again.
+  [ $code = 0 ] || { [ $code = 1 ] && [ -e joining ] && [ ! -e "$ETCD_DATA_DIR/member/wal" ]; } || exit $code
   touch removed
 done
 `;

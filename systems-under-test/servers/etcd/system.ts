@@ -5,6 +5,7 @@ import { choice } from "../../../harness/system/settings.ts";
 import type { Settings } from "../../../harness/system/system.ts";
 import {
   defineServerSettings,
+  timing,
   tunedOptions,
   tuning,
   VERSION_SETTINGS,
@@ -24,6 +25,7 @@ const TUNING = {
     "100",
   ),
   "backend-batch-limit": tuning("operations between two commits of the database", "100"),
+  "strict-reconfig-check": tuning("refuse changes of members for 5 s after an outage", "false"),
 };
 
 /** Before 3.6, these names start with `experimental`. */
@@ -38,6 +40,12 @@ const SETTINGS = defineServerSettings("etcd", {
     "linearizable",
     "linearizable: reads are confirmed with the leader; serializable: reads use the node's local state",
   ),
+  "election-timeout": timing(
+    "milliseconds without a leader before an election; the heartbeat interval is a tenth",
+    { least: 10, most: 50_000 },
+    "100",
+    "200",
+  ),
   ...TUNING,
   ...ONCE_EXPERIMENTAL,
   ...VERSION_SETTINGS,
@@ -48,7 +56,7 @@ export const etcd: DefinedSystem = defineSystem({
   name: "etcd",
   summary: "etcd: a Raft-based key-value store",
   count: 3,
-  nodeCounts: [1, 3, 5],
+  nodeCounts: [1, 3, 4, 5],
   loadShapes: ["valueSize"],
   packages: ["etcd-server", "etcd-client"],
   program: "etcd",
@@ -63,6 +71,7 @@ export const etcd: DefinedSystem = defineSystem({
   env: ({ dataFolder, host, name, nodes, ports, settings }) => ({
     TUNING: variablesOf(TUNING, settings),
     ONCE_EXPERIMENTAL: variablesOf(ONCE_EXPERIMENTAL, settings),
+    ...timeoutsOf(SETTINGS.read(settings).electionTimeout),
     ETCD_NAME: name,
     ETCD_DATA_DIR: `${dataFolder}/etcd`,
     ETCD_LISTEN_CLIENT_URLS: `http://${host}:${ports.client}`,
@@ -72,7 +81,6 @@ export const etcd: DefinedSystem = defineSystem({
     ETCD_INITIAL_CLUSTER: nodes
       .map((node) => `${node.name}=http://${node.host}:${node.ports.peer}`)
       .join(),
-    CLIENT_URLS: nodes.map((node) => `http://${node.host}:${node.ports.client}`).join(),
   }),
   ready: async ({ signal, url }) => (await fetch(`${url}/health`, { signal })).ok,
   readyTimeout: 20,
@@ -123,6 +131,11 @@ function variablesOf(options: object, settings: Settings): string {
   return tunedOptions(options, settings)
     .map((it) => it.replace(/^[^=]+/, (name) => name.toUpperCase().replaceAll("-", "_")))
     .join(" ");
+}
+
+function timeoutsOf(ms: number | null): Readonly<Record<string, string>> {
+  if (ms === null) return {};
+  return { ETCD_ELECTION_TIMEOUT: `${ms}`, ETCD_HEARTBEAT_INTERVAL: `${Math.floor(ms / 10)}` };
 }
 
 /** `/metrics` takes many times longer, and a status request crashes an etcd 3.4 member that is being removed. */
