@@ -7,11 +7,13 @@ import type { History } from "../harness/core/history/history.ts";
 import { median } from "../harness/core/values/statistics.ts";
 import { readHistory } from "../harness/history/histories.ts";
 import { packageRoot } from "../harness/node/compiled-entry.ts";
+import { causedElections } from "./support/etcd-elections.ts";
 import { cpuMsOf } from "./support/tree-cpu.ts";
 
 /** Compares the cost of faults and of a hunt on etcd with another build. README.md has the method. */
-const [baseline, only = ""] = process.argv.slice(2);
-if (!baseline) throw new Error("Usage: real-faults.js BASELINE_FOLDER [docker|local|hunt]");
+const [baseline, only = "", budget = 300] = process.argv.slice(2);
+if (!baseline)
+  throw new Error("Usage: real-faults.js BASELINE_FOLDER [docker|local|hunt] [BUDGET]");
 const BUILDS = [path.resolve(baseline), packageRoot()];
 const ETCD = "etcd --set version=3.5.36 --node-count 3";
 
@@ -21,32 +23,47 @@ for (const on of ["docker", "local"])
       `${on}, ${fault}`,
       `run ${ETCD} --on ${on} --faults ${fault} --fault-interval 1 --time-limit 25 --seed 1`,
     );
-for (const seed of [1, 101])
-  await compare(
-    `hunt with seed ${seed}`,
-    `hunt ${ETCD} --on docker --faults partition,pause,kill --budget 60 --seed ${seed}`,
-  );
+await compare(
+  "hunt",
+  `hunt ${ETCD} --on docker --faults partition,pause,kill --budget ${budget} --seed 7000`,
+);
 
 async function compare(what: string, command: string): Promise<void> {
   if (!what.startsWith(only)) return;
-  const figures = { "ms for a fault": [] as number[], "CPU ms for an operation": [] as number[] };
+  const figures = new Map<string, number[]>();
+  const add = (name: string, value: number) =>
+    figures.set(name, [...(figures.get(name) ?? []), value]);
   for (const build of BUILDS) {
     const cwd = mkdtempSync(`${tmpdir()}/faultline-bench-`);
     const args = [`${build}/dist/harness/cli/main.js`, ...command.split(" ")];
-    // A short hunt may leave a fault untested, and then exits with 2.
-    const cpuMs = await cpuMsOf(() =>
-      execa("node", args, { cwd }).catch((it) => it.exitCode === 2 || Promise.reject(it)),
-    );
-    const reads = readdirSync(cwd, { recursive: true, encoding: "utf8" })
+    const startedMs = Date.now();
+    const cpuMs = await cpuMsOf(async () => {
+      const { exitCode, stdout } = await execa("node", args, { cwd, reject: false });
+      if (exitCode !== 0) console.log(`${what}: ${build} exited with ${exitCode}.\n${stdout}`);
+    });
+    const minutes = (Date.now() - startedMs) / 60_000;
+    const files = readdirSync(cwd, { recursive: true, encoding: "utf8" })
       .filter((file) => /seed\d+\/history\.jsonl$/.test(file))
-      .map((file) => readHistory(`${cwd}/${file}`, { format: "jsonl", keyIn: "field" }));
+      .map((file) => `${cwd}/${file}`);
+    const reads = files.map((file) => readHistory(file, { format: "jsonl", keyIn: "field" }));
     const histories = await Promise.all(reads);
     const invoked = histories.flatMap(({ ops }) => ops.filter(({ type }) => type === "invoke"));
-    figures["ms for a fault"].push(median(histories.flatMap(heldUpMs)) ?? Number.NaN);
-    if (command.startsWith("hunt")) figures["CPU ms for an operation"].push(cpuMs / invoked.length);
+    add("ms for a fault", median(histories.flatMap(heldUpMs)) ?? Number.NaN);
+    if (what === "hunt") {
+      const elections = histories.flatMap((it, at) =>
+        causedElections(path.dirname(files[at] ?? ""), it),
+      );
+      add("minutes", minutes);
+      add("CPU ms for an operation", cpuMs / invoked.length);
+      add("elections a minute", elections.length / minutes);
+      add(
+        "chained share of them",
+        elections.filter((it) => it.isChained).length / elections.length,
+      );
+    }
     rmSync(cwd, { recursive: true });
   }
-  for (const [name, [before, now]] of Object.entries(figures)) {
+  for (const [name, [before, now]] of figures) {
     if (before === undefined || now === undefined) continue;
     const [a, b, ratio] = [before, now, now / before].map((it) => it.toPrecision(3));
     console.log(`${what}, ${name}: baseline ${a}, this build ${b}, ratio ${ratio}`);

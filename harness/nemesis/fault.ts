@@ -85,7 +85,7 @@ export interface NemesisContext {
   readonly roles?: Plan["roles"] | undefined;
   /** Nodes that corruption may destroy permanently. Default: none. */
   readonly endangered?: readonly NodeId[];
-  /** True if scenarios control the timing, so faults wait only for a leader. Default: false. */
+  /** True if episodes control the timing, so faults wait only for a leader. Default: false. */
   readonly usesEpisodes?: boolean;
   /** The clock used to wait for a leader when there is none. Default: faults do not wait. */
   readonly clock?: Clock | undefined;

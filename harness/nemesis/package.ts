@@ -27,7 +27,7 @@ export interface NemesisPackage {
   /** The name of both the fault and its lane, such as `partition`. */
   readonly name: string;
   readonly nemesis: Nemesis;
-  /** Generates alternating start and stop operations. Null if the scenario scheduler drives this package. */
+  /** Generates alternating start and stop operations. Null if the episode scheduler drives this package. */
   readonly generator: Generator | null;
   /** Heals anything that the fault left active. Also runs after an interrupt. */
   readonly finalGenerator: Generator;

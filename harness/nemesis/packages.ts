@@ -86,7 +86,7 @@ export interface Nemeses {
 
 /**
  * Gives each fault its policy. Admin operations and aimed faults are scheduled independently. Other built-in faults run
- * in scenarios if `usesEpisodes` is set, and the rest take turns in rounds. The nodes and severity of a fault's n-th
+ * in episodes if `usesEpisodes` is set, and the rest take turns in rounds. The nodes and severity of a fault's n-th
  * injection depend only on the seed and the fault's name, not on the other faults.
  * @throws UsageError for an unknown fault or target, or an admin operation that the system does not support.
  */

@@ -217,7 +217,7 @@ export const COMMON = {
       { default: 30 },
     ),
     flipFlop: toggle(
-      "inject and heal faults at random times, as Maelstrom does, instead of in targeted scenarios",
+      "inject and heal faults at random times, as Maelstrom does, instead of in targeted episodes",
     ),
     ioSites: option(
       BOOLEAN,

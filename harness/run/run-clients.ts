@@ -104,7 +104,7 @@ export function clientsOf(
 
 /**
  * Opens a client session that retries requests if the plan says so; the system must then deduplicate them. With fault
- * scenarios, every fourth client waits for its first response instead, because a deposed leader may send a late, wrong
+ * episodes, every fourth client waits for its first response instead, because a deposed leader may send a late, wrong
  * one. All clients then also resend some requests that already got a response.
  */
 function sessionFor(process: Process, testCase: Case, { clock, cluster }: ClusterSetup): Session {

@@ -120,6 +120,8 @@ const noteSchema = z.discriminatedUnion("note", [
   z.object({
     note: z.literal("assertions"),
     held: z.array(z.string()),
+    /** When each of those first held. */
+    heldAtMs: z.array(z.number()).exactOptional(),
     neverHeld: z.array(z.string()),
     warnings: z.array(z.string()),
     unchecked: z.string().exactOptional(),

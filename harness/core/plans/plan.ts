@@ -219,7 +219,7 @@ export const planSchema = z
       .readonly()
       .exactOptional(),
     /**
-     * Whether faults run as scenarios designed to expose bugs, each starting as soon as the previous one heals.
+     * Whether faults run as episodes designed to expose bugs, each starting as soon as the previous one heals.
      * Default: fault types take turns in rounds.
      */
     scenes: z.boolean().exactOptional(),

@@ -66,7 +66,8 @@ export const NOTHING_OBSERVED: Observation = {
 /** A log whose lines differ in more than their numbers has no end of templates. */
 const MAX_BEHAVIORS = 2_000;
 
-export function observe(history: History, folder: RunFolder, plan: Plan): Observation {
+/** @param folder has the logs of the nodes. */
+export function observe(history: History, folder: RunFolder | null, plan: Plan): Observation {
   const behaviors = new Map<string, Observation["behaviors"][number]>();
   const add = (kind: BehaviorKind, text: string, atNs: TimeNs): void => {
     if (!behaviors.has(kind + text) && behaviors.size < MAX_BEHAVIORS)
@@ -75,6 +76,10 @@ export function observe(history: History, folder: RunFolder, plan: Plan): Observ
   const records = faultRecords(history);
   const failovers = records.filter(({ record }) => record.failover?.to);
   for (const { op, record } of failovers) add("failover", record.fault, op.time);
+  const { held = [], heldAtMs = [] } =
+    harnessNotes(history).find((it) => it.note === "assertions") ?? {};
+  for (const [at, message] of held.entries())
+    add("assertion", message, (heldAtMs[at] ?? 0) * NS_PER_MS);
   const { columns, lines } = history;
   const starved = new Set(plan.groups);
   for (let row = 0; row < columns.count; row++) {
@@ -86,7 +91,7 @@ export function observe(history: History, folder: RunFolder, plan: Plan): Observ
     add("error", withoutValues(String(error)), columns.endNs(row));
   }
   // Indented lines continue a message, as in a stack trace.
-  for (const { text, time } of readTimedLines(folder))
+  for (const { text, time } of folder ? readTimedLines(folder) : [])
     if (/^\S/.test(text)) add("log", templateOf(text), time);
   const invokedMs = (op: Op): number =>
     (history.nemesisOps.findLast((it) => it.f === op.f && it.index < op.index) ?? op).time /

@@ -47,7 +47,7 @@ export const TRIED = "tried";
 type Kind = Exclude<Theme, "basics"> | "generated" | "no fault" | "variations";
 
 /** A theme's share follows the number of different states that it can reach. */
-const SHARES: Readonly<Record<Kind, number>> = {
+export const SHARES: Readonly<Record<Kind, number>> = {
   // Sequences of failures outnumber all named episodes together.
   generated: 6,
   // These multiply with the operations and the I/O sites of a system.
@@ -67,7 +67,12 @@ const SHARES: Readonly<Record<Kind, number>> = {
 };
 
 /** @param position the number of earlier phases in the run. */
-export function choosePhase(at: Situation, position: number, choices: Choices) {
+export function choosePhase(
+  at: Situation,
+  position: number,
+  choices: Choices,
+  shares: typeof SHARES,
+) {
   const basics = possibleIn("basics", at).filter(
     ({ name }) => choices.countOf("basics", name) <= 0,
   );
@@ -85,7 +90,7 @@ export function choosePhase(at: Situation, position: number, choices: Choices) {
   const topic = `theme with ${at.nodeCount}`;
   const kinds = (Object.keys(SHARES) as Kind[]).filter((it) => canUse(it, at));
   // A single node fails mostly by its disk and by its races.
-  const shareOf = (it: Kind) => SHARES[it === "no fault" && at.nodeCount === 1 ? "disks" : it];
+  const shareOf = (it: Kind) => shares[it === "no fault" && at.nodeCount === 1 ? "disks" : it];
   const kind = choices.pick(topic, kinds, shareOf);
   const phase = filled(kind, at, choices, PHASE_MS, (own, n) => episodeOf(kind, n, at, own));
   choices.add(topic, kind, phase.lengthMs / PHASE_MS - 1);

@@ -21,7 +21,14 @@ import {
   steadyLoads,
 } from "./loads.ts";
 import type { Observation } from "./observe.ts";
-import { choosePhase, PHASE_MS, type PlannedPhase, type Situation, TRIED } from "./phases.ts";
+import {
+  choosePhase,
+  PHASE_MS,
+  type PlannedPhase,
+  SHARES,
+  type Situation,
+  TRIED,
+} from "./phases.ts";
 import type { RealHunt } from "./real-request.ts";
 import { chooseCluster, settingOf, usualPlan, withGivenLoad, workloadsOf } from "./search-space.ts";
 import type { Knowledge } from "./store.ts";
@@ -61,6 +68,7 @@ export class Search {
   readonly #hunt: RealHunt;
   readonly #capabilities: Capabilities;
   readonly #knowledge: Knowledge;
+  readonly #shares: typeof SHARES;
   readonly #firstSeed: number;
   readonly #restartsMs: number[] = [];
   /** For runs with and without stress values, which can shorten timeouts. */
@@ -70,7 +78,8 @@ export class Search {
   readonly #fatal = new Set<string>();
   #count = 0;
 
-  constructor(hunt: RealHunt, capabilities: Capabilities, knowledge: Knowledge) {
+  constructor(hunt: RealHunt, capabilities: Capabilities, knowledge: Knowledge, shares = SHARES) {
+    this.#shares = shares;
     this.#hunt = hunt;
     this.#capabilities = capabilities;
     this.#knowledge = knowledge;
@@ -203,7 +212,7 @@ export class Search {
     for (let fromMs = 0; fromMs === 0 || fromMs + PHASE_MS / 2 < runMs; ) {
       const choices = this.#choices(base.seed, phases.length);
       const situation = this.#situationOf(base, choices, runMs - fromMs < 2 * PHASE_MS);
-      const phase = choosePhase(situation, phases.length, choices);
+      const phase = choosePhase(situation, phases.length, choices, this.#shares);
       // A phase that is cut short is wasted, so the last one may overrun, within the user's time and budget.
       const untilMs = Math.min(
         fromMs + phase.lengthMs,

@@ -129,7 +129,7 @@ function withLongOutage(plan: Plan, base: Plan, system: System): Plan | null {
   };
 }
 
-/** Replaces the faults of a replicated system's plan with the scenario that restarts all nodes while some lag. */
+/** Replaces the faults of a replicated system's plan with the episode that restarts all nodes while some lag. */
 function withLaggingRestart(plan: Plan, base: Plan, system: System): Plan | null {
   const crashes = base.faults.filter((fault) => fault === "kill" || fault === "power-loss");
   if (base.aimedFaults || Object.keys(replicasOf(plan, system)).length === 0) return null;

@@ -52,7 +52,7 @@ export interface NodeFaultType<Name extends NodeFaultName = NodeFaultName> exten
    * degraded more than a majority, which the system needs to make progress.
    */
   draw(isMinority: boolean, random: Random, options?: FaultOptions): Of<Name>;
-  /** Replaces `draw` in scenarios, which are too short to try one impairment at a time. Default: `draw`. */
+  /** Replaces `draw` in episodes, which are too short to try one impairment at a time. Default: `draw`. */
   drawForEpisode?(isMinority: boolean, random: Random): Of<Name>;
   /** A short description of the node fault, such as `30 % loss`. */
   describe(nodeFault: Of<Name>): string;

@@ -175,7 +175,7 @@ export class ProcessNemesis extends FaultNemesis<NodeTarget, ExplicitNodes> {
     };
   }
 
-  /** Scenarios have no time to wait for unsynced writes, so they stall the disks to create some. */
+  /** Episodes have no time to wait for unsynced writes, so they stall the disks to create some. */
   #stallMsOf(spec: Spec, moment: Random): number {
     if (!this.#fault.awaitsWrites) return 0;
     if (spec.kind === "explicit") return spec.explicit.stalledMs ?? 0;

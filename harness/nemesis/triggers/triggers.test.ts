@@ -102,7 +102,7 @@ describe("rare log lines", () => {
     expect(starts.map(({ trigger }) => trigger.node)).toEqual(["n1", "n2"]);
   });
 
-  test("scenarios get extra faults at rare lines, and are unchanged without such lines", async () => {
+  test("episodes get extra faults at rare lines, and are unchanged without such lines", async () => {
     const list = "partition,kill,pause";
     const words = "ant bee cat dog eel fox gnu hen".split(" ");
     let count = 0;

@@ -36,8 +36,9 @@ export class AssertionWatch {
   readonly #clock: Clock;
   readonly #folder: RunFolder | undefined;
   readonly #files = new Map<string, Source & { readonly file: SdkFile }>();
-  /** Whether each assertion has held, by its message. */
-  readonly #goals = new Map<string, boolean>();
+  /** When each assertion first held, by its message. Null if it has not. */
+  readonly #goals = new Map<string, { readonly atMs: number } | null>();
+  #beganNs = Infinity;
   readonly #failures = new Set<string>();
   /** The nodes and programs that wrote an assertion. */
   readonly #writers = new Set<string>();
@@ -65,6 +66,7 @@ export class AssertionWatch {
 
   begin(record: (note: HarnessNote) => void): void {
     this.#record = record;
+    this.#beganNs = this.#clock.now();
     this.#recordPending();
   }
 
@@ -106,6 +108,7 @@ export class AssertionWatch {
     this.#record?.({
       note: "assertions",
       held: messages.filter((it) => this.#goals.get(it)),
+      heldAtMs: messages.flatMap((it) => this.#goals.get(it)?.atMs ?? []),
       neverHeld: messages.filter((it) => !this.#goals.get(it)),
       warnings: [...this.#warnings.values()],
       ...(unchecked && { unchecked }),
@@ -176,11 +179,12 @@ export class AssertionWatch {
   #onAssertion(source: Source, assertion: SdkAssertion): void {
     this.#writers.add(source.name);
     const name = oneLine(assertion.message, MESSAGE_CHARS);
+    const atMs = Math.max(0, Math.round((this.#clock.now() - this.#beganNs) / 1e6));
     const outcome = outcomeOf(assertion);
     if (outcome === "failed") this.#onFailure(source, name, assertion);
     else if (outcome === "declared" || this.#goals.get(name)) return;
     else if (this.#goals.size < MAX_MESSAGES || this.#goals.has(name))
-      this.#goals.set(name, outcome === "held");
+      this.#goals.set(name, outcome === "held" ? { atMs } : null);
     else
       this.#warn(
         "many",

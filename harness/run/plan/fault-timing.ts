@@ -27,7 +27,7 @@ type Timing = Pick<
 >;
 
 /**
- * Chooses the timing and targets of faults: scenarios designed to expose bugs, or, with `--flip-flop`, random times as
+ * Chooses the timing and targets of faults: episodes designed to expose bugs, or, with `--flip-flop`, random times as
  * in Maelstrom, where a fault can stay active until the run ends. A default time limit grows to fit the faults.
  * @throws UsageError if the durations of the faults do not fit in the user's time limit.
  */

@@ -97,7 +97,7 @@ export class Interpreter {
     }
   }
 
-  /** Shows the generator an operation that no worker ran. Fault scenarios wait for operations to succeed. */
+  /** Shows the generator an operation that no worker ran. Fault episodes wait for operations to succeed. */
   observe(line: Op): void {
     if (this.#generator === null) return;
     this.#offer = null;

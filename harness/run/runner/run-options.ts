@@ -49,7 +49,7 @@ export interface RunOptions extends RunConnections {
   /** The longest grace period that a role has set. Default: 0. */
   readonly stopMs?: number;
   readonly nemeses: readonly NemesisPackage[];
-  /** The scenario scheduler, which drives all packages that have no generator. It also sees client events. */
+  /** The episode scheduler, which drives all packages that have no generator. It also sees client events. */
   readonly scheduler?: Generator | null;
   readonly timeLimitMs: number;
   /** The time added to `timeLimitMs` so far, as for a failover. Default: the limit counts from the first operation. */

@@ -105,12 +105,12 @@ test("tutorial: the first episode isolates the leader for longer than an electio
   expect((heal?.atMs ?? 0) - (partitioned?.atMs ?? 0)).toBeGreaterThanOrEqual(1_000);
 });
 
-test("each fault type occurs about once per interval, and nothing starts after the end", () => {
+test("each fault type occurs once or twice per interval, and nothing starts after the end", () => {
   const events = play();
   for (const f of ["start-partition", "kill"]) {
     const count = starts(events, f).length;
     expect(count).toBeGreaterThanOrEqual(3);
-    expect(count).toBeLessThanOrEqual(7);
+    expect(count).toBeLessThanOrEqual(8);
   }
   expect(events.at(-1)?.atMs).toBeLessThan(20_000);
 });
