@@ -95,6 +95,8 @@ export interface Workload extends OldWorkloadMembers<RequiredOperations> {
    * several times on shifted keys. `own`: it touches only its own keys, which cannot be shifted. Default: it runs alone.
    */
   readonly keys?: "any" | "own" | undefined;
+  /** Whether its clients hold a session or a lease between operations. A hunt then runs it under all faults. Default: false. */
+  readonly keepsSessions?: boolean;
   /** The final operations end when none has succeeded for this long. Default: 10 seconds. */
   readonly finalTimeoutMs?: number;
   /** Operation types that have no timeout, because their client limits its own waiting. Default: none. */

@@ -11,6 +11,7 @@ export const lock: Workload = {
   summary: "locks that guard a shared resource: no two clients hold the same lock at once",
   requests: ["acquire", "release"],
   keys: "any",
+  keepsSessions: true,
   generator: ({ keyCount, seed }) => clients(sections(seed, keyCount)),
   finalGenerator: () => null,
   // Each attempt uses a fresh lock, because others may be held indefinitely. A release could fail on an expired lease.

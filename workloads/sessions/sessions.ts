@@ -13,6 +13,7 @@ export const sessions: Workload = {
   summary: "reads and writes across several keys, checked against the whole consistency hierarchy",
   requests: ["read", "write"],
   keys: "any",
+  keepsSessions: true,
   generator: ({ seed, keyCount }) => clients(sessionOps({ seed, keyCount })),
   finalGenerator: ({ keyCount }) => settledReads(keyCount),
   // Negative values are unused so far. Each attempt needs a new one, because an earlier attempt may have taken effect.

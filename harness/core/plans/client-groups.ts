@@ -22,6 +22,11 @@ export function withGroups({ audit, ...plan }: Plan, groups: readonly ClientGrou
   };
 }
 
+/** Spare clients add timeouts. Those would count against the user's limits, and are hard to check if values repeat. */
+export function suitsSpares({ availability, overload, thresholds, valueCount }: Plan): boolean {
+  return (availability ?? overload ?? thresholds ?? valueCount) === null;
+}
+
 /** The groups get their threads in order. */
 export function firstThreadOf({ groups = [] }: Grouped, group: ClientGroup): number {
   return groups.slice(0, groups.indexOf(group)).reduce((sum, it) => sum + it.concurrency, 0);

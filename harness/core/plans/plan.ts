@@ -78,6 +78,8 @@ const clientGroupSchema = z
     load: loadSchema.exactOptional(),
     /** Default: the system's claims for this workload. */
     models: modelsSchema.exactOptional(),
+    /** Each client works only while the earlier clients of its node are busy. */
+    hasSpares: z.literal(true).exactOptional(),
     isAudited: z.literal(true).exactOptional(),
   })
   .readonly();

@@ -19,41 +19,40 @@ export interface LoadSituation {
   /** The system's usual rate. */
   readonly rate: number;
   readonly shapes: readonly LoadShape[];
+  readonly allowsSpares: boolean;
 }
 
-const STEADY_WORKLOADS = 3;
+const ROTATING_WORKLOADS = 2;
+/** Many servers accept 100 connections. All clients may connect to the leader. */
+const MOST_CLIENTS = { ofPhase: 32, withSpares: 48 } as const;
 /** A burst sends this many times the usual rate, which is about as much as a server takes. */
 const BURST_FACTOR = 15;
 
 /** The first workload of a run. One that cannot share its keys or its cluster can run only in this place. */
-export function mainWorkload({ choices, workloads }: LoadSituation): Workload {
-  const weightOf = (it: Workload): number => {
-    if (it.keys === "any") return 1 / workloads.length;
-    // A workload tests little by itself if another one sends all of its requests, and more.
-    const isCovered = workloads.some(
-      ({ requests }) =>
-        requests.length > it.requests.length && it.requests.every((one) => requests.includes(one)),
-    );
-    return isCovered ? 0.5 : it.keys === "own" ? (it.requests.length - 1) ** 2 : 1;
-  };
-  return choices.pickNamed("main workload", workloads, weightOf);
+export function mainWorkload(at: LoadSituation, mayShare: boolean): Workload {
+  const host = at.workloads.find((it) => it.keys === "own") ?? at.workloads.find((it) => it.keys);
+  const options = at.workloads.filter((it) => !mayShare || it.keys !== "any" || it === host);
+  return inTurn(at, "main workload", options);
 }
 
 /** The loads that last for the whole run, starting with that of the main workload. */
 export function steadyLoads(at: LoadSituation, main: Workload): readonly GroupLoad[] {
-  const { audited, choices, nodeCount, rate } = at;
-  const chosen = new Set([main, audited ?? main]);
-  const left = () => at.workloads.filter((it) => it.keys === "any" && !chosen.has(it));
-  while (chosen.size <= STEADY_WORKLOADS && left().length > 0)
-    chosen.add(choices.pickNamed("steady workload", left(), (it) => weightOf(at, it)));
-  return [...chosen].map((workload) => ({
-    workload: workload.name,
-    keyCount: 3,
+  const { audited = main, nodeCount, rate } = at;
+  const shared = at.workloads.filter((it) => it.keys === "any");
+  // Each read of a register can show a stale value, and its responses do not grow.
+  const arriving = shared.find((it) => it.name === "register") ?? shared.find(isStateless);
+  const chosen = new Set([main, audited, arriving ?? main]);
+  for (const workload of shared) if (workload.keepsSessions) chosen.add(workload);
+  const left = () => shared.filter((it) => !chosen.has(it));
+  for (let count = 0; count < ROTATING_WORKLOADS && left().length > 0; count++)
+    chosen.add(inTurn(at, "steady workload", left()));
+  return [...chosen].map((workload) => {
+    const load = { workload: workload.name, keyCount: 3, concurrency: Math.max(3, nodeCount) };
+    if (workload === arriving) return withSpares(at, { ...load, rate });
+    if (workload.keys !== "own") return { ...load, rate: rate / chosen.size };
     // No phase can add load to a workload with its own keys.
-    ...(workload.keys === "own"
-      ? { concurrency: Math.max(12, 4 * nodeCount), rate: Math.max(rate, 200) }
-      : { concurrency: Math.max(3, nodeCount), rate: rate / (2 * chosen.size) }),
-  }));
+    return { ...load, concurrency: 4 * load.concurrency, rate: spread(at, rate, 4 * rate) };
+  });
 }
 
 /** The additional load of one phase, or null if no workload can run twice. */
@@ -62,75 +61,71 @@ export function phaseLoad(at: LoadSituation, theme: string, needsBurst: boolean)
   if (audited === writeOnce && (needsBurst || choices.share(`burst in ${theme}`, 0.15))) {
     const isLarge =
       !needsBurst && shapes.includes("valueSize") && choices.share("large burst", 0.5);
-    return {
-      workload: audited.name,
-      keyCount: 1,
-      concurrency: Math.max(48, nodeCount),
-      ...(isLarge ? { rate, load: { valueSize: 8_000 } } : { rate: BURST_FACTOR * rate }),
-    };
+    const concurrency = Math.max(MOST_CLIENTS.ofPhase, nodeCount);
+    const burst = { workload: audited.name, keyCount: 1, concurrency, rate: BURST_FACTOR * rate };
+    return isLarge ? withLargeValues(at, burst) : burst;
   }
   const repeatable = at.workloads.filter((it) => it.keys === "any" && it !== writeOnce);
-  if (repeatable.length === 0) return null;
-  const workload = choices.pickNamed(`workload in ${theme}`, repeatable, (it) => weightOf(at, it));
-  return extremeLoad(at, workload, theme);
+  return repeatable.length > 0 ? extremeLoad(at, inTurn(at, "added workload", repeatable)) : null;
 }
 
 /** The load of a workload that has the cluster to itself. Each operation of a template starts a process. */
-export function loneLoad(
-  at: LoadSituation,
-  workload: Workload,
-  { concurrency, keyCount }: Plan,
-): GroupLoad {
+export function loneLoad(at: LoadSituation, workload: Workload, plan: Plan): GroupLoad {
+  const { concurrency, keyCount } = plan;
+  const usual = { workload: workload.name, concurrency, keyCount, rate: at.rate };
   const isUsual = workload.template || at.choices.share("usual load", 1 / 3);
-  if (isUsual) return { workload: workload.name, concurrency, keyCount, rate: at.rate };
-  const load = extremeLoad(at, workload, "a run");
-  return { ...load, concurrency: Math.max(concurrency, load.concurrency) };
+  const drawn = isUsual ? usual : extremeLoad(at, workload);
+  const load = { ...drawn, concurrency: Math.max(concurrency, drawn.concurrency) };
+  return isStateless(workload) ? withSpares(at, load) : load;
 }
 
-/** Races need several things at once, such as many clients and slow transactions, so each shape sets them together. */
-function extremeLoad(at: LoadSituation, { name, requests }: Workload, topic: string): GroupLoad {
+function isStateless({ keepsSessions, keys }: Workload): boolean {
+  return keys === "any" && !keepsSessions;
+}
+
+function withSpares({ allowsSpares, nodeCount }: LoadSituation, load: GroupLoad): GroupLoad {
+  const concurrency = Math.max(load.concurrency, MOST_CLIENTS.withSpares, 4 * nodeCount);
+  return allowsSpares && nodeCount > 1 ? { ...load, concurrency, hasSpares: true } : load;
+}
+
+/** Few keys and many clients make conflicts. Many keys spread over pages, tables and shards. */
+function extremeLoad(at: LoadSituation, { name, requests }: Workload): GroupLoad {
   const { choices, nodeCount, rate, shapes } = at;
-  const { stream } = choices;
-  const hasTransactions = requests.includes("txn");
-  const weights = {
-    "hot keys": 2,
-    "many keys": 1,
-    "long transactions": hasTransactions ? 4 : 0,
-    "large values": shapes.includes("valueSize") && requests.includes("write") ? 1 : 0,
+  const has = (shape: LoadShape) => shapes.includes(shape) && choices.share(shape, 0.5);
+  const load = {
+    workload: name,
+    concurrency: Math.max(2 * nodeCount, spread(at, 8, MOST_CLIENTS.ofPhase)),
+    rate: spread(at, rate, 5 * rate),
+    keyCount: spread(at, 2, 16),
   };
-  const names = ["hot keys", "many keys", "long transactions", "large values"] as const;
-  const common = { workload: name, concurrency: Math.max(9, 2 * nodeCount), rate: 2 * rate };
-  switch (choices.pick(`load of ${name} in ${topic}`, names, (it) => weights[it])) {
-    case "hot keys":
-      return { ...common, keyCount: stream.between(2, 4) };
-    case "many keys": {
-      const transactions = { ...DEFAULT_TRANSACTION_SHAPE, keyDistribution: "uniform" } as const;
-      return { ...common, keyCount: 16, concurrency: 2 * common.concurrency, transactions };
-    }
-    case "long transactions": {
-      // With few writes to each key, many of them are inserts, which take other locks than updates.
-      const shape = { maxLength: stream.between(5, 7), maxWritesPerKey: stream.pick([3, 4, 8]) };
-      const statementPauseMs = stream.pick([50, 100]);
-      return {
-        workload: name,
-        concurrency: Math.max(32, nodeCount),
-        rate: 5 * rate,
-        keyCount: stream.between(5, 10),
-        transactions: { ...DEFAULT_TRANSACTION_SHAPE, ...shape },
-        ...(shapes.includes("statementPause") && { load: { statementPauseMs } }),
-      };
-    }
-    case "large values":
-      return {
-        ...common,
-        rate: rate / 2,
-        keyCount: 5,
-        load: { valueSize: stream.pick([5_000, 20_000]) },
-      };
-  }
+  if (!requests.includes("txn"))
+    return requests.includes("write") && has("valueSize") ? withLargeValues(at, load) : load;
+  const transactions = {
+    ...DEFAULT_TRANSACTION_SHAPE,
+    keyDistribution: choices.pick("key distribution", ["uniform", "exponential"] as const),
+    maxLength: spread(at, 3, 12),
+    // This sets the share of inserts, which take other locks than updates.
+    maxWritesPerKey: spread(at, 2, 32),
+  };
+  // Pauses make transactions overlap. Together they stay well below the timeout of a request.
+  const statementPauseMs = spread(at, 10, 1_000 / transactions.maxLength);
+  return { ...load, transactions, ...(has("statementPause") && { load: { statementPauseMs } }) };
 }
 
-/** The system's first workload is its best test, and list-append shows the anomalies of all other transactions. */
-function weightOf({ workloads }: LoadSituation, workload: Workload): number {
-  return workload === workloads[0] || workload.name === "list-append" ? workloads.length : 1;
+/** From a fraction of a disk page to several pages. */
+function withLargeValues(at: LoadSituation, load: GroupLoad): GroupLoad {
+  return { ...load, rate: at.rate / 2, load: { valueSize: spread(at, 1_000, 32_000) } };
+}
+
+/** Each workload gets a turn. After that, half of the turns go to the system's first, which is its best test. */
+function inTurn(at: LoadSituation, topic: string, options: readonly Workload[]): Workload {
+  const untried = options.filter((it) => at.choices.countOf(topic, it.name) === 0);
+  return at.choices.pickNamed(topic, untried.length > 0 ? untried : options, (it) =>
+    it === at.workloads[0] ? Math.max(1, options.length - 1) : 1,
+  );
+}
+
+/** A log-uniform integer. */
+function spread({ choices }: LoadSituation, low: number, high: number): number {
+  return low && Math.round(low * (high / low) ** (choices.stream.between(0, 1_000) / 1_000));
 }

@@ -101,6 +101,24 @@ describe("the search on real nodes", () => {
     ]);
   });
 
+  it("runs each workload of etcd throughout one of two runs, and sessions and spare clients in both", async () => {
+    const etcd = SYSTEMS.find((it) => it.name === "etcd");
+    const runs = await runsOf(etcd, {}, { count: 2 });
+    const steady = (plan) => plan.groups.filter((it) => it.untilMs === plan.timeLimitMs);
+    expect(distinct(runs, (it) => workloadsIn({ groups: steady(it) }))).toHaveLength(10);
+    for (const { plan } of runs) {
+      expect(workloadsIn(plan)).toEqual(expect.arrayContaining(["lock", "sessions"]));
+      expect(steady(plan).filter((it) => it.hasSpares)).toMatchObject([{ workload: "register" }]);
+    }
+  });
+
+  it("adds spare clients at a given rate, but never to a given concurrency", async () => {
+    const clientsWith = async (options) =>
+      distinct(await runsOf(plain, options), (it) => `${it.concurrency} ${it.groups[0].hasSpares}`);
+    expect(await clientsWith({ rate: 50 })).toEqual(["48 true"]);
+    expect(await clientsWith({ concurrency: 4 })).toEqual(["4 undefined"]);
+  });
+
   it("varies no size, and guesses no second workload, unless the definition lists them", async () => {
     const runs = await runsOf(plain);
     expect(distinct(runs, (it) => it.nodes.length)).toEqual([3]);

@@ -3,7 +3,7 @@
 import type { Capabilities } from "../../cluster/cluster.ts";
 import type { Phase } from "../../core/faults/episodes.ts";
 import type { FaultName } from "../../core/faults/faults.ts";
-import { KEYS_PER_GROUP, withGroups } from "../../core/plans/client-groups.ts";
+import { KEYS_PER_GROUP, suitsSpares, withGroups } from "../../core/plans/client-groups.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { random } from "../../core/random.ts";
 import { median } from "../../core/values/statistics.ts";
@@ -110,11 +110,12 @@ export class Search {
       // Maelstrom's default rate is too low for a search.
       rate: sized.binary ? 50 : sized.rate,
       shapes: system.loadShapes ?? [],
+      allowsSpares: hunt.fixed.concurrency === undefined && suitsSpares(sized),
     };
     // If workloads cannot share a run, the audited one takes turns with the others.
     const isAuditsTurn =
       !mayShare(hunt, sized) && loads.audited && (hunt.run.audit || choices.share("audit", 0.5));
-    const main = (isAuditsTurn && loads.audited) || mainWorkload(loads);
+    const main = (isAuditsTurn && loads.audited) || mainWorkload(loads, mayShare(hunt, sized));
     const isAlone = main.keys === undefined || !mayShare(hunt, sized);
     const audited = isAlone && main !== loads.audited ? undefined : loads.audited;
     const flags = {

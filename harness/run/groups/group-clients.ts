@@ -19,6 +19,7 @@ import { type Case, caseOfGroup } from "../case.ts";
 import { atRate } from "../request-rate.ts";
 import { notBefore, until } from "../runner/until.ts";
 import { shifted, shiftKeys } from "./shift-keys.ts";
+import { sparingClients } from "./spare-clients.ts";
 
 /** An operation that was generated within its window can start this much later. */
 const LATE_MS = 1_000;
@@ -48,7 +49,9 @@ export class GroupClients {
         const part = caseOfGroup(testCase, group);
         const firstKey = group.firstKey + (part.workload.keys === "any" ? freshKey : 0);
         const awaitsConvergence = FINAL_STATE_MODELS.some((it) => group.models?.includes(it));
-        return [group, { ...part, firstKey, options: { ...optionsOf(part), awaitsConvergence } }];
+        // If its first client only read, a healthy node would get no writes.
+        const own = { awaitsConvergence, ...(group.hasSpares && { readers: false }) };
+        return [group, { ...part, firstKey, options: { ...optionsOf(part), ...own } }];
       }),
     );
   }
@@ -60,7 +63,8 @@ export class GroupClients {
 
   generator(): Generator {
     const all = [...this.#parts].map(([group, { firstKey, options, plan, workload }]) => {
-      const own = atRate(plan, shiftKeys(firstKey, workload.generator(options)));
+      const ops = shiftKeys(firstKey, workload.generator(options));
+      const own = atRate(plan, group.hasSpares ? sparingClients(options.nodes.length, ops) : ops);
       const started = notBefore(group.fromMs * NS_PER_MS, own);
       const ending = isLasting(group, this.#plan)
         ? started
