@@ -53,10 +53,9 @@ async function timeToFind(system: System, bug: PlantedBug | null, seed: number):
   const search = new Search(hunt, simCapabilities(system), noKnowledge(), shares);
   for (let nowMs = 0; nowMs < BUDGET_MS; ) {
     const run = search.next({ leftMs: BUDGET_MS - nowMs, overheadMs: 0 });
-    const plan = { ...run.plan, bugs: bug ? [bug.name] : [] };
+    const plan = { ...run.plan, bugs: bug ? [bug.name] : [], ignoresInvariants: true };
     const { history, verdict, virtualMs } = await simulate(plan, {
       subject: { system },
-      invariants: false,
     });
     nowMs += virtualMs;
     if (verdict.valid === false || verdict.doubts?.some((it) => it.name)) {

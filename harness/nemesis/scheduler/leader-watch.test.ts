@@ -1,0 +1,52 @@
+import { expect, test } from "vitest";
+import { sleep } from "../../core/time/waiting.ts";
+import { VirtualClock } from "../../run/runner/testing/virtual-clock.ts";
+import { findLeaders } from "../targets.ts";
+import { LeaderWatch } from "./leader-watch.ts";
+
+/** Three servers without terms, whose probe takes `probeMs`. */
+async function watching(script, probeMs = 1) {
+  const clock = new VirtualClock();
+  const world = { leaders: ["n1"], states: {}, probes: 0 };
+  const inspect = async (node) => {
+    world.probes++;
+    await sleep(clock, probeMs);
+    return { leader: world.leaders.includes(node) };
+  };
+  const processes = { state: (node) => world.states[node] ?? "running" };
+  const watch = new LeaderWatch({ nodes: ["n1", "n2", "n3"], inspect, processes }, clock);
+  const notes = [];
+  watch.begin((it) => notes.push(Object.values(it).join(" ")));
+  const change = (facts) => Object.assign(world, facts) && sleep(clock, 2_000);
+  await clock.runUntil(
+    change({})
+      .then(() => script(change, watch))
+      .finally(() => watch.stop()),
+  );
+  return { ...world, notes };
+}
+
+test("notes each change of leader, but not the return of a paused one", async () => {
+  const { notes } = await watching(async (change) => {
+    await change({ states: { n1: "paused" } });
+    await change({ states: {} });
+    await change({ states: { n1: "down" }, leaders: ["n2"] });
+  });
+  expect(notes).toEqual(["leader n1 false", "not-leader n1", "leader n2 true"]);
+});
+
+test("ignores the claim of a deposed leader until it has had time to step down", async () => {
+  await watching(async (change, watch) => {
+    await change({ leaders: ["n1", "n2"] });
+    watch.depose("n1");
+    expect(await findLeaders(watch.cluster)).toEqual(["n2"]);
+    watch.believeAfter("n1", 1_000);
+    await change({});
+    expect(await findLeaders(watch.cluster)).toEqual(["n1", "n2"]);
+  });
+});
+
+test("calls a costly probe less often", async () => {
+  expect((await watching(() => {})).probes).toBeGreaterThan(150);
+  expect((await watching(() => {}, 200)).probes).toBe(9);
+});
