@@ -1,10 +1,9 @@
-import { unmetGoals } from "../core/history/sometimes.ts";
 import type { Duration } from "../core/time/duration.ts";
 import type { Validity } from "../core/verdicts/verdict.ts";
 import { huntFlagsOf } from "../hunt/hunt-request.ts";
-import type { RealHuntObservers } from "../hunt/real/hunt-real.ts";
-import { type RealHunt, realHuntOf } from "../hunt/real/real-request.ts";
-import { huntReport, neverOccurred } from "../hunt/simulated/hunt-report.ts";
+import { realHuntOf } from "../hunt/real/real-request.ts";
+import type { HuntReport } from "../hunt/report.ts";
+import { huntReport } from "../hunt/simulated/hunt-report.ts";
 import { huntForSmallest } from "../hunt/simulated/hunt-smallest.ts";
 import { saveAndShrink, searchSeeds } from "../hunt/simulated/search-seeds.ts";
 import { isInThisProcess } from "../hunt/subject.ts";
@@ -70,38 +69,22 @@ export async function hunt<
   const commandFor = isInThisProcess(subject) ? testCommand : undefined;
   const interrupt = signal ?? new AbortController().signal;
   const real = await realHuntOf(values, subject, log);
-  if (real) return onRealNodes({ ...real, commandFor }, { interrupt, printStatus: log });
+  if (real) {
+    const { huntReal } = await import("../hunt/real/hunt-real.ts");
+    return resultOf(await huntReal({ ...real, commandFor }, { interrupt, printStatus: log }));
+  }
   const flags = huntFlagsOf(values, subject);
   const outcome = await huntForSmallest({ ...flags, commandFor }, (each, workers) =>
     searchSeeds(each, workers, { interrupt, printStatus: log }, saveAndShrink),
   );
-  const { catches, result } = outcome;
-  return {
-    valid: catches.length > 0 ? false : result.tally.isInconclusive ? "unknown" : true,
-    seeds: result.tally.seeds,
-    finds: catches.map(({ run: found, shrunk }) => {
-      const { fingerprint, folder, group, plan, reason } =
-        shrunk?.kind === "shrunk" ? shrunk.run : found;
-      return { fingerprint, group, reason, seed: plan.seed, folder };
-    }),
-    neverHeld: unmetGoals(result.tally.marks),
-    neverOccurred: neverOccurred(outcome, flags),
-    summary: huntReport(outcome, flags),
-  };
+  return resultOf(huntReport(outcome, flags));
 }
 
-async function onRealNodes(real: RealHunt, observers: RealHuntObservers): Promise<HuntResult> {
-  const { findingsOf, huntReal, realReport, verdictOf } = await import("../hunt/real/hunt-real.ts");
-  const outcome = await huntReal(real, observers);
-  return {
-    valid: verdictOf(outcome).valid,
-    seeds: outcome.tally.seeds,
-    finds: outcome.finds.flatMap((find) => {
-      const { fingerprint, folder, group, plan, reason } = find.shrunk ?? find;
-      return find.isViolation ? { fingerprint, group, reason, seed: plan.seed, folder } : [];
-    }),
-    neverHeld: unmetGoals(outcome.tally.marks),
-    neverOccurred: neverOccurred(findingsOf(outcome), real),
-    summary: realReport(outcome),
-  };
+function resultOf({ document, text: summary }: HuntReport): HuntResult {
+  const { neverHeld, neverOccurred, seeds, valid } = document;
+  const finds = document.finds.map((find) => {
+    const { fingerprint, folder, group, reason, seed } = { ...find, ...find.shrunk };
+    return { fingerprint, group, reason, seed, folder };
+  });
+  return { valid, seeds, finds, neverHeld, neverOccurred, summary };
 }

@@ -67,6 +67,7 @@ test.each([
       ops,
       reason: "",
       seeds: 2,
+      doubts: [],
       reached: { faults: 3 },
       page: "root/index.html",
     };

@@ -5,6 +5,7 @@ import { basename, relative } from "node:path";
 import { z } from "zod";
 import { type JobFind, type JobResult, withFinds } from "../core/suites/job-result.ts";
 import { tryParseJson } from "../core/values/json.ts";
+import type { HuntDocument, RealFacts } from "../hunt/report.ts";
 import type { JobExit } from "./result-of.ts";
 
 /** Copies what hunts have learned (`hunt/real/store.ts`), without their pages. */
@@ -14,25 +15,10 @@ export function copyStores(from: string, to: string): void {
   if (existsSync(from)) cpSync(from, to, { recursive: true, filter });
 }
 
-const failureSchema = z.object({ reason: z.string(), folder: z.string(), reproduce: z.string() });
-const huntSchema = z.object({
-  valid: z.union([z.boolean(), z.literal("unknown")]),
-  reason: z.string(),
-  seeds: z.number(),
-  ops: z.object({ invoked: z.number(), ok: z.number(), info: z.number() }),
-  reached: z.object({ faults: z.number() }),
-  doubts: z.array(z.object({ reason: z.string() })).default([]),
-  page: z.string(),
-  finds: z.array(
-    failureSchema.extend({
-      seed: z.number(),
-      fingerprint: z.string(),
-      group: z.string(),
-      repeats: z.object({ failures: z.number(), runs: z.number() }).nullable(),
-      shrunk: failureSchema.nullable(),
-    }),
-  ),
-});
+/** The job is a process of this same build, so only a missing or partial document has to be recognized. */
+const huntSchema = z.custom<HuntDocument & RealFacts>(
+  (it) => z.object({ page: z.string() }).safeParse(it).success,
+);
 
 /**
  * A violation counts even if the hunt was stopped later.
@@ -51,8 +37,8 @@ export function huntResultOf(ended: JobExit, unfinished: JobResult, root: string
     ...(hunt.doubts[0] && { doubt: hunt.doubts[0].reason }),
   };
   const finds = hunt.finds.map(({ fingerprint, group, repeats, seed, shrunk, ...original }) => {
-    const { folder, reason, reproduce } = shrunk ?? original;
-    const violation = huntViolation(fingerprint, group);
+    const { folder, reason, reproduce } = { ...original, ...shrunk };
+    const violation = huntViolation(fingerprint ?? "", group ?? "");
     return {
       violation,
       reason,

@@ -5,9 +5,8 @@ import { createRealClock } from "../../core/time/real-clock.ts";
 import { worst } from "../../core/verdicts/verdict.ts";
 import type { HuntFlags } from "../../hunt/hunt-request.ts";
 import { realHuntOf } from "../../hunt/real/real-request.ts";
-import type { HuntResult } from "../../hunt/simulated/hunt.ts";
 import { huntedSystem, huntPlans } from "../../hunt/simulated/hunt-plan.ts";
-import { huntDocument, huntReport } from "../../hunt/simulated/hunt-report.ts";
+import { huntReport } from "../../hunt/simulated/hunt-report.ts";
 import { huntForSmallest } from "../../hunt/simulated/hunt-smallest.ts";
 import { saveAndShrink } from "../../hunt/simulated/search-seeds.ts";
 import { type WorkerPool, withWorkers } from "../../hunt/simulated/worker-pool.ts";
@@ -16,7 +15,7 @@ import { flagsOf } from "../../options/parse-options.ts";
 import { findSystem } from "../../system/find-system.ts";
 import type { Configuration } from "../../system/system.ts";
 import type { Command } from "../command.ts";
-import { type ExitCode, worstExitCode } from "../exit-code.ts";
+import type { ExitCode } from "../exit-code.ts";
 import { declareFlags } from "../flags.ts";
 import { type BugRow, bugDocument, bugTable, isAsDeclared } from "../hunt/hunt-bugs.ts";
 import {
@@ -27,6 +26,7 @@ import {
 } from "../hunt/hunt-configurations.ts";
 import { parseHuntFlags } from "../hunt/hunt-flags.ts";
 import { huntWithProgress } from "../hunt/hunt-search.ts";
+import { printHunt } from "../hunt/print-hunt.ts";
 import { print, printStatus } from "../output.ts";
 import { VERSION_FLAG, withServerVersion } from "../server-version.ts";
 
@@ -91,9 +91,7 @@ const huntAndSave = (flags: HuntFlags, workers: WorkerPool) =>
 
 async function huntOnce(flags: HuntFlags): Promise<ExitCode> {
   const outcome = await huntForSmallest(flags, huntAndSave);
-  const render = flags.run.json ? huntDocument : huntReport;
-  print(render(outcome, flags));
-  return exitCodeOf(outcome.result, outcome.isInterrupted);
+  return printHunt(huntReport(outcome, flags), flags, outcome.isInterrupted);
 }
 
 /**
@@ -160,12 +158,4 @@ async function compareConfigurations(flags: HuntFlags): Promise<ExitCode> {
 function flagsFor(flags: HuntFlags, { faults, settings, workload }: Configuration): HuntFlags {
   const untolerated = faults && { faults: faults.join(), invariants: false };
   return { ...flags, keepGoing: true, run: { ...flags.run, settings, workload, ...untolerated } };
-}
-
-function exitCodeOf({ finds, tally }: HuntResult, isInterrupted: boolean): ExitCode {
-  return worstExitCode([
-    ...(finds.length > 0 ? ([1] as const) : []),
-    ...(isInterrupted ? ([130] as const) : []),
-    ...(tally.isInconclusive ? ([2] as const) : []),
-  ]);
 }

@@ -1,11 +1,12 @@
 import { createRealClock } from "../../core/time/real-clock.ts";
-import { huntReal, realDocument, realReport, verdictOf } from "../../hunt/real/hunt-real.ts";
+import { huntReal } from "../../hunt/real/hunt-real.ts";
 import type { RealHunt } from "../../hunt/real/real-request.ts";
 import type { RealRunner } from "../../hunt/real/real-run.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { listenForInterrupts } from "../interrupts.ts";
-import { print, printStatus } from "../output.ts";
+import { printStatus } from "../output.ts";
 import { startHuntProgress } from "./hunt-progress.ts";
+import { printHunt } from "./print-hunt.ts";
 
 /** Hunts with progress on stderr, and prints the result. */
 export async function huntRealNodes(hunt: RealHunt): Promise<ExitCode> {
@@ -21,13 +22,9 @@ async function huntAndPrint(hunt: RealHunt, remote?: RealRunner): Promise<ExitCo
     progress.printStatus,
     "Stopping the nodes. What the hunt has found is kept.",
   );
-  const outcome = await huntReal(hunt, { ...progress, interrupt }, remote).finally(() => {
+  const report = await huntReal(hunt, { ...progress, interrupt }, remote).finally(() => {
     progress.stop();
     stop();
   });
-  print((hunt.run.json ? realDocument : realReport)(outcome));
-  const { valid } = verdictOf(outcome);
-  if (valid === false) return 1;
-  if (interrupt.aborted) return 130;
-  return valid === true ? 0 : 2;
+  return printHunt(report, hunt, interrupt.aborted);
 }

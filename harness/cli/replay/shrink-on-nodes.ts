@@ -7,15 +7,15 @@ import type { Plan } from "../../core/plans/plan.ts";
 import { asJson } from "../../core/text/as-json.ts";
 import { countOf } from "../../core/text/numbers.ts";
 import { clip } from "../../core/text/visible.ts";
-import { faultsIn, withFaults } from "../../hunt/real/shrink/live-plans.ts";
+import { faultsIn, withFaults } from "../../hunt/real/shrink/schedule.ts";
 import {
   injectedIn,
   rateText,
   type ShrinkResult,
   seconds,
   shrinkRecording,
-  type Tried,
 } from "../../hunt/real/shrink/shrink-recording.ts";
+import type { Candidate } from "../../hunt/real/shrink/trials.ts";
 import type { Recording } from "../../hunt/replay/recording.ts";
 import type { Subject } from "../../hunt/subject.ts";
 import { serverStoryOf, storyDocument, storyLines } from "../../report/stories.ts";
@@ -146,7 +146,7 @@ function documentOf({ found, history, planFile }: Recording, result: ShrinkResul
   };
 }
 
-function factsOf({ failures, plan, runs }: Tried, injected: readonly unknown[]): object {
+function factsOf({ failures, plan, runs }: Candidate, injected: readonly unknown[]): object {
   const { concurrency: clients, keyCount: keys, nodes, timeLimitMs } = plan;
   const counts = { faults: injected.length, plannedFaults: faultsIn(plan).length };
   return { ...counts, keys, clients, nodes: nodes.length, timeLimitMs, replays: runs, failures };

@@ -4,6 +4,7 @@ import type { Redis } from "ioredis";
 import { type JobFind, type JobResult, jobResultSchema } from "../../core/suites/job-result.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
+import { Pruner } from "../../hunt/real/pruning.ts";
 import {
   CLOSE_MS,
   connectRedis,
@@ -93,7 +94,8 @@ export async function runSuiteWorker({
       name: seedWorkerName(jobs),
     }),
   ];
-  const here = { store, out, interrupt: interrupts.signal, printStatus };
+  const pruner = new Pruner(printStatus);
+  const here = { store, out, pruner, interrupt: interrupts.signal, printStatus };
   if (clusters > 0)
     workers.push(
       new Worker(RUN_QUEUE, ({ data, id = "" }) => processRun(id, data, here), {

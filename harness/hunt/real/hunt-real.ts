@@ -6,23 +6,28 @@ import { appendTo, assertWritable, makeFolder, writeWhole } from "../../core/fil
 import { NS_PER_MS } from "../../core/ids.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { pointLatestAt } from "../../run/folder/run-folder.ts";
+import type { HuntReport } from "../report.ts";
 import { openRuns } from "../run-case.ts";
 import { isInThisProcess } from "../subject.ts";
 import { Tally } from "../tally.ts";
 import { huntRuns } from "./hunt-runs.ts";
-import type { RealFind, RealOutcome } from "./outcome.ts";
+import type { RealOutcome } from "./outcome.ts";
 import { Pruner } from "./pruning.ts";
-import { findLines, introduction, pageOf, progressLine, runLine } from "./real-report.ts";
+import {
+  findLines,
+  introduction,
+  pageOf,
+  progressLine,
+  realReport,
+  runLine,
+} from "./real-report.ts";
 import type { RealHunt } from "./real-request.ts";
-import { failuresOf, type RealRun, type RealRunner, runReal } from "./real-run.ts";
+import { type RealRun, type RealRunner, runReal } from "./real-run.ts";
 import { RunProcesses } from "./run-processes.ts";
 import { type PlannedRun, Search } from "./search.ts";
 import { usualPlan } from "./search-space.ts";
-import { shrinkFinding } from "./shrink/finding.ts";
+import { shrinkFind } from "./shrink/finding.ts";
 import { openStore } from "./store.ts";
-
-export { verdictOf } from "./outcome.ts";
-export { findingsOf, realDocument, realReport } from "./real-report.ts";
 
 export interface RealHuntObservers {
   /** Ends the runs in progress. What was found is kept. */
@@ -40,7 +45,7 @@ export async function huntReal(
   hunt: RealHunt,
   observers: RealHuntObservers,
   remote?: RealRunner,
-): Promise<RealOutcome> {
+): Promise<HuntReport> {
   const { interrupt, printStatus, show } = observers;
   const { run: flags, subject } = hunt;
   const { context, out, registry } = flags;
@@ -84,7 +89,7 @@ export async function huntReal(
     search,
     elapsedMs,
     interrupt,
-    runner: (plan, its) => runner({ plan, out, context, registry }, its),
+    runner: (plan, its) => runner({ plan, out, context, registry, prune: hunt.prune }, its),
     onStart: (planned) => show?.(() => progressLine(outcome, planned, elapsedMs())),
     onResult(planned, run) {
       outcome.elapsedMs = elapsedMs();
@@ -96,14 +101,19 @@ export async function huntReal(
   show?.(null);
   outcome.elapsedMs = elapsedMs();
   const violations = outcome.finds.filter((it) => it.isViolation);
-  if (hunt.shrink)
-    for (const find of violations)
-      if (!interrupt.aborted)
-        await shrink(find, hunt, hunt.shrinkBudgetMs / violations.length, observers);
+  // Each replay of a stuck node waits long for it, which must not take the time of a violation.
+  const stuck = outcome.finds.filter((it) => it.fingerprint.includes("/stuck"));
+  const shrinkable = violations.length > 0 ? violations : stuck.slice(0, 1);
+  const budgetMs = hunt.shrinkBudgetMs / shrinkable.length;
+  for (const find of shrinkable)
+    if (hunt.shrink && !interrupt.aborted)
+      await shrinkFind(find, { ...flags, ...observers, subject, budgetMs }).catch((thrown) =>
+        printStatus(`Not shrunk: ${messageOf(thrown)}`),
+      );
   const [first] = violations;
   if (first) pointLatestAt(resolve(out), resolve(first.shrunk?.folder ?? first.folder));
   save();
-  return outcome;
+  return realReport(outcome);
 }
 
 function record(
@@ -129,24 +139,5 @@ function record(
     // Otherwise the summary follows at once.
     const goesOn = hunt.keepGoing || hunt.shrink || !find.isViolation;
     if (goesOn) for (const text of findLines(find, hunt)) printStatus(text);
-  }
-}
-
-async function shrink(
-  find: RealFind,
-  hunt: RealHunt,
-  budgetMs: number,
-  observers: RealHuntObservers,
-) {
-  try {
-    const options = { ...hunt.run, ...observers, subject: hunt.subject, budgetMs };
-    const { failures, kept, runs } = await shrinkFinding(find.folder, find.group, options);
-    find.repeats = { failures, runs };
-    const alike = kept ? failuresOf(kept).filter((it) => it.fingerprint === find.fingerprint) : [];
-    const failure = alike.find((it) => it.group === find.group) ?? alike[0];
-    if (failure && kept?.plan && kept.runFolder)
-      find.shrunk = { ...failure, plan: kept.plan, folder: kept.runFolder };
-  } catch (thrown) {
-    observers.printStatus(`Not shrunk: ${messageOf(thrown)}`);
   }
 }

@@ -1,18 +1,16 @@
-// What a hunt on real nodes found, what it reached, and what never happened.
+// What a hunt on real nodes found, and its verdict.
 
 import { faultSubject } from "../../checkers/check-run.ts";
 import { displayFaultName } from "../../core/faults/fault-types.ts";
-import type { ClientGroup } from "../../core/plans/client-groups.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { countOf } from "../../core/text/numbers.ts";
 import type { Validity } from "../../core/verdicts/verdict.ts";
 import type { Tally } from "../tally.ts";
-import { faultsIn } from "./feedback.ts";
 import type { RealHunt } from "./real-request.ts";
 import type { RealFailure, RealRun } from "./real-run.ts";
 import type { PlannedRun, Search } from "./search.ts";
 
-export interface SavedFailure extends RealFailure {
+interface SavedFailure extends RealFailure {
   readonly plan: Plan;
   readonly folder: string;
 }
@@ -61,7 +59,7 @@ export function verdictOf(outcome: RealOutcome): { valid: Validity; reason: stri
   return { valid: true, reason: `${none}.` };
 }
 
-function neverInjected({ search, tally }: RealOutcome): readonly string[] {
+export function neverInjected({ search, tally }: RealOutcome): readonly string[] {
   return [...search.faults]
     .filter((it) => !tally.covered.has(faultSubject(it)))
     .map(displayFaultName);
@@ -94,61 +92,4 @@ export function notTestedOf({ runs, tally }: RealOutcome) {
       kinds.set(key, entry);
     }
   return [...kinds.values()].map(({ seeds, ...it }) => ({ ...it, runs: seeds.size }));
-}
-
-export function coverageOf(outcome: RealOutcome) {
-  const { elapsedMs, hunt, runs, search } = outcome;
-  const observations = runs.map((it) => it.observation);
-  const sum = (countIn: (it: RealRun["observation"]) => number): number =>
-    observations.reduce((total, it) => total + countIn(it), 0);
-  const distinct = (kind: string): number =>
-    new Set(
-      observations.flatMap((it) => it.behaviors.flatMap((b) => (b.kind === kind ? b.text : []))),
-    ).size;
-  const phases = runs.flatMap(({ observation, planned }) =>
-    planned.phases
-      .filter(({ fromMs }) => fromMs < observation.workMs)
-      .map((it) => ({
-        workloads: it.workloads.filter((name) => {
-          const isHere = (group: Pick<ClientGroup, "fromMs" | "untilMs" | "workload">) =>
-            group.workload === name && group.fromMs <= it.fromMs && it.fromMs < group.untilMs;
-          return (
-            (observation.starved?.filter(isHere).length ?? 0) <
-            (planned.plan.groups?.filter(isHere).length ?? 1)
-          );
-        }),
-        faults: faultsIn(it, observation).map(displayFaultName),
-      })),
-  );
-  const sites = observations
-    .flatMap((it) => it.sites)
-    .map((it) => ({ ...it, name: `${it.call} ${it.file}` }));
-  const crashedSites = [...new Set(sites.filter((it) => it.crashes > 0).map((it) => it.name))];
-  const failovers = sum((it) => it.failovers);
-  const never = {
-    "Faults that never took effect": neverInjected(outcome),
-    "Workloads that never ran": search.workloads.filter(
-      (name) => !phases.some((it) => it.workloads.includes(name)),
-    ),
-    "I/O sites without a crash": [...new Set(sites.map((it) => it.name))].filter(
-      (it) => !crashedSites.includes(it),
-    ),
-  };
-  const mayFailOver = hunt.subject.system.hasLeaders !== false && outcome.usual.nodes.length > 1;
-  return {
-    phases,
-    crashedSites,
-    never,
-    lacksFailover: mayFailOver && failovers === 0,
-    /** The share of the time in which clients ran the workloads. */
-    workShare: sum((it) => it.workMs) / Math.max(1, elapsedMs * hunt.jobs),
-    reached: {
-      phases: phases.length,
-      faults: sum((it) => it.faults.length),
-      failovers,
-      logTemplates: distinct("log"),
-      clientErrors: distinct("error"),
-      crashedSites: crashedSites.length,
-    },
-  };
 }

@@ -38,7 +38,7 @@ export class Pruner {
   #prune(folder: string): void {
     if (!this.#hasPruned)
       this.#printStatus(
-        `This hunt's runs exceed ${this.#limitMb} MB. Passing runs now keep only their plan and verdict, except the last ${WHOLE_PASSES}. To keep all, pass --no-prune.`,
+        `The runs exceed ${this.#limitMb} MB. Passing runs now keep only their plan and verdict, except the last ${WHOLE_PASSES}. To keep all, hunt with --no-prune.`,
       );
     this.#hasPruned = true;
     for (const name of readdirSync(folder))

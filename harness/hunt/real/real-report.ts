@@ -5,27 +5,24 @@ import { join, relative } from "node:path";
 import { displayFaultName } from "../../core/faults/fault-types.ts";
 import { unmetGoals } from "../../core/history/sometimes.ts";
 import type { Plan } from "../../core/plans/plan.ts";
-import { asJson } from "../../core/text/as-json.ts";
-import { countOf, shareText } from "../../core/text/numbers.ts";
+import { countOf } from "../../core/text/numbers.ts";
 import { shellWord } from "../../options/command-line.ts";
 import { renderHunt } from "../../report/report.ts";
 import { traitsOf } from "../../system/node-traits.ts";
-import { type HuntFindings, huntFacts, remarks } from "../simulated/hunt-report.ts";
 import {
-  coverageOf,
-  doubtsOf,
-  notTestedOf,
-  type RealFind,
-  type RealOutcome,
-  type SavedFailure,
-  verdictOf,
-} from "./outcome.ts";
+  factsOf,
+  type HuntDocument,
+  type HuntReport,
+  type HuntTotals,
+  type RealFacts,
+  remarks,
+  totalsOf,
+} from "../report.ts";
+import { coverageLines, coverageOf, gapLines, neverLines, reachedOf } from "./coverage.ts";
+import { doubtsOf, notTestedOf, type RealFind, type RealOutcome, verdictOf } from "./outcome.ts";
 import type { RealHunt } from "./real-request.ts";
 import type { RealRun } from "./real-run.ts";
 import type { PlannedRun } from "./search.ts";
-
-/** The page has the complete lists. */
-const MAX_LISTED = 8;
 
 export function introduction({ hunt, search, usual }: RealOutcome, earlierRuns: number): string[] {
   const { jobs, seedCount, timeLimitMs } = hunt;
@@ -113,69 +110,21 @@ export function findLines(find: RealFind, { run }: RealHunt): readonly string[] 
 }
 
 /** The parts that a hunt in the simulator has too. */
-export function findingsOf({ elapsedMs, runs, tally, usual }: RealOutcome): HuntFindings {
+function findingsOf({ elapsedMs, runs, tally, usual }: RealOutcome): HuntTotals {
   const unknown = runs.flatMap(({ folder, planned, summary }) =>
     folder !== null && summary.valid === "unknown" ? [[planned.plan.seed, folder] as const] : [],
   );
   return {
-    result: { tally, elapsedMs, finds: [], limits: [] },
-    catches: [],
+    result: { tally, elapsedMs, limits: [] },
     examples: new Map(unknown),
     planOf: (seed) => runs.find((it) => it.planned.plan.seed === seed)?.planned.plan ?? usual,
   };
 }
 
-function neverLines(outcome: RealOutcome, most = Infinity): readonly string[] {
-  const { lacksFailover, never } = coverageOf(outcome);
-  const unavailable = outcome.usual.leftOutFaults.map(({ fault }) => displayFaultName(fault));
-  const lists = Object.entries({
-    ...never,
-    [`Faults that are not available on ${outcome.usual.driver}`]: unavailable,
-  });
-  return [
-    ...(lacksFailover ? ["No failover happened."] : []),
-    ...lists.flatMap(([what, names]) => {
-      const more = names.length > most ? `, and ${names.length - most} more` : "";
-      return names.length === 0 ? [] : `${what}: ${names.slice(0, most).join(", ")}${more}`;
-    }),
-  ];
-}
-
-function gapLines(outcome: RealOutcome): readonly string[] {
-  const { openGaps, seeds } = outcome.tally;
-  return [
-    ...openGaps.map(({ reason, seed }) => `Never tested, as in seed ${seed}: ${reason}`),
-    ...notTestedOf(outcome).map(
-      ({ message, runs }) => `Not tested in ${runs} of ${countOf(seeds, "run")}: ${message}`,
-    ),
-  ];
-}
-
-function reachedOf(outcome: RealOutcome): readonly (readonly [number, string])[] {
-  const { reached } = coverageOf(outcome);
-  return [
-    [reached.phases, "phase"],
-    [reached.faults, "fault"],
-    [reached.failovers, "failover"],
-    [reached.crashedSites, "crashed I/O site"],
-    [reached.logTemplates, "distinct log message"],
-    [reached.clientErrors, "distinct client error"],
-  ];
-}
-
-export function realReport(outcome: RealOutcome): string {
+export function realReport(outcome: RealOutcome): HuntReport {
   const { finds, folder, hunt, runs } = outcome;
   const { reason } = verdictOf(outcome);
-  const summary = [
-    reason,
-    `Reached ${reachedOf(outcome)
-      .map(([count, noun]) => countOf(count, noun))
-      .join(", ")}.`,
-    `Clients were at work for ${shareText(coverageOf(outcome).workShare, 1)} of the time.`,
-    ...neverLines(outcome, MAX_LISTED),
-    ...gapLines(outcome),
-    ...remarks(findingsOf(outcome), hunt),
-  ];
+  const summary = [reason, ...coverageLines(outcome), ...remarks(findingsOf(outcome), hunt)];
   const lines = [
     ...finds.flatMap((find) => findLines(find, hunt)),
     ...runs.flatMap(({ folder, planned, summary: it }) =>
@@ -186,37 +135,26 @@ export function realReport(outcome: RealOutcome): string {
     ...(finds.some((it) => it.isViolation) && !hunt.keepGoing ? [] : summary),
     `  hunt    ${join(folder, "index.html")}`,
   ];
-  return `${lines.join("\n")}\n`;
+  return { document: documentOf(outcome), text: `${lines.join("\n")}\n` };
 }
 
-/** Has all keys of a hunt in the simulator. */
-export function realDocument(outcome: RealOutcome): string {
+function documentOf(outcome: RealOutcome): HuntDocument & RealFacts {
   const { crashedSites, reached, workShare } = coverageOf(outcome);
-  const factsOf = ({ fingerprint, folder, group, plan, reason, story }: SavedFailure) => {
-    return {
-      fingerprint,
-      group,
-      seed: plan.seed,
-      reason,
-      hash: null,
-      folder,
-      reproduce: plan.reproduce,
-      story,
-    };
-  };
+  const described = ({ foundAfterMs, repeats, shrunk, ...find }: RealFind) => ({
+    ...factsOf(find, find.story),
+    foundAfterMs,
+    repeats: repeats ?? null,
+    shrunk: shrunk ? factsOf(shrunk, shrunk.story) : null,
+  });
   const count = (type: "ok" | "info") =>
     outcome.runs.reduce((sum, it) => sum + (it.ops?.[type] ?? 0), 0);
-  return asJson({
-    ...huntFacts(findingsOf(outcome), outcome.hunt),
+  return {
+    ...totalsOf(findingsOf(outcome), outcome.hunt),
     ...verdictOf(outcome),
     driver: outcome.usual.driver,
     ops: { invoked: outcome.tally.operations, ok: count("ok"), info: count("info") },
-    finds: outcome.finds
-      .filter((it) => it.isViolation)
-      .map(({ foundAfterMs, repeats = null, shrunk, ...find }) => {
-        return { ...factsOf(find), foundAfterMs, repeats, shrunk: shrunk ? factsOf(shrunk) : null };
-      }),
-    notRecovered: outcome.finds.filter((it) => !it.isViolation).map(factsOf),
+    finds: outcome.finds.filter((it) => it.isViolation).map(described),
+    notRecovered: outcome.finds.filter((it) => !it.isViolation).map(described),
     reached: { ...reached, crashedSites },
     neverHappened: neverLines(outcome),
     doubts: doubtsOf(outcome),
@@ -224,7 +162,7 @@ export function realDocument(outcome: RealOutcome): string {
     notTested: notTestedOf(outcome),
     workShare,
     page: join(outcome.folder, "index.html"),
-  });
+  };
 }
 
 export function pageOf(outcome: RealOutcome): string {

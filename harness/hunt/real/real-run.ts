@@ -24,6 +24,8 @@ import { summaryOf } from "./summary.ts";
 export interface RealJob {
   readonly plan: Plan;
   readonly out: string;
+  /** Whether a worker may prune the run's folder. */
+  readonly prune?: boolean | undefined;
   readonly context?: string | undefined;
   readonly registry?: string | undefined;
 }

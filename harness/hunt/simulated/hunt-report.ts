@@ -1,17 +1,20 @@
-import { unmetGoals } from "../../core/history/sometimes.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
-import type { Seed } from "../../core/random.ts";
-import { asJson } from "../../core/text/as-json.ts";
-import { countOf, countText, durationText } from "../../core/text/numbers.ts";
+import { countOf, durationText } from "../../core/text/numbers.ts";
 import { shellWord } from "../../core/text/shell-word.ts";
 import { spanText } from "../../core/time/span-text.ts";
-import { broadEntries, isListedAs } from "../../core/verdicts/failure-groups.ts";
 import { storyDocument, storyLines } from "../../report/stories.ts";
 import { isBuiltIn } from "../../system/registry.ts";
 import type { HuntFlags } from "../hunt-request.ts";
-import type { SavedError, SavedRun } from "../save-run.ts";
-import { commonestFirst, type Occurrences } from "../tally.ts";
+import {
+  factsOf,
+  type HuntDocument,
+  type HuntReport,
+  type HuntTotals,
+  remarks,
+  totalsOf,
+} from "../report.ts";
+import type { SavedRun } from "../save-run.ts";
 import type { Find, HuntResult } from "./hunt.ts";
 import { huntedWorkloads } from "./hunt-plan.ts";
 import { lengthOf, outageOf } from "./outages.ts";
@@ -25,19 +28,10 @@ export interface SavedViolation {
 }
 
 /** What a hunt found and saved. */
-export interface HuntFindings {
+export interface HuntFindings extends HuntTotals {
   readonly result: HuntResult;
   readonly catches: readonly SavedViolation[];
-  /** The folders of the UNKNOWN runs that were saved, by seed. */
-  readonly examples: ReadonlyMap<Seed, string>;
-  /** The saved runs of operations that failed while no fault was active, by their error. Default: none. */
-  readonly errors?: ReadonlyMap<string, SavedError>;
-  readonly planOf: (seed: Seed) => Plan;
 }
-
-const MAX_LISTED = 10;
-const ALL_CUT_SHORT =
-  "UNKNOWN: a known failure ended every run before it could be checked. Fix it, or leave out the fault that causes it.";
 
 export function huntIntroduction(flags: HuntFlags): string {
   const { jobs, run, seedCount, timeLimitMs, firstSeed } = flags;
@@ -59,8 +53,8 @@ export function foundText({ group, plan, run }: Find, { keepGoing }: HuntFlags):
   return `Found ${group} in seed ${plan.seed}${keepGoing ? `: ${run.reason}` : "."} To repeat it: ${plan.reproduce}`;
 }
 
-/** Formats a hunt's result as text. A hunt that stopped at a violation shows only that violation. */
-export function huntReport(findings: HuntFindings, flags: HuntFlags): string {
+/** The text of a hunt that stopped at a violation shows only that violation. */
+export function huntReport(findings: HuntFindings, flags: HuntFlags): HuntReport {
   const { catches, result } = findings;
   const { operations, seeds, known } = result.tally;
   const none = `No ${known.size > 0 ? "new " : ""}violation found in ${countOf(seeds, "seed")}, ${countOf(operations, "operation")}.`;
@@ -68,114 +62,16 @@ export function huntReport(findings: HuntFindings, flags: HuntFlags): string {
     ...(catches.length === 0 ? [none] : catches.flatMap((it) => violationLines(it, flags))),
     ...(catches.length === 0 || flags.keepGoing ? remarks(findings, flags) : []),
   ];
-  return `${lines.join("\n")}\n`;
-}
-
-/** The entries of `knownFailures` that matched no failure. */
-export function neverOccurred({ planOf, result }: HuntFindings, flags: HuntFlags): string[] {
-  const groups = [...result.tally.known.keys()];
-  const { knownFailures = [] } = planOf(flags.firstSeed);
-  return knownFailures.filter((entry) => !groups.some((group) => isListedAs(entry, group)));
-}
-
-function warningsOf({ planOf, result }: HuntFindings, flags: HuntFlags): readonly string[] {
-  return broadEntries(planOf(flags.firstSeed).knownFailures ?? [], [...result.tally.known.keys()]);
-}
-
-export function remarks(findings: HuntFindings, flags: HuntFlags): readonly string[] {
-  const { errors, examples, planOf, result } = findings;
-  const { limits, tally } = result;
-  const all = countOf(tally.seeds, "seed");
-  const listed = (heading: string, kinds: Kinds, textOf: Describe): readonly string[] => {
-    const entries = commonestFirst(kinds);
-    const shown = entries.slice(0, MAX_LISTED).flatMap(([name, it]) => {
-      const { folder = examples.get(it.seed), story = null } = errors?.get(name) ?? {};
-      return [
-        `  ${countOf(it.seeds, "seed")}: ${textOf(name, it)}`,
-        ...storyLines(story),
-        ...(folder ? [`    report  ${folder}/report.html`] : []),
-        ...(folder && !errors?.has(name) ? [] : [`    ${planOf(it.seed).reproduce}`]),
-      ];
-    });
-    const more = entries.length > MAX_LISTED ? [`  and ${entries.length - MAX_LISTED} more`] : [];
-    return entries.length === 0 ? [] : [heading, ...shown, ...more];
-  };
-  // Heavy faults starve some seeds of any system.
-  const thin = Math.max(tally.idle, 2 * tally.starved > tally.seeds ? tally.starved : 0);
-  const whyThin =
-    thin > 0 && planOf(flags.firstSeed).driver !== "sim"
-      ? "the machine lacked CPU"
-      : "too few operations succeeded";
-  const neverHeld = unmetGoals(tally.marks);
-  const goals = `Not tested: ${countOf(neverHeld.length, "`sometimes` assertion")} never held in ${all}:`;
-  return [
-    ...[...tally.known].map(([name, it]) => `Known failure in ${it.seeds} of ${all}: ${name}`),
-    ...warningsOf(findings, flags),
-    ...neverOccurred(findings, flags).map(
-      (entry) =>
-        `The known failure '${entry}' never occurred in ${all}. If it is fixed, remove it from the list.`,
-    ),
-    ...(tally.isAllCutShort ? [ALL_CUT_SHORT] : []),
-    ...(thin > 0 && !tally.hasTooManyIdle
-      ? [`Not tested: ${countText(thin)} of ${all}, in which ${whyThin}.`]
-      : []),
-    ...listed(
-      `${countOf(tally.unknown + (tally.hasTooManyIdle ? tally.idle : 0), "run")} ended with verdict UNKNOWN:`,
-      tally.unknownKinds,
-      (_, { run }) => run.reason,
-    ),
-    ...listed(
-      "Operations failed while no fault was active (not a violation):",
-      tally.unprovoked,
-      (name) => name,
-    ),
-    ...limits.map(({ hint = "", message }) => `Not tested: ${message} ${hint}`.trim()),
-    ...(neverHeld.length > 0 ? [goals, ...neverHeld.map((message) => `  ${message}`)] : []),
-  ];
-}
-
-type Kinds = ReadonlyMap<string, Occurrences>;
-type Describe = (name: string, occurrences: Occurrences) => string;
-
-/** Formats a hunt's result as JSON. */
-export function huntDocument(findings: HuntFindings, flags: HuntFlags): string {
-  return asJson(huntFacts(findings, flags));
-}
-
-export function huntFacts(findings: HuntFindings, flags: HuntFlags): object {
-  const { catches, errors, examples, planOf, result } = findings;
-  const { tally, elapsedMs, limits } = result;
-  const listed = (kinds: Kinds) =>
-    [...kinds].map(([name, { seed, seeds }]) => {
-      const { folder = examples.get(seed), story } = errors?.get(name) ?? {};
-      const { reproduce } = planOf(seed);
-      return { name, seeds, seed, reproduce, folder, story: story && storyDocument(story) };
-    });
-  const { seeds, events, operations, violations, unknown, unknownRuns, virtualMs } = tally;
-  return {
-    schema: 1,
-    seeds,
-    events,
-    operations,
-    virtualMs,
-    elapsedMs: Math.round(elapsedMs),
-    violations,
-    unknown,
-    unknownRuns,
-    unknownKinds: listed(tally.unknownKinds),
-    knownFailures: listed(tally.known),
-    neverOccurred: neverOccurred(findings, flags),
-    warnings: warningsOf(findings, flags),
-    failedWithoutFault: listed(tally.unprovoked),
-    idle: tally.idle,
-    marks: Object.fromEntries(tally.marks),
-    neverHeld: unmetGoals(tally.marks),
-    ...(limits.length > 0 && { notTested: limits }),
+  const document: HuntDocument = {
+    ...totalsOf(findings, flags),
+    valid: catches.length > 0 ? false : result.tally.isInconclusive ? "unknown" : true,
+    ...(result.limits.length > 0 && { notTested: result.limits }),
     finds: catches.map(({ run, shrunk }) => ({
-      ...factsOf(run),
-      shrunk: shrunk === null ? null : shrunkFacts(shrunk),
+      ...factsOf(run, storyDocument(run.story)),
+      shrunk: shrunk && shrunkFacts(shrunk),
     })),
   };
+  return { document, text: `${lines.join("\n")}\n` };
 }
 
 /** Shows the shrunk run if there is one, and otherwise the run that was found. */
@@ -218,14 +114,14 @@ function shrunkLine(result: ShrunkRun): string {
   return `  Shrunk to ${size} (${effort}${isMinimal ? "" : why})`;
 }
 
-function shrunkFacts(result: ShrunkRun): object {
+function shrunkFacts(result: ShrunkRun) {
   if (result.kind === "failed") return { failed: result.why };
   const { faults, operations, nodes, runs, isMinimal } = result.shrunk;
   const elapsedMs = Math.round(result.elapsedMs);
   const outage = outageOf(result.run.plan);
   const reproduce = `npx faultline replay ${shellWord(result.run.folder)}/plan.json`;
   return {
-    ...factsOf(result.run),
+    ...factsOf(result.run, storyDocument(result.run.story)),
     reproduce,
     faults,
     operations,
@@ -234,18 +130,5 @@ function shrunkFacts(result: ShrunkRun): object {
     elapsedMs,
     isMinimal,
     ...(outage && { outageMs: Math.round(lengthOf(outage)) }),
-  };
-}
-
-function factsOf({ fingerprint, folder, group, hash, plan, reason, story }: SavedRun): object {
-  return {
-    fingerprint,
-    group,
-    seed: plan.seed,
-    reason,
-    hash,
-    folder,
-    reproduce: plan.reproduce,
-    story: storyDocument(story),
   };
 }

@@ -6,6 +6,7 @@ import { gzip } from "node:zlib";
 import type { Redis } from "ioredis";
 import { z } from "zod";
 import { storedPlanSchema } from "../../compat/chains.ts";
+import type { Pruner } from "../../hunt/real/pruning.ts";
 import { type RealRun, unfinishedRun } from "../../hunt/real/real-run.ts";
 import { RunProcesses } from "../../hunt/real/run-processes.ts";
 import { assertSameVersion } from "./job-queue.ts";
@@ -14,6 +15,7 @@ import { POLL_MS } from "./seed-queue.ts";
 
 const jobSchema = z.object({
   plan: z.looseObject({ versions: z.looseObject({ faultline: z.string() }) }),
+  prune: z.boolean().optional(),
   context: z.string().optional(),
   registry: z.string().optional(),
 });
@@ -26,6 +28,7 @@ const FOLDER_DEPTH = 2;
 interface RunWorker {
   readonly store: Redis;
   readonly out: string;
+  readonly pruner: Pruner;
   readonly interrupt: AbortSignal;
   readonly printStatus: (message: string) => void;
 }
@@ -56,6 +59,7 @@ export async function processRun(jobId: string, data: unknown, worker: RunWorker
       writes.hset(keys.files, name, await promisify(gzip)(await readFile(join(folder, name))));
   writes.expire(keys.files, KEEP_RESULT_S);
   await writes.set(keys.result, JSON.stringify(run), "EX", KEEP_RESULT_S).exec();
+  if (jobSchema.safeParse(data).data?.prune) worker.pruner.add(run);
 }
 
 async function execute(

@@ -1,16 +1,21 @@
 import { type FaultWindow, faultWindows } from "../../../core/faults/faults.ts";
 import type { Plan } from "../../../core/plans/plan.ts";
 import { countOf } from "../../../core/text/numbers.ts";
+import { resultsNamed } from "../../../core/verdicts/named-failure.ts";
 import type { RunData } from "../../../report/run-data.ts";
 import type { Recording } from "../../replay/recording.ts";
-import { faultsIn, longestHealMs, withFaults, withLeaderTargets } from "./live-plans.ts";
-import { type LiveFailure, LiveRunner, type LiveRunnerOptions } from "./live-runner.ts";
-import { type LiveShrinkOptions, type LiveShrunk, shrinkLive } from "./shrink-live.ts";
-import { shrinkPhases } from "./shrink-phases.ts";
-import { momentsOf } from "./suspects.ts";
+import { timelineOfPhases } from "./phases.ts";
+import { LiveRunner, type LiveRunnerOptions } from "./runner.ts";
+import {
+  faultsIn,
+  longestHealMs,
+  timelineOfSchedule,
+  withFaults,
+  withLeaderTargets,
+} from "./schedule.ts";
+import { type Shrunk, shrink } from "./shrink.ts";
+import { firstMomentMs } from "./timeline.ts";
 import type { Candidate } from "./trials.ts";
-
-export type Tried = Candidate<LiveFailure>;
 
 export interface ShrinkRequest extends LiveRunnerOptions {
   readonly budgetMs: number;
@@ -21,8 +26,8 @@ export interface ShrinkRequest extends LiveRunnerOptions {
   readonly printStatus: (message: string) => void;
 }
 
-export interface ShrinkResult extends Omit<LiveShrunk<LiveFailure>, "end"> {
-  readonly end: LiveShrunk<LiveFailure>["end"] | "interrupt";
+export interface ShrinkResult extends Omit<Shrunk, "end"> {
+  readonly end: Shrunk["end"] | "interrupt";
   /** A failed run of the smallest plan. */
   readonly kept: RunData | null;
   /** The sizes of the recorded run and of the smallest, as text. */
@@ -44,7 +49,10 @@ export async function shrinkRecording(
   const plan = withFaults(replayed, faultsIn(replayed));
   const runner = new LiveRunner(request);
   const usesKeys = hasKeys(recording);
-  const { found, history } = recording;
+  const { checkers, found, history } = recording;
+  const [named] = Object.values(resultsNamed(checkers, fingerprint ?? found?.fingerprint ?? ""));
+  const atMs = history ? firstMomentMs(named?.findings ?? [], history) : undefined;
+  const scheduled = (it: Plan) => timelineOfSchedule(it, history ? longestHealMs(history) : 0);
   const sizeOf = (it: Plan, injected?: number): string => sizeText(it, usesKeys, injected);
   const from = sizeOf(replayed, history ? faultWindows(history).length : undefined);
   const unknowns: string[] = [];
@@ -52,13 +60,13 @@ export async function shrinkRecording(
   const elapsedMs = (): number => performance.now() - startMs;
   try {
     printStatus(`Shrinking for up to ${seconds(budgetMs)}, from ${from}.`);
-    const options: LiveShrinkOptions<LiveFailure> = {
-      originals: [withLeaderTargets(plan, recording), plan],
+    const shrunk = await shrink({
+      timelines:
+        replayed.schedule === null && history
+          ? [timelineOfPhases(replayed, history, atMs)]
+          : [scheduled(withLeaderTargets(plan, recording)), scheduled(plan)],
+      atMs,
       usesKeys,
-      momentsMs: history
-        ? momentsOf(recording, fingerprint ?? found?.fingerprint ?? "", history)
-        : [],
-      healMs: history ? longestHealMs(history) : 0,
       async run(tried, stop) {
         const { injected, outcome, text } = await runner.run(tried, stop);
         if (stop.aborted) return outcome;
@@ -71,10 +79,7 @@ export async function shrinkRecording(
       maxRuns,
       onSmallest: (it) =>
         printStatus(`Smallest so far: ${sizeOf(it.plan, injectedIn(it).length)}; ${rateText(it)}.`),
-    };
-    const shrunk = await (replayed.schedule === null
-      ? shrinkPhases(replayed, options)
-      : shrinkLive(options));
+    });
     const end = interrupt.aborted ? "interrupt" : shrunk.end;
     const failure = shrunk.smallest?.failure;
     const kept = failure ? await runner.keep(failure) : null;
@@ -88,7 +93,7 @@ export async function shrinkRecording(
 }
 
 /** The faults that took effect in the candidate's failed run. A planned fault can be skipped, or be overdue. */
-export function injectedIn({ failure }: Tried): readonly FaultWindow[] {
+export function injectedIn({ failure }: Candidate): readonly FaultWindow[] {
   return failure ? faultWindows(failure.execution.history) : [];
 }
 
@@ -102,7 +107,9 @@ function hasKeys({ history }: Recording): boolean {
 function sizeText(plan: Plan, usesKeys: boolean, injected?: number): string {
   const planned = faultsIn(plan).length;
   const isAsPlanned = injected === undefined || injected === planned || plan.schedule === null;
+  const episodes = plan.phases?.flatMap((it) => it.episodes);
   return [
+    ...(episodes && !plan.schedule ? [countOf(episodes.length, "episode")] : []),
     isAsPlanned
       ? countOf(injected ?? planned, "fault")
       : `${countOf(injected, "fault")} (${planned} planned)`,
@@ -113,7 +120,7 @@ function sizeText(plan: Plan, usesKeys: boolean, injected?: number): string {
   ].join(", ");
 }
 
-export function rateText({ failures, runs }: Tried): string {
+export function rateText({ failures, runs }: Candidate): string {
   return `fails in ${failures} of ${countOf(runs, "run")}`;
 }
 

@@ -5,7 +5,7 @@ import type {
 } from "../../../core/faults/schedule.ts";
 import type { Plan } from "../../../core/plans/plan.ts";
 import { canonicalJson } from "../../../core/values/json.ts";
-import { ddminInBatches } from "./ddmin.ts";
+import { ddminInBatches } from "../../ddmin.ts";
 import type { Search } from "./search.ts";
 
 /** Removes faults until every remaining one is needed. */

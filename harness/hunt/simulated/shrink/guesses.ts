@@ -4,9 +4,9 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import type { ScheduledFault, ScheduledOperation } from "../../../core/faults/schedule.ts";
+import { ddminInBatches } from "../../ddmin.ts";
 import { LONG_OUTAGE_MS, mapTimes } from "../outages.ts";
 import { tryEach } from "./contents.ts";
-import { ddminInBatches } from "./ddmin.ts";
 import { otherNoise, type Search } from "./search.ts";
 import { QUIET } from "./simpler.ts";
 import { GAP_MS, longestGaps, SHORTEST_MS } from "./times.ts";

@@ -13,12 +13,36 @@ import { faultNamed } from "../../../nemesis/faults/registry.ts";
 import { needsLeader } from "../../../nemesis/targets.ts";
 import { normalizePlan } from "../../../run/normalize-schedule.ts";
 import type { Recording } from "../../replay/recording.ts";
+import type { Span, Timeline } from "./timeline.ts";
+
+/** Long enough for an election, or for clients to write something that can be lost. */
+const QUIET_MS = 2_000;
+/** Faults that are this close leave no time for a repair, so they belong to one episode. */
+const TOUCH_MS = 200;
+/** Longer than the timeouts after which most systems take over the work of a node. */
+const LONG_FAULT_MS = 10_000;
 
 /**
- * The plans that live shrinking tries. Their faults are scheduled, but their operations are generated. Real timing
- * never repeats, so exact operations would gain little, and a generated run always ends with a recovery period and
- * final reads. Without those, a shorter run could fail for a new and false reason.
+ * A run whose faults have recorded times. Its smaller plans generate their operations: real timing never repeats, and
+ * without a recovery period and final reads, a shorter run could fail for a new and false reason.
  */
+export function timelineOfSchedule(plan: Plan, healMs: number): Timeline<Span<ScheduledFault>> {
+  const episodes: Span<ScheduledFault>[] = [];
+  for (const fault of faultsIn(plan)) {
+    const touches = fault.startAtMs <= (episodes.at(-1)?.untilMs ?? -Infinity) + TOUCH_MS;
+    const { fromMs = fault.startAtMs, steps = [] } = (touches && episodes.pop()) || {};
+    episodes.push({ fromMs, untilMs: lastEndMs([...steps, fault]), steps: [...steps, fault] });
+  }
+  const planOf = (kept: readonly Span<ScheduledFault>[], slack: number): Plan => {
+    const faults = kept.flatMap((it) => it.steps);
+    // In the recorded run, the system's timeouts may have expired only during later faults.
+    const leastMs = faults.length === 1 && slack > 2 && slack < Infinity ? LONG_FAULT_MS : 0;
+    const stopMs = (it: ScheduledFault) => Math.max(it.stopAtMs, it.startAtMs + leastMs);
+    const held = faults.map((it) => ({ ...it, stopAtMs: stopMs(it) }));
+    return withoutIdleTime(withFaults(plan, held), slack * QUIET_MS, healMs);
+  };
+  return { episodes, planOf };
+}
 
 export function faultsIn({ schedule }: Plan): readonly ScheduledFault[] {
   return schedule?.faults ?? [];
@@ -108,7 +132,7 @@ function lastEndMs(faults: readonly ScheduledFault[]): number {
 }
 
 /** An admin operation is undone only at the end of the run, so its stop time says nothing about its duration. */
-export function endMs(fault: ScheduledFault): number {
+function endMs(fault: ScheduledFault): number {
   return isAdmin(fault) ? fault.startAtMs + ADMIN_MS : fault.stopAtMs;
 }
 

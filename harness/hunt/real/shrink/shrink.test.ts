@@ -4,13 +4,13 @@ import { random } from "../../../core/random.ts";
 import {
   faultsIn,
   longestHealMs,
+  timelineOfSchedule,
   withFaults,
   withLeaderTargets,
   withoutIdleTime,
-} from "./live-plans.ts";
-import { shrinkLive } from "./shrink-live.ts";
-import { momentsOf, suspects } from "./suspects.ts";
-import { Trials } from "./trials.ts";
+} from "./schedule.ts";
+import { shrink as shrinkRun } from "./shrink.ts";
+import { firstMomentMs } from "./timeline.ts";
 
 const BASE = {
   nodes: ["n1", "n2", "n3"],
@@ -39,11 +39,10 @@ async function shrink(rateOf, { budgetMs = 300_000, seed = 1, ...more } = {}) {
   const controller = new AbortController();
   const tried = [];
   let nowMs = 0;
-  const shrunk = await shrinkLive({
-    originals: [ORIGINAL],
+  const shrunk = await shrinkRun({
+    timelines: (more.originals ?? [ORIGINAL]).map((it) => timelineOfSchedule(it, 0)),
     usesKeys: true,
-    momentsMs: [FAULTS[more.lastId ?? 7].stopAtMs + 100],
-    healMs: 0,
+    atMs: FAULTS[more.lastId ?? 7].stopAtMs + 100,
     stop: controller.signal,
     leftMs: () => budgetMs - nowMs,
     async run(plan) {
@@ -53,11 +52,11 @@ async function shrink(rateOf, { budgetMs = 300_000, seed = 1, ...more } = {}) {
       const rate = rateOf(plan);
       if (rate === "unknown") {
         nowMs += 40_000;
+        if (nowMs > budgetMs) controller.abort();
         return "unknown";
       }
       if (stream.below(100) >= 100 * rate) return "passed";
-      const last = faultsIn(plan).find(({ value }) => value.id === (more.lastId ?? 7));
-      return { momentsMs: last ? [last.stopAtMs + 100] : [] };
+      return {};
     },
     ...more,
   });
@@ -68,9 +67,9 @@ test("removes the faults, time, keys and clients that a violation does not need"
   const needs = (plan) => (plan.keyCount >= 2 ? needing([6, 7])(plan) : 0);
   const { end, nowMs, original, smallest } = await shrink(needs);
   expect(idsIn(smallest.plan)).toEqual([6, 7]);
-  expect(smallest).toMatchObject({ runs: 10, failures: 10 });
+  expect(smallest).toMatchObject({ runs: 6, failures: 6 });
   expect(smallest.plan).toMatchObject({ keyCount: 2, concurrency: 3, timeLimitMs: 7_000 });
-  expect([original.failures, end, nowMs <= 300_000]).toEqual([1, "complete", true]);
+  expect([original.failures, end, nowMs <= 300_000]).toEqual([0, "complete", true]);
 });
 
 test("the fault that a finding points to is tried alone first, and the original is never replayed", async () => {
@@ -79,7 +78,7 @@ test("the fault that a finding points to is tried alone first, and the original 
 });
 
 test("a single fault is accepted although it fails far less often than the original", async () => {
-  const outcomes = [1, 0, 0, 1, 0, 0, 1, 0];
+  const outcomes = [1, 0, 1];
   const rateOf = (plan) =>
     idsIn(plan).length === 1 ? (outcomes.shift() ?? 0) : needing([7])(plan);
   expect(idsIn((await shrink(rateOf)).smallest.plan)).toEqual([7]);
@@ -93,7 +92,7 @@ const FOUR_KILLS = {
       FAULTS.filter(({ value }) => [0, 2, 4, 6].includes(value.id)),
     ),
   ],
-  momentsMs: [],
+  atMs: undefined,
 };
 
 test("if few runs fit in the budget, a single fault that failed once is preferred to the original", async () => {
@@ -101,23 +100,23 @@ test("if few runs fit in the budget, a single fault that failed once is preferre
   const rateOf = (plan) =>
     idsIn(plan).length === 1 ? (outcomes.shift() ?? 0) : needing([0, 2, 4, 6])(plan);
   const { original, smallest } = await shrink(rateOf, { ...FOUR_KILLS, budgetMs: 120_000 });
-  expect([original.failures, idsIn(smallest.plan), smallest.failures]).toEqual([1, [2], 1]);
+  expect([original.failures, idsIn(smallest.plan), smallest.failures]).toEqual([0, [6], 1]);
 });
 
 test("a single fault whose run is unknown is held longer", async () => {
   const isLong = ({ startAtMs, stopAtMs }) => stopAtMs - startAtMs > 5_000;
   const rateOf = (plan) =>
-    faultsIn(plan).length === 1 && !faultsIn(plan).some(isLong) ? "unknown" : needing([0])(plan);
-  const { nowMs, smallest } = await shrink(rateOf, FOUR_KILLS);
-  expect([idsIn(smallest.plan), smallest.failures > 1, nowMs <= 300_000]).toEqual([
-    [0],
-    true,
-    true,
-  ]);
+    faultsIn(plan).length > 1
+      ? needing([0, 2, 4, 6])(plan)
+      : faultsIn(plan).some(isLong)
+        ? 1
+        : "unknown";
+  const { smallest } = await shrink(rateOf, FOUR_KILLS);
+  expect([idsIn(smallest.plan), smallest.failures > 1]).toEqual([[6], true]);
 });
 
-test("unknown runs count neither for nor against a plan, and leave the search incomplete", async () => {
-  const outcomes = [1, "unknown", "unknown", 1];
+test("unknown runs are left out of the failure rate, and leave the search incomplete", async () => {
+  const outcomes = [1, "unknown", 1];
   const rateOf = (plan) =>
     plan.keyCount < 8 ? "unknown" : (outcomes.shift() ?? needing([7])(plan));
   const { end, smallest } = await shrink(rateOf, { budgetMs: 3_000_000 });
@@ -131,7 +130,7 @@ test("a final check that sometimes fails without faults does not take the last f
   const outcomes = [1, 1, 1, 0];
   const rateOf = (plan) => (idsIn(plan).length === 0 ? outcomes.shift() : 1);
   const { smallest, withoutFaults } = await shrink(rateOf, FOUR_KILLS);
-  expect([idsIn(smallest.plan), withoutFaults.failures, withoutFaults.runs]).toEqual([[0], 3, 4]);
+  expect([idsIn(smallest.plan), withoutFaults.failures, withoutFaults.runs]).toEqual([[6], 3, 4]);
   expect(idsIn((await shrink(() => 1, FOUR_KILLS)).smallest.plan)).toEqual([]);
 });
 
@@ -163,12 +162,13 @@ test("findings point to the first fault that they name, or to their last operati
     })),
   );
   const findings = [[0, 1, 4, 6], [1, 6], [0, 6], [6]].map((ops) => ({ anomaly: "lost", ops }));
-  const verdict = {
-    checkers: { set: { valid: false, findings: [...findings, { anomaly: "other", ops: [4] }] } },
-  };
-  const momentsMs = momentsOf(verdict, "set/lost", history);
-  expect(momentsMs).toEqual([900, 5_100, 5_100]);
-  expect(suspects(FAULTS, momentsMs).slice(0, 3)).toEqual([FAULTS[2], FAULTS[0], FAULTS[1]]);
+  expect(findings.map((it) => firstMomentMs([it], history))).toEqual([
+    5_100,
+    5_100,
+    900,
+    undefined,
+  ]);
+  expect(firstMomentMs(findings, history)).toBe(900);
   expect(longestHealMs(history)).toBe(700);
 });
 
@@ -188,17 +188,20 @@ test("with flaky runs, the result is small and rarely one that fails only by luc
   const results = [];
   for (let seed = 0; seed < 40; seed++) results.push(await shrink(rateOf, { seed }));
   const count = (is) => results.filter(({ smallest }) => is(smallest.plan)).length;
-  expect(count((plan) => rateOf(plan) === 0.8)).toBeGreaterThanOrEqual(36);
+  expect(count((plan) => rateOf(plan) === 0.8)).toBeGreaterThanOrEqual(35);
   expect(count((plan) => idsIn(plan).length <= 3)).toBeGreaterThanOrEqual(34);
   expect(results.filter(({ nowMs }) => nowMs > 300_000)).toEqual([]);
 });
 
-test("goes back to a larger plan if the smallest stops failing", async () => {
-  let lucky = 2;
-  const rateOf = (plan) => (plan.concurrency === 12 || lucky-- > 0 ? needing([7])(plan) : 0);
-  const { smallest } = await shrink(rateOf);
-  expect(lucky).toBeLessThan(0);
-  expect(smallest).toMatchObject({ failures: 10, plan: { concurrency: 12, keyCount: 1 } });
+test("faults that overlap or touch are one episode, whose steps are removed too", async () => {
+  const stops = { 5: 13_500, 6: 15_000 };
+  const plan = withFaults(
+    BASE,
+    FAULTS.map((it, id) => ({ ...it, stopAtMs: stops[id] ?? it.stopAtMs })),
+  );
+  const { smallest, tried } = await shrink(needing([5, 7]), { originals: [plan] });
+  expect(idsIn(tried[0])).toEqual([5, 6, 7]);
+  expect(idsIn(smallest.plan)).toEqual([5, 7]);
 });
 
 test("a violation that needs no fault loses all of them", async () => {
@@ -210,14 +213,15 @@ test("gives up on a violation that does not repeat, after trying each way to rep
   const other = withFaults(BASE, FAULTS.slice(1));
   const originals = [ORIGINAL, other];
   const { smallest, tried } = await shrink(() => 0, { originals });
-  expect([smallest, tried.includes(ORIGINAL), tried.includes(other)]).toEqual([null, true, true]);
+  expect(smallest).toBeNull();
+  expect(tried).toEqual(expect.arrayContaining(originals));
   const second = await shrink((plan) => (idsIn(plan).length === 11 ? 1 : 0), { originals });
-  expect(second.original.plan).toBe(other);
+  expect(second.original.plan).toEqual(other);
 });
 
 test("an interrupt keeps the smallest plan so far, and ignores the run that it cut short", async () => {
-  const { end, runs, smallest } = await shrink(needing([6, 7]), { interruptAt: 11 });
-  expect([idsIn(smallest.plan), smallest.runs, runs, end]).toEqual([[6, 7], 2, 10, "budget"]);
+  const { end, runs, smallest } = await shrink(needing([6, 7]), { interruptAt: 4 });
+  expect([idsIn(smallest.plan), smallest.runs, runs, end]).toEqual([[6, 7], 2, 3, "budget"]);
   expect((await shrink(needing([6, 7]), { maxRuns: 3 })).tried).toHaveLength(3);
 });
 
@@ -286,13 +290,4 @@ test("a fault that is aimed again keeps its options", () => {
   const exact = withFaults(BASE, [{ ...FAULTS[0], fault: "disk-error", value: effect }]);
   const plan = withLeaderTargets(exact, { history, plan: { schedule: null } });
   expect(faultsIn(plan).map(({ value }) => value)).toEqual([requested]);
-});
-
-test("a plan that fails in five of eight runs is accepted", async () => {
-  const outcomes = [1, 0, 0, 1, 1, 0, 1, 1];
-  const run = async () => (outcomes.shift() ? { momentsMs: [] } : "passed");
-  const trials = new Trials({ run, stop: new AbortController().signal, leftMs: () => 1e9 });
-  const rules = { isGuess: true, reserveMs: 0 };
-  expect(await trials.decide(trials.of(ORIGINAL), 0.8, rules)).toBe(true);
-  expect(outcomes).toEqual([]);
 });

@@ -4,6 +4,7 @@ import type { Driver } from "../../../cluster/driver.ts";
 import { HarnessError, messageOf, UsageError } from "../../../core/errors.ts";
 import { faultWindows } from "../../../core/faults/faults.ts";
 import { makeFolder } from "../../../core/files/files.ts";
+import { type ClientGroup, groupOfProcess } from "../../../core/plans/client-groups.ts";
 import type { Plan } from "../../../core/plans/plan.ts";
 import { resultsNamed } from "../../../core/verdicts/named-failure.ts";
 import type { VerdictDocument } from "../../../core/verdicts/verdict-document.ts";
@@ -15,18 +16,21 @@ import { createRunFolder, type RunFolder } from "../../../run/folder/run-folder.
 import { fingerprintOf } from "../../fingerprint.ts";
 import { commandToReplay } from "../../replay/command-to-replay.ts";
 import { caseFor, type Subject } from "../../subject.ts";
-import { failingGroup, momentsOf } from "./suspects.ts";
-import type { Failure, Outcome } from "./trials.ts";
 
 /** A failed run on real nodes, whose folder is temporary. */
-export interface LiveFailure extends Failure {
+export interface LiveFailure {
+  /** The clients that saw the violation, if the plan has groups. */
+  readonly group: ClientGroup | undefined;
   readonly plan: Plan;
   readonly folder: RunFolder;
   readonly execution: Execution;
 }
 
-export interface LiveRun {
-  readonly outcome: Outcome<LiveFailure>;
+/** A run is `unknown` if it could not have shown the violation. */
+export type Outcome = LiveFailure | "passed" | "unknown";
+
+interface LiveRun {
+  readonly outcome: Outcome;
   /** The verdict, with the violation or the reason why it is unknown. */
   readonly text: string;
   /** The number of faults that took effect. */
@@ -78,9 +82,11 @@ export class LiveRunner {
         const { outcome, text } = this.#outcomeOf(verdict, plan);
         const injected = faultWindows(history).length;
         if (outcome === "failed") {
-          const momentsMs = momentsOf(verdict, this.fingerprint ?? "", history);
-          const group = failingGroup(verdict, this.fingerprint ?? "", history, plan);
-          return { outcome: { plan, folder, execution, group, momentsMs }, text, injected };
+          const [result] = Object.values(resultsNamed(verdict.checkers, this.fingerprint ?? ""));
+          const named = result?.findings?.[0]?.ops.map((it) => history.opWithIndex(it)?.process);
+          const client = named?.find((it) => typeof it === "number");
+          const group = client === undefined ? undefined : groupOfProcess(plan, client);
+          return { outcome: { plan, folder, execution, group }, text, injected };
         }
         run = { outcome, text, injected };
       }
@@ -111,7 +117,7 @@ export class LiveRunner {
   #outcomeOf(
     verdict: VerdictDocument,
     { isOneOfMany }: Plan,
-  ): { outcome: Outcome<never> | "failed"; text: string } {
+  ): { outcome: "failed" | "passed" | "unknown"; text: string } {
     const seen = fingerprintOf(verdict);
     this.fingerprint ??= seen;
     const wanted = this.fingerprint ?? "";

@@ -1,0 +1,117 @@
+// What a hunt on real nodes reached, and what never happened.
+
+import { displayFaultName } from "../../core/faults/fault-types.ts";
+import type { ClientGroup } from "../../core/plans/client-groups.ts";
+import { countOf, shareText } from "../../core/text/numbers.ts";
+import { faultsIn } from "./feedback.ts";
+import { neverInjected, notTestedOf, type RealOutcome } from "./outcome.ts";
+import type { RealRun } from "./real-run.ts";
+
+/** The page has the complete lists. */
+const MAX_LISTED = 8;
+
+export function coverageOf(outcome: RealOutcome) {
+  const { elapsedMs, hunt, runs, search } = outcome;
+  const observations = runs.map((it) => it.observation);
+  const sum = (countIn: (it: RealRun["observation"]) => number): number =>
+    observations.reduce((total, it) => total + countIn(it), 0);
+  const distinct = (kind: string): number =>
+    new Set(
+      observations.flatMap((it) => it.behaviors.flatMap((b) => (b.kind === kind ? b.text : []))),
+    ).size;
+  const phases = runs.flatMap(({ observation, planned }) =>
+    planned.phases
+      .filter(({ fromMs }) => fromMs < observation.workMs)
+      .map((it) => ({
+        workloads: it.workloads.filter((name) => {
+          const isHere = (group: Pick<ClientGroup, "fromMs" | "untilMs" | "workload">) =>
+            group.workload === name && group.fromMs <= it.fromMs && it.fromMs < group.untilMs;
+          return (
+            (observation.starved?.filter(isHere).length ?? 0) <
+            (planned.plan.groups?.filter(isHere).length ?? 1)
+          );
+        }),
+        faults: faultsIn(it, observation).map(displayFaultName),
+      })),
+  );
+  const sites = observations
+    .flatMap((it) => it.sites)
+    .map((it) => ({ ...it, name: `${it.call} ${it.file}` }));
+  const crashedSites = [...new Set(sites.filter((it) => it.crashes > 0).map((it) => it.name))];
+  const failovers = sum((it) => it.failovers);
+  const never = {
+    "Faults that never took effect": neverInjected(outcome),
+    "Workloads that never ran": search.workloads.filter(
+      (name) => !phases.some((it) => it.workloads.includes(name)),
+    ),
+    "I/O sites without a crash": [...new Set(sites.map((it) => it.name))].filter(
+      (it) => !crashedSites.includes(it),
+    ),
+  };
+  const mayFailOver = hunt.subject.system.hasLeaders !== false && outcome.usual.nodes.length > 1;
+  return {
+    phases,
+    crashedSites,
+    never,
+    lacksFailover: mayFailOver && failovers === 0,
+    /** The share of the time in which clients ran the workloads. */
+    workShare: sum((it) => it.workMs) / Math.max(1, elapsedMs * hunt.jobs),
+    reached: {
+      phases: phases.length,
+      faults: sum((it) => it.faults.length),
+      failovers,
+      logTemplates: distinct("log"),
+      clientErrors: distinct("error"),
+      crashedSites: crashedSites.length,
+    },
+  };
+}
+
+/** The lines of the summary. */
+export function coverageLines(outcome: RealOutcome): readonly string[] {
+  const reached = reachedOf(outcome).map(([count, noun]) => countOf(count, noun));
+  return [
+    `Reached ${reached.join(", ")}.`,
+    `Clients were at work for ${shareText(coverageOf(outcome).workShare, 1)} of the time.`,
+    ...neverLines(outcome, MAX_LISTED),
+    ...gapLines(outcome),
+  ];
+}
+
+export function neverLines(outcome: RealOutcome, most = Infinity): readonly string[] {
+  const { lacksFailover, never } = coverageOf(outcome);
+  const unavailable = outcome.usual.leftOutFaults.map(({ fault }) => displayFaultName(fault));
+  const lists = Object.entries({
+    ...never,
+    [`Faults that are not available on ${outcome.usual.driver}`]: unavailable,
+  });
+  return [
+    ...(lacksFailover ? ["No failover happened."] : []),
+    ...lists.flatMap(([what, names]) => {
+      const more = names.length > most ? `, and ${names.length - most} more` : "";
+      return names.length === 0 ? [] : `${what}: ${names.slice(0, most).join(", ")}${more}`;
+    }),
+  ];
+}
+
+export function gapLines(outcome: RealOutcome): readonly string[] {
+  const { openGaps, seeds } = outcome.tally;
+  return [
+    ...openGaps.map(({ reason, seed }) => `Never tested, as in seed ${seed}: ${reason}`),
+    ...notTestedOf(outcome).map(
+      ({ message, runs }) => `Not tested in ${runs} of ${countOf(seeds, "run")}: ${message}`,
+    ),
+  ];
+}
+
+export function reachedOf(outcome: RealOutcome): readonly (readonly [number, string])[] {
+  const { reached } = coverageOf(outcome);
+  return [
+    [reached.phases, "phase"],
+    [reached.faults, "fault"],
+    [reached.failovers, "failover"],
+    [reached.crashedSites, "crashed I/O site"],
+    [reached.logTemplates, "distinct log message"],
+    [reached.clientErrors, "distinct client error"],
+  ];
+}

@@ -1,0 +1,57 @@
+import { type Episode, type EpisodeStep, episodesIn } from "../../../core/faults/episodes.ts";
+import { faultRecords } from "../../../core/faults/faults.ts";
+import type { History } from "../../../core/history/history.ts";
+import { NS_PER_MS } from "../../../core/ids.ts";
+import type { Plan } from "../../../core/plans/plan.ts";
+import { median } from "../../../core/values/statistics.ts";
+import { keepingGroups } from "./schedule.ts";
+import type { Span, Timeline } from "./timeline.ts";
+
+type Turn = Span<EpisodeStep> & { readonly episode: Episode; readonly unitMs?: number | null };
+
+/** Each repeat is a chance to hit the bug, and costs much less than the start of a cluster. */
+const SHORTEST_PHASE_MS = 8_000;
+
+/** A hunt's run. Its smaller plans repeat their episodes in one phase, with the groups that were active then or at `atMs`. */
+export function timelineOfPhases(plan: Plan, history: History, atMs = Infinity): Timeline<Turn> {
+  const { groups = [], phases = [], recoveryMs } = plan;
+  const ran = turnsIn(plan, history);
+  // The histories of earlier releases do not label their episodes.
+  const planned = phases.flatMap((it) =>
+    it.episodes.map((episode) => ({ ...it, episode, steps: episode.steps })),
+  );
+  const planOf = (turns: readonly Turn[], slack: number): Plan => {
+    const used = turns.flatMap(({ steps }) => steps.map((it) => it.fault));
+    const faults = plan.faults.filter((it) => used.includes(it));
+    const kept = new Map<Episode, Episode>();
+    for (const { episode, steps, unitMs } of turns)
+      kept.set(episode, { ...(unitMs && { unitMs }), ...episode, steps });
+    const keptOf = (all: readonly Episode[]) => all.flatMap((it) => kept.get(it) ?? []);
+    const inPlace = phases.map((it) => ({ ...it, episodes: keptOf(it.episodes) }));
+    if (slack === Infinity) return { ...plan, faults, phases: inPlace };
+    const busyMs = turns.reduce((sum, it) => sum + it.untilMs - it.fromMs, 0);
+    const wantedMs = Math.ceil(slack * Math.max(SHORTEST_PHASE_MS, 2 * busyMs));
+    const timeLimitMs = Math.min(plan.timeLimitMs, wantedMs + recoveryMs);
+    const phase = { fromMs: 0, untilMs: timeLimitMs - recoveryMs, episodes: [...kept.values()] };
+    const moments = [Math.min(atMs, plan.timeLimitMs), ...turns.map((it) => it.fromMs)];
+    const active = groups
+      .filter((it) => moments.some((ms) => it.fromMs <= ms && ms <= it.untilMs))
+      .map((it) => ({ ...it, fromMs: 0, untilMs: timeLimitMs }));
+    return keepingGroups({ ...plan, faults, timeLimitMs, phases: [phase] }, active);
+  };
+  return { episodes: ran.length > 0 ? ran : planned, planOf };
+}
+
+/** Each turn has the failover time that the run had measured by then, which a shorter run would not know. */
+function turnsIn({ phases, timeLimitMs }: Plan, history: History): readonly Turn[] {
+  const records = faultRecords(history);
+  return episodesIn(history).flatMap(({ op, planned }, at, all) => {
+    const episode = planned && phases?.[planned[0]]?.episodes[planned[1]];
+    if (!episode) return [];
+    const before = (ns: number) => records.filter((it) => it.op.time <= ns);
+    const unitMs = median(before(op.time).flatMap((it) => it.record.failover?.afterMs ?? []));
+    const last = before(all[at + 1]?.op.time ?? timeLimitMs * NS_PER_MS).at(-1);
+    const untilMs = Math.max(op.time, last?.op.time ?? 0) / NS_PER_MS;
+    return { episode, unitMs, steps: episode.steps, fromMs: op.time / NS_PER_MS, untilMs };
+  });
+}

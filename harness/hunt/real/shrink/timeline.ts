@@ -1,0 +1,48 @@
+import { faultRecord } from "../../../core/faults/faults.ts";
+import type { History } from "../../../core/history/history.ts";
+import { notedLines } from "../../../core/history/notes.ts";
+import { NS_PER_MS } from "../../../core/ids.ts";
+import type { Plan } from "../../../core/plans/plan.ts";
+import type { Finding } from "../../../core/verdicts/verdict.ts";
+
+/** An episode of the failed run. */
+export interface Span<Step = unknown> {
+  readonly fromMs: number;
+  readonly untilMs: number;
+  readonly steps: readonly Step[];
+}
+
+/** A failed run as episodes in time order, whether its faults came from `phases.ts` or from a `schedule.ts`. */
+export interface Timeline<S extends Span = Span> {
+  readonly episodes: readonly S[];
+  /** @param slack is 1 for the shortest plan with these episodes, and Infinity for the recorded times. */
+  planOf(episodes: readonly S[], slack: number): Plan;
+}
+
+/** A crash can lose a write that was acknowledged shortly before. */
+const LATE_MS = 300;
+
+/**
+ * The earliest moment that a finding points to: the injection of the first fault that it names, or else its last
+ * operation. Final reads are ignored, because they only reveal an earlier loss.
+ */
+export function firstMomentMs(findings: readonly Finding[], history: History): number | undefined {
+  const final = notedLines(history).find(({ note }) => note.note === "final-phase")?.op.index;
+  const times = findings.flatMap(({ ops: lines }) => {
+    const ops = lines
+      .filter((line) => final === undefined || line < final)
+      .toSorted((a, b) => a - b)
+      .flatMap((line) => history.ops[line] ?? []);
+    return (ops.find((op) => faultRecord(op)?.phase === "start") ?? ops.at(-1))?.time ?? [];
+  });
+  return times.map((ns) => ns / NS_PER_MS).sort((a, b) => a - b)[0];
+}
+
+/** The `count` episodes before a moment. Without one, the last episodes, because no fault follows a stuck node. */
+export function nearest(episodes: readonly Span[], count: number, atMs?: number): readonly Span[] {
+  if (atMs === undefined) return episodes.slice(-count);
+  const distanceOf = ({ fromMs, untilMs }: Span): number =>
+    fromMs > atMs + LATE_MS ? fromMs : Math.max(0, fromMs - atMs, atMs - untilMs);
+  const near = episodes.toSorted((a, b) => distanceOf(a) - distanceOf(b)).slice(0, count);
+  return episodes.filter((it) => near.includes(it));
+}
