@@ -23,6 +23,7 @@ import { activityOf } from "./run-schedule.ts";
 import type { Journal } from "./runner/journal.ts";
 import { runPlan } from "./runner/run.ts";
 import type { RunOptions } from "./runner/run-options.ts";
+import { RecoveryGate } from "./stuck/recovery-gate.ts";
 import { templateRunOf } from "./template/template-run.ts";
 
 export interface ExecuteOptions {
@@ -160,6 +161,8 @@ export function runOnCluster(
     { ...observers, onSession, traceparentOf },
     () => journal,
   );
+  const access = { ...observers, ...clients.runOptions, cluster, journal: () => journal };
+  const gate = new RecoveryGate(testCase, access);
   const logWatch = new LogWatch(logs, clock, testCase, folder, stage.onSdkOutput);
   const history = stage.play(() =>
     runPlan({
@@ -168,7 +171,8 @@ export function runOnCluster(
       watch,
       seed: deriveSeed(plan.seed, "threads"),
       concurrency: plan.concurrency,
-      ...activityOf(testCase, stage, clients.workloadOptions, given.log, events),
+      ...activityOf(testCase, stage, clients.workloadOptions, given.log, { ...events, gate }),
+      gate: gate.isStrict ? gate : null,
       ...clients.runOptions,
       recover: stage.recover,
       onJournal(opened) {
@@ -186,6 +190,7 @@ export function runOnCluster(
       sink(op) {
         events.writes?.onOp(op);
         clients.onOp(op);
+        gate.onOp(op);
         observers.sink(op);
       },
       logWatch,

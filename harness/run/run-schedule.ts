@@ -17,7 +17,6 @@ import {
   type FaultSetting,
 } from "../nemesis/packages.ts";
 import { Failovers } from "../nemesis/scheduler/failovers.ts";
-import { RejoinGate } from "../nemesis/scheduler/rejoin.ts";
 import { traitsOf } from "../system/node-traits.ts";
 import type { Case } from "./case.ts";
 import { type FaultEvents, usesRareLogs } from "./fault-events.ts";
@@ -27,6 +26,7 @@ import { FINAL_TIMEOUT_MS } from "./runner/run-end.ts";
 import type { RunOptions } from "./runner/run-options.ts";
 import { notBefore } from "./runner/until.ts";
 import { scheduledOperations } from "./scheduled-operations.ts";
+import type { RecoveryGate } from "./stuck/recovery-gate.ts";
 import { shapeOf } from "./system-shape.ts";
 import { votersOf } from "./voters.ts";
 import { wantsAllNodes } from "./wants-all-nodes.ts";
@@ -69,7 +69,7 @@ export function activityOf(
   { clock, cluster }: Pick<ClusterSetup, "clock" | "cluster">,
   options: WorkloadOptions,
   log: (message: string) => void,
-  events: FaultEvents,
+  events: FaultEvents & { readonly gate: RecoveryGate },
 ): RunActivity {
   const { plan, system } = testCase;
   const { template, ...workload } = testCase.workload;
@@ -158,7 +158,7 @@ const LAST_TRY_MS = 3_000;
 /** @param schedule the faults, if they are fixed. */
 function generated(
   testCase: Case,
-  setting: FaultSetting,
+  setting: FaultSetting & { readonly gate: RecoveryGate },
   options: WorkloadOptions,
   schedule: Schedule | null,
 ): RunActivity {
@@ -170,13 +170,15 @@ function generated(
   // Allows for gaps between the outages.
   const outagesMs = (plan.longOutage?.durationMs ?? 0) * (2 * (plan.longOutage?.count ?? 1) - 1);
   let cutMs: number | undefined;
-  const extensionMs = (): number => cutMs ?? setting.failovers?.extensionMs ?? 0;
+  const { failovers, gate } = setting;
+  const extensionMs = (): number =>
+    gate.stuckNs
+      ? Math.floor(gate.stuckNs / NS_PER_MS) - faultsMs
+      : (cutMs ?? (failovers?.extensionMs ?? 0) + Math.ceil(gate.extensionNs / NS_PER_MS));
   const nemeses = schedule
     ? { nemeses: createScheduledPackages(schedule.faults, setting) }
     : createNemeses({
         ...setting,
-        rejoin:
-          system.rejoinMs && traitsOf(system).isOpaque ? new RejoinGate(setting.cluster) : null,
         faults,
         defined,
         aims,

@@ -247,7 +247,7 @@ export interface SystemDefinition<
   readonly tolerates?: readonly AcceptedFaultName[];
   /** The longest fault under which they hold, in seconds. It limits the long outages of a hunt. Default: any. */
   readonly toleratedOutage?: Duration;
-  /** How long the simulator waits for the system to recover, in seconds. Default: between 10 minutes and 5 hours. */
+  /** How long a node may take to work again after a fault, in seconds. Default: 60, and between 10 minutes and 5 hours in the simulator. */
   readonly recoveryTimeout?: Duration;
   /** The system may stay down until an operator helps, so that is UNKNOWN and not INVALID. Default: whether it has a `recover` hook. */
   readonly needsOperator?: boolean;

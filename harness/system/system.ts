@@ -199,7 +199,7 @@ export interface System {
   readonly canAudit?: (settings: Settings) => boolean;
   /** Whether a built-in program serves the audit's `readReplica` request. */
   readonly readsReplicas?: boolean;
-  /** How long the simulator waits for recovery after the last heal. Default: between 10 minutes and 5 hours. */
+  /** How long a node may take to work again after a fault. Default: a minute, and longer at the end of a simulation. */
   readonly recoveryTimeoutMs?: number;
   /** The longest fault under which the guarantees hold. Default: any. */
   readonly toleratedOutageMs?: number;

@@ -1,7 +1,7 @@
 import { faultRecords } from "../../core/faults/faults.ts";
 import { type AuditedWrite, type AuditRange, auditedWrites } from "../../core/history/audit.ts";
 import type { History } from "../../core/history/history.ts";
-import { harnessNotes, notedLines } from "../../core/history/notes.ts";
+import { harnessNotes, notedLines, stuckIn } from "../../core/history/notes.ts";
 import type { Audit } from "../../core/plans/plan.ts";
 import { plural } from "../../core/values/plural.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
@@ -38,6 +38,8 @@ export function audit(plan: Audit, claimed: readonly ClaimedModel[] | null): Che
       "replica-mismatch": "A replica has a value that was never written to that key.",
     },
     async check(history) {
+      const reason = "The replicas were not audited, because a node was stuck.";
+      if (stuckIn(history)) return withDoubts({ valid: true }, [], [{ subject: "audit", reason }]);
       const all = auditedWrites(history, plan.operation).map((write, at) => ({ ...write, at }));
       const replicas = replicasIn(history, all);
       const anywhere = (state: AuditRange["state"]) =>
@@ -95,6 +97,7 @@ export function audit(plan: Audit, claimed: readonly ClaimedModel[] | null): Che
       return {
         ...withLostWrites(withDoubts(verdictOn(findings, null, { details }), doubts), total),
         measurements: [{ name: "audit", text: summary.join(", ") }],
+        covered: ["audit"],
         notTested: gapsOf(replicas, plan),
       };
     },

@@ -19,6 +19,7 @@ import { type Recovery, recoveries } from "./availability-recovery.ts";
 import { checkRecovery, type RecoveryRules } from "./did-not-recover.ts";
 import { neverRecovered } from "./never-recovered.ts";
 import { countOutcomes } from "./stats.ts";
+import { stuckNode } from "./stuck.ts";
 
 export const AVAILABILITY: NamedChecker = {
   name: "availability",
@@ -50,6 +51,7 @@ export function availability(options: AvailabilityOptions = {}): Checker {
     anomalies: {
       stall: "A healthy, connected majority of nodes did not serve its clients.",
       "no-recovery": "The system did not serve its clients again after the faults were healed.",
+      stuck: "A node did not work again after a fault was healed, although other nodes did.",
       "no-restart": "A node could not start again after the faults were healed.",
     },
     async check(history) {
@@ -59,7 +61,7 @@ export function availability(options: AvailabilityOptions = {}): Checker {
       if (stall) return { ...stall, details };
       const excuse = excuseOf(history);
       if (excuse) return { valid: true, details: { ...details, progressNotOwed: excuse } };
-      const recovery = checkRecovery(history, options);
+      const recovery = stuckNode(history, options) ?? checkRecovery(history, options);
       return { ...recovery, details: { ...details, ...recovery.details } };
     },
   };

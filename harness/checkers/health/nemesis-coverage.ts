@@ -9,6 +9,7 @@ import {
   faultWindows,
 } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
+import { stuckIn } from "../../core/history/notes.ts";
 import type { JsonObject } from "../../core/values/json.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
 import { type Doubt, withDoubts } from "../../core/verdicts/verdict.ts";
@@ -79,7 +80,8 @@ export function nemesisCoverage(options: CoverageOptions): Checker {
         subject: requested.includes(fault) ? faultSubject(fault) : ANY_FAULT,
         reason,
       }));
-      const doubts = mayStay ? [] : unhealed(history);
+      // A stuck cluster cannot restore its members.
+      const doubts = mayStay || stuckIn(history) ? [] : unhealed(history);
       // The events also have the faults that a test injected by hand.
       const others = [...new Set(events.map(({ fault }) => fault))].filter(
         (fault) => !untested.some((gap) => gap.fault === fault),

@@ -166,6 +166,14 @@ const noteSchema = z.discriminatedUnion("note", [
       z.object({ type: z.string(), node: z.string().exactOptional(), index: z.number() }),
     ),
   }),
+  /** After a fault, the whole cluster, some nodes or their replicas did not work again. No fault follows. */
+  z.object({
+    note: z.literal("stuck"),
+    kind: z.enum(["cluster", "node", "replica"]),
+    nodes: z.array(z.string()),
+    waitedMs: z.number(),
+    error: z.string(),
+  }),
   /** The final reads start. All earlier operations have completed. */
   z.object({ note: z.literal("final-phase") }),
   /** What the audit found in a node's own copy of the data, or the error that ended the audit there. */
@@ -229,6 +237,11 @@ export function hasCrashed(history: History): boolean {
   return harnessNotes(history).some(
     (it) => it.note === "incident" && it.kind === "exited" && it.cause === undefined,
   );
+}
+
+export function stuckIn(history: History) {
+  const { note, op } = notedLines(history).find((it) => it.note.note === "stuck") ?? {};
+  return op && note?.note === "stuck" ? { ...note, index: op.index } : undefined;
 }
 
 /** The overload of a history, with its start and end. Null if there is none. */

@@ -97,6 +97,8 @@ export interface Doubt {
   readonly name?: string;
   /** The node whose log explains the failure. */
   readonly node?: string;
+  /** Indexes of the history lines that led to the failure, ascending. */
+  readonly ops?: readonly number[];
 }
 
 /** Something that had to be tested and was not. It makes a run UNKNOWN, and a hunt too, unless another run covers its subject. */

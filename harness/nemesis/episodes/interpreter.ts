@@ -34,6 +34,8 @@ export interface EpisodeSource {
 }
 
 export interface EpisodeOptions extends TimingOptions {
+  /** Holds an episode back until every node has recovered from the last one. */
+  readonly gate?: { heldUntilNs(nowNs: TimeNs): TimeNs | null };
   /** If set, no fault follows a heal that has failed, because more faults could exceed what the system tolerates. */
   readonly onUnhealed?: ((nowNs: TimeNs) => void) | undefined;
 }
@@ -61,6 +63,8 @@ class Interpreter implements Policy {
     }
     const turn = this.#source.next(nowNs, last);
     if (turn.kind !== "episode") return turn;
+    const untilNs = this.#options.gate?.heldUntilNs(nowNs);
+    if (untilNs) return { kind: "wait", untilNs };
     const { episode, rest } = turn;
     const unitMs =
       episode.unitMs ??

@@ -3,10 +3,9 @@ import { isWrite } from "../../core/history/operation-types.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { EpisodeSource } from "./interpreter.ts";
 
-/** The system has recovered from an episode when this many writes have succeeded. */
-const RECOVERED_WRITES = 5;
-/** A workload may have few writes, so the next episode starts anyway after this long. */
-const RECOVERY_WAIT_NS = 8_000 * NS_PER_MS;
+/** The first episode waits for this many writes, but not for long, because a workload may have few. */
+const FIRST_WRITES = 5;
+const START_NS = 8_000 * NS_PER_MS;
 
 /** The episodes of a plan, each within the window of its phase. The phases must be in time order. */
 export function inPhases(phases: readonly Phase[]): EpisodeSource {
@@ -19,8 +18,7 @@ export function inPhases(phases: readonly Phase[]): EpisodeSource {
   ): EpisodeSource => ({
     next(nowNs, last) {
       const endedNs = Math.max(startNs, ...last.map(({ dueNs }) => dueNs));
-      if (writes < RECOVERED_WRITES && nowNs < endedNs + RECOVERY_WAIT_NS)
-        return { kind: "wait", untilNs: endedNs + RECOVERY_WAIT_NS };
+      if (writes < FIRST_WRITES && nowNs < START_NS) return { kind: "wait", untilNs: START_NS };
       // A repeat that does not fit would take the time of the next phase.
       const at = phases.findIndex(({ episodes: { length }, untilMs }, at) => {
         const neededNs = at === current && count >= length ? endedNs - startNs : 0;
@@ -33,18 +31,11 @@ export function inPhases(phases: readonly Phase[]): EpisodeSource {
       // An episode whose steps are all skipped takes no time.
       const untilNs = Math.max(Math.round(fromMs) * NS_PER_MS, startNs + NS_PER_MS);
       if (nowNs < untilNs) return { kind: "wait", untilNs };
-      const rest = from(at, turn + 1, nowNs, 0);
-      return {
-        kind: "episode",
-        episode,
-        planned: [at, turn % episodes.length],
-        spareMs: untilMs - fromMs,
-        rest,
-      };
+      const [rest, spareMs] = [from(at, turn + 1, nowNs, writes), untilMs - fromMs];
+      return { kind: "episode", episode, planned: [at, turn % episodes.length], spareMs, rest };
     },
     observe(event) {
-      if (typeof event.thread !== "number") return from(current, count, startNs, 0);
-      const counts = writes < RECOVERED_WRITES && event.type === "ok" && isWrite(event);
+      const counts = writes < FIRST_WRITES && event.type === "ok" && isWrite(event);
       return counts ? from(current, count, startNs, writes + 1) : this;
     },
   });

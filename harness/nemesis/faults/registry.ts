@@ -1,6 +1,6 @@
 import { assert } from "../../core/assert.ts";
 import { FAULT_NAMES, type FaultName } from "../../core/faults/faults.ts";
-import type { Fault, FaultTraits } from "../fault.ts";
+import type { Fault } from "../fault.ts";
 import { bandwidth } from "./bandwidth.ts";
 import { byzantine } from "./byzantine.ts";
 import { lateRequest, lostResponse } from "./client-faults.ts";
@@ -68,7 +68,7 @@ export function faultNamed(name: FaultName): Fault {
   return fault;
 }
 
-export function hasTrait(name: string, trait: keyof FaultTraits | "unbounded"): boolean {
+export function hasTrait(name: string, trait: keyof Fault): boolean {
   return FAULTS.some((fault) => fault.name === name && fault[trait]);
 }
 

@@ -1,6 +1,7 @@
 import { messageOf } from "../../core/errors.ts";
 import { type AuditedWrite, type AuditRange, auditedWrites } from "../../core/history/audit.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
+import { stuckIn } from "../../core/history/notes.ts";
 import { RECOVERY_WAIT_MS } from "../../core/history/recovery-status.ts";
 import { NEMESIS, type NodeId, NS_PER_MS } from "../../core/ids.ts";
 import type { Audit } from "../../core/plans/plan.ts";
@@ -28,15 +29,15 @@ export async function auditReplicas(options: Options, journal: Journal): Promise
   const { audit, cluster, clientNodes = cluster.nodes, interrupt, log } = options;
   const history = journal.history();
   const writes = auditedWrites(options.auditedPart?.(history) ?? history, audit.operation);
-  if (interrupt.aborted || writes.length === 0) return;
+  if (interrupt.aborted || writes.length === 0 || stuckIn(history)) return;
   options.onPhase("final");
   if (finalPhaseIndex(history) === Infinity) journal.note({ note: "final-phase" });
   const nextMarker = markersAfter(writes);
   const acceptsWrites = async (): Promise<boolean> => {
     const set = audit.operation === "add" ? writes[0]?.key : null;
     for (const node of clientNodes) {
-      const write = succeeds(options, node, { f: audit.operation, ...nextMarker(set ?? null) });
-      if (await write.catch(() => false)) return true;
+      const op = { f: audit.operation, ...nextMarker(set ?? null) };
+      if ((await invokeUnrecorded(options, node, op).catch(() => null))?.type === "ok") return true;
     }
     return false;
   };
@@ -111,7 +112,8 @@ async function awaitCatchUp(
     const isLastTry = clock.now() - progressNs >= audit.timeoutMs * NS_PER_MS;
     for (const set of unmarked) {
       const { key, value } = nextMarker(set);
-      if (!(await succeeds(options, node, { f: audit.operation, key, value }))) break;
+      const { type } = await invokeUnrecorded(options, node, { f: audit.operation, key, value });
+      if (type !== "ok") break;
       markers.push({ key, value, invoked: Infinity, acknowledged: Infinity });
       unmarked.delete(set);
     }
@@ -135,20 +137,20 @@ async function triggerReadRepair(options: Options, node: NodeId, missing: readon
   const keys = missing.filter(({ state }) => state !== "behind").map(({ write }) => write.key);
   for (const key of new Set(keys)) {
     if (options.clock.now() >= endNs) return;
-    await succeeds(options, node, { f: "read", key, value: null });
+    await invokeUnrecorded(options, node, { f: "read", key, value: null });
   }
 }
 
 /** Runs an operation outside the history, where it would upset the workload's checkers. */
-async function succeeds(
-  { interrupt, openClient }: Options,
+export async function invokeUnrecorded(
+  { interrupt, openClient }: Pick<RunOptions, "interrupt" | "openClient">,
   node: NodeId,
   op: { readonly f: string; readonly key: Json; readonly value: Json },
-): Promise<boolean> {
+) {
   interrupt.throwIfAborted();
   const client = await openClient(NEMESIS, node);
   try {
-    return (await client.invoke({ ...op, process: NEMESIS })).type === "ok";
+    return await client.invoke({ ...op, process: NEMESIS });
   } finally {
     client.close();
   }

@@ -9,6 +9,8 @@ const KEYS_PER_CALL = 500;
 const CALL_TIMEOUT_MS = 10_000;
 const SHOWN_CHARACTERS = 60;
 
+export type ReplicaAccess = Pick<RunOptions, "cluster" | "interrupt" | "openSession">;
+
 /** A mistake in the client's `readReplica`, which no retry can fix. */
 export class ClientMistake extends Error {}
 
@@ -21,7 +23,7 @@ export interface Copy {
 
 /** Looks for each write in the node's own copy of the data. @param writes in the order of their acknowledgments. */
 export async function readCopies(
-  options: RunOptions & { readonly audit: Audit },
+  options: ReplicaAccess & { readonly audit: Pick<Audit, "operation"> },
   node: NodeId,
   writes: readonly AuditedWrite[],
 ): Promise<readonly Copy[]> {
@@ -60,7 +62,7 @@ export function rangesOf(copies: readonly Copy[]): AuditRange[] {
 }
 
 async function readKeys(
-  { cluster, interrupt, openSession }: RunOptions,
+  { cluster, interrupt, openSession }: ReplicaAccess,
   node: NodeId,
   keys: readonly string[],
 ): Promise<ReadonlyMap<string, Json>> {

@@ -101,7 +101,10 @@ export async function retryUntilRecovered(
 }
 
 /** Whether the system need not recover. A node that crashed already decides the run, and stays down. */
-export function isExcused({ cluster, journal }: WaitingPhase, options: RecoveryOptions): boolean {
+export function isExcused(
+  { cluster, journal }: Pick<WaitingPhase, "cluster" | "journal">,
+  options: Pick<RecoveryOptions, "beyondClaim" | "toleratedOutageMs">,
+): boolean {
   const { beyondClaim, toleratedOutageMs = Number.POSITIVE_INFINITY } = options;
   const windows = faultWindows(journal.history());
   // A window includes the time that the restart takes.

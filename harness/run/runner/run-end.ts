@@ -56,12 +56,12 @@ export async function recoverIfNeeded(
 }
 
 export async function awaitRecovery(
-  { clock, interrupt, log, recoveryWaitMs: limitMs = 0, workloadOf }: RunOptions,
+  { clock, gate, interrupt, log, recoveryWaitMs: limitMs = 0, workloadOf }: RunOptions,
   journal: Journal,
   interpreter: Interpreter,
   clients: Generator,
 ): Promise<void> {
-  if (limitMs === 0 || interpreter.isHalted || interrupt.aborted) return;
+  if (limitMs === 0 || gate?.stuckNs || interpreter.isHalted || interrupt.aborted) return;
   const outstanding = typesToAwait(journal.history(), workloadOf);
   if (outstanding === null) return;
   if (outstanding.failing.size > 0)
@@ -127,7 +127,7 @@ async function readFinalState(
   if (reads === null) return;
   options.onPhase("final");
   journal.note({ note: "final-phase" });
-  const firstMs = (isBrief ? 0 : startMs) + finalTimeoutMs;
+  const firstMs = (isBrief || options.gate?.stuckNs ? 0 : startMs) + finalTimeoutMs;
   // A longer run writes more keys.
   const totalMs = firstMs + options.timeLimitMs;
   const limits = { startNs: clock.now(), firstMs, nextMs: finalTimeoutMs, totalMs, isBrief };

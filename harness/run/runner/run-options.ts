@@ -17,6 +17,8 @@ import type { RecoveryOptions } from "./recovery-wait.ts";
 import type { LogObserver } from "./watch.ts";
 import type { OpenClient } from "./workers.ts";
 
+type Gate = { wait: unknown; stuckNs: number | null; heldUntilNs(nowNs: number): number | null };
+
 export interface RunOptions extends RunConnections {
   readonly clock: Clock;
   /** Decides which free client gets each operation. The generators have their own seeds. */
@@ -51,6 +53,8 @@ export interface RunOptions extends RunConnections {
   readonly nemeses: readonly NemesisPackage[];
   /** The episode scheduler, which drives all packages that have no generator. It also sees client events. */
   readonly scheduler?: Generator | null;
+  /** The `RecoveryGate`. Default: the run does not wait for each node after its last fault. */
+  readonly gate?: Gate | null;
   readonly timeLimitMs: number;
   /** The time added to `timeLimitMs` so far, as for a failover. Default: the limit counts from the first operation. */
   readonly extensionMs?: () => number;

@@ -6,6 +6,7 @@ import { withDeadline } from "../../core/time/waiting.ts";
 import { blockedSpans } from "../../core/verdicts/blocking.ts";
 import type { Generator, ThreadId } from "../../generator/generator.ts";
 import { any, concat, nemesis, nothing, onLane, timeLimit } from "../../generator/index.ts";
+import { hasTrait } from "../../nemesis/faults/registry.ts";
 import type { Nemesis, NemesisPackage } from "../../nemesis/package.ts";
 import { auditReplicas } from "./audit.ts";
 import { awaitConnections } from "./await-recovery.ts";
@@ -16,13 +17,15 @@ import { resumable } from "./resumable.ts";
 import { RunClock } from "./run-clock.ts";
 import { awaitRecovery, end, endEarly, phaseOf, recoverIfNeeded } from "./run-end.ts";
 import { homeOf, type RunOptions } from "./run-options.ts";
-import { until } from "./until.ts";
+import { unless, until } from "./until.ts";
 import type { LogsRead } from "./watch.ts";
 import { createClientWorker, createNemesisWorker, type Worker } from "./workers.ts";
 
 /** Timeouts for steps that have no other limit, so that no phase of a run can hang. */
 const NEMESIS_OP_TIMEOUT_MS = 30_000;
 const STOP_TIMEOUT_MS = 15_000;
+/** How long a run with a stuck node still tries to restore its members. */
+const RESTORE_NS = 5e9;
 
 /**
  * Executes one run: starts the cluster, runs clients and faults until the time limit, heals, runs the final operations,
@@ -148,26 +151,33 @@ function recordUnderWay(nemesis: Nemesis, journal: Journal): void {
 /** Each lane heals its faults when they end, while the clients continue. With a liveness phase, nothing is healed. */
 function mainGenerator(options: RunOptions): Generator {
   const { scheduler = null, liveness = null, nemeses, recoveryMs, timeLimitMs } = options;
-  const { extensionMs } = options;
+  const { extensionMs, gate } = options;
   const limited = (limitMs: number, g: Generator): Generator =>
     extensionMs ? until(() => (limitMs + extensionMs()) * NS_PER_MS, g) : timeLimit(limitMs, g);
-  const clients = limited(timeLimitMs, options.generator);
   const faultsMs = liveness ? timeLimitMs : timeLimitMs - recoveryMs;
-  const thenHeal = (faults: Generator, packages: readonly NemesisPackage[]): Generator => {
-    if (liveness) return faults;
-    return concat(faults, any(...packages.map((it) => onLane(it.name, it.finalGenerator))));
-  };
-  const lanes = nemeses.flatMap((own) =>
-    own.generator === null
-      ? []
-      : [thenHeal(onLane(own.name, limited(faultsMs, own.generator)), [own])],
-  );
+  // An admin operation can cure a stuck node, and so can undoing it.
+  const gated = nemeses.filter(({ name }) => gate && hasTrait(name, "isAdminOperation"));
+  const heal = (packages: readonly NemesisPackage[]): Generator =>
+    any(...packages.map((it) => onLane(it.name, it.finalGenerator)));
+  const thenHeal = (faults: Generator, packages: readonly NemesisPackage[]): Generator =>
+    liveness ? faults : concat(faults, heal(packages.filter((it) => !gated.includes(it))));
+  const lanes = nemeses.flatMap((own) => {
+    if (own.generator === null) return [];
+    const faults = gated.includes(own) ? unless(() => gate?.wait, own.generator) : own.generator;
+    return thenHeal(onLane(own.name, limited(faultsMs, faults)), [own]);
+  });
   const scheduled = nemeses.filter(({ generator }) => generator === null);
-  return any(
-    clients,
-    nemesis(any(...lanes)),
-    thenHeal(scheduler ? limited(faultsMs, scheduler) : nothing, scheduled),
-  );
+  const episodes = thenHeal(scheduler ? limited(faultsMs, scheduler) : nothing, scheduled);
+  const faults = [nemesis(any(...lanes)), episodes];
+  if (!gate) return any(limited(timeLimitMs, options.generator), ...faults);
+  let backNs = Infinity;
+  const lastWait = unless((nowNs) => {
+    if (backNs > nowNs && (gate.stuckNs || !gate.heldUntilNs(nowNs))) backNs = nowNs;
+    return backNs > nowNs;
+  }, nothing);
+  const endNs = () => Math.max(backNs, (timeLimitMs + (extensionMs?.() ?? 0)) * NS_PER_MS);
+  const restore = until(() => (gate.stuckNs ?? Infinity) + RESTORE_NS, heal(gated));
+  return any(until(endNs, options.generator), concat(any(...faults), lastWait, restore));
 }
 
 function createWorkers(options: RunOptions, journal: Journal): ReadonlyMap<ThreadId, Worker> {

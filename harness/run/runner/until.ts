@@ -36,6 +36,17 @@ class Until implements Generator {
   }
 }
 
+/** The operations of `g`, which is not polled while `isHeld`. */
+export function unless(isHeld: (nowNs: TimeNs) => unknown, g: Generator): Generator {
+  return {
+    next(context) {
+      const next: Next = isHeld(context.time) ? { kind: "pending", rest: g } : g.next(context);
+      return next.kind === "done" ? next : followedBy(next, unless(isHeld, next.rest));
+    },
+    update: (context, event) => unless(isHeld, g.update(context, event)),
+  };
+}
+
 /** The operations of `g`, which is first polled at a time of the run and sees no earlier event. */
 export function notBefore(startNs: TimeNs, g: Generator): Generator {
   const self: Generator = {

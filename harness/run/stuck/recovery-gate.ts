@@ -1,0 +1,178 @@
+import { clockSpreadMs } from "../../core/faults/fault-bands.ts";
+import { type FaultRecord, faultRecord } from "../../core/faults/faults.ts";
+import type { Op } from "../../core/history/op.ts";
+import { mayBeByDesign } from "../../core/history/served.ts";
+import { type NodeId, NS_PER_MS, NS_PER_S, type Process, type TimeNs } from "../../core/ids.ts";
+import { groupOfProcess } from "../../core/plans/client-groups.ts";
+import { mayHaveGaps } from "../../core/plans/plan.ts";
+import { membersOf } from "../../core/values/json.ts";
+import { hasTrait } from "../../nemesis/faults/registry.ts";
+import { traitsOf } from "../../system/node-traits.ts";
+import type { Case } from "../case.ts";
+import type { Journal } from "../runner/journal.ts";
+import { isExcused } from "../runner/recovery-wait.ts";
+import { Answers, type Part } from "./answers.ts";
+import { type Access, Markers } from "./markers.ts";
+
+const TIMEOUT_MS = 60_000;
+/** A longer wait is announced. A hunt waits this long for a node that need not come back. */
+const BRIEF_MS = 8_000;
+/** The markers need this long before the first fault, to show how healthy nodes answer. */
+const LEARNING_NS = 300 * NS_PER_MS;
+const POLL_NS = 10 * NS_PER_MS;
+
+type Options = Access & { journal(): Journal; log(message: string): void };
+
+/** Holds the next fault back until every node works again, because that fault could cure a stuck node. */
+export class RecoveryGate {
+  /** Whether the run can have a stuck node. If not, the gate only spaces the episodes of a hunt. */
+  readonly isStrict: boolean;
+  /** When a wait ran out. No fault follows. */
+  stuckNs: TimeNs | null = null;
+  /** The time spent waiting while some fault of a single run was still untried. */
+  extensionNs = 0;
+  wait: { readonly fromNs: TimeNs; lastNs: TimeNs; isAnnounced?: true } | null = null;
+  #probeNs = 0;
+  /** The simulator ends the run of a service with a much longer wait for each node. */
+  readonly #hasOwnCheck: boolean;
+  readonly #case: Case;
+  readonly #options: Options;
+  readonly #answers = new Answers();
+  readonly #markers: Markers;
+  /** The clients whose latest request was sent after the latest fault. */
+  readonly #fresh = new Set<Process>();
+  readonly #active = new Set<string>();
+  readonly #untried: Set<string>;
+  readonly #members: Set<NodeId>;
+
+  constructor(testCase: Case, options: Options) {
+    const { plan, system, workload } = testCase;
+    const isExact = plan.driver === "sim" && plan.schedule !== null;
+    const isExempt = system.needsOperator || workload.template || plan.overload || plan.livenessMs;
+    const canShow = plan.faults.length > 0 && plan.rate > 0 && plan.recoveryMs > 0;
+    this.isStrict = canShow && !isExempt && !isExact && !mayHaveGaps(plan);
+    this.#hasOwnCheck = plan.driver === "sim" && traitsOf(system).isOpaque;
+    this.#case = testCase;
+    this.#options = options;
+    this.#markers = new Markers(testCase);
+    this.#untried = new Set(plan.phases || plan.schedule ? [] : plan.faults);
+    const members = traitsOf(system).administration?.membersAtStart(plan.nodes, plan.settings);
+    this.#members = new Set(members ?? plan.nodes);
+  }
+
+  onOp(op: Op): void {
+    const { plan } = this.#case;
+    if (!this.isStrict && !plan.phases) return;
+    if (typeof op.process !== "number") this.#onFault(faultRecord(op), op.time);
+    else if (op.type === "invoke") this.#fresh.add(op.process);
+    else if (this.#fresh.delete(op.process) && this.#active.size === 0) {
+      const { clientNodes } = this.#options;
+      const home = clientNodes[(op.process % plan.concurrency) % clientNodes.length] ?? "";
+      if (!this.#markers.areWritten) this.#answers.add(home, op, clientNodes.length);
+      const isAdded = op.type === "ok" && op.f === "add" && this.#markers.operation === "add";
+      if (isAdded && (!plan.groups || groupOfProcess(plan, op.process)?.isAudited))
+        this.#markers.acknowledged.push(op);
+      if (this.#answers.sinceNs < 0) this.#probe(op.time, op.time);
+    }
+  }
+
+  /** When to ask again, or null if the next fault may start. Infinity once a node is stuck. */
+  heldUntilNs(nowNs: TimeNs): TimeNs | null {
+    if (this.stuckNs !== null) return Infinity;
+    if (this.#markers.operation && nowNs < LEARNING_NS) return LEARNING_NS;
+    const wait = this.wait ?? { fromNs: nowNs, lastNs: nowNs };
+    const missing = this.#missing(wait.fromNs, nowNs);
+    if (this.#untried.size > 0) this.extensionNs += nowNs - wait.lastNs;
+    wait.lastNs = nowNs;
+    this.wait = missing.length > 0 ? wait : null;
+    if (missing.length === 0) return null;
+    if (!this.#probe(nowNs, Math.min(NS_PER_S, (nowNs - wait.fromNs) / 4))) return nowNs + POLL_NS;
+    const { plan, system } = this.#case;
+    const slowMs = (system.failoverMs ?? 0) + (system.rejoinMs ?? 0);
+    const limitMs = system.recoveryTimeoutMs ?? Math.max(TIMEOUT_MS, slowMs);
+    const isLong = nowNs - wait.fromNs >= BRIEF_MS * NS_PER_MS;
+    const stuck = missing.filter((it) => failureSince(it, wait.fromNs + limitMs * NS_PER_MS));
+    if ((isLong || !plan.phases || stuck.length > 0) && this.#isExcused(missing, limitMs))
+      for (const part of missing) [part.hasWorked, part.isBack] = [false, true];
+    else if (stuck.length > 0) this.#giveUp(missing, nowNs, limitMs);
+    else if (isLong && !wait.isAnnounced) {
+      wait.isAnnounced = true;
+      const who = missing[0]?.node || "the cluster";
+      this.#options.log(`Waiting up to ${limitMs / 1_000} s for ${who} to come back.`);
+    }
+    return nowNs + POLL_NS;
+  }
+
+  #onFault(record: FaultRecord | null, nowNs: TimeNs): void {
+    if (record === null) return;
+    const { effect, evidence, fault, outcome, phase } = record;
+    this.#untried.delete(fault);
+    if (phase === "stop" && !(outcome === "healed" && this.#active.delete(fault))) return;
+    if (phase === "start" && outcome !== "skipped" && !hasTrait(fault, "isAdminOperation"))
+      this.#active.add(fault);
+    // A removal that timed out can still take effect, so only a confirmed addition makes a member.
+    const views = Object.values(membersOf(membersOf(evidence).members));
+    for (const { add, remove } of effect && "changes" in effect ? effect.changes : []) {
+      for (const node of remove) this.#members.delete(node);
+      for (const node of outcome === "installed" ? add : [])
+        if (views.every((it) => [it].flat().includes(node))) this.#members.add(node);
+    }
+    this.#answers.reset(nowNs);
+    this.#fresh.clear();
+    this.#markers.acknowledged = [];
+    this.wait = null;
+    this.#probeNs = 0;
+  }
+
+  /** Clients may have no more writes for a node, so only failures keep a wait going. */
+  #missing(fromNs: TimeNs, nowNs: TimeNs): readonly Part[] {
+    if (this.#active.size > 0 || this.#answers.sinceNs < 0) return [];
+    const { plan, system } = this.#case;
+    const gapMs = Math.min(BRIEF_MS, (10_000 * plan.nodes.length) / plan.rate);
+    const patienceNs = (2 * plan.callTimeoutMs + gapMs) * NS_PER_MS;
+    const isUp = (node: NodeId) => this.#options.cluster.processes.state(node) !== "down";
+    return [...this.#answers.parts.values()].filter(
+      (it) =>
+        it.hasWorked &&
+        !it.isBack &&
+        !(it.kind === "replica" && system.repairsOnRequest) &&
+        (it.kind === "cluster" || (this.#members.has(it.node) && isUp(it.node))) &&
+        (nowNs < fromNs + patienceNs || failureSince(it, nowNs - 5 * patienceNs)),
+    );
+  }
+
+  /** Rounds overlap, because a write to a deposed leader can hang. Returns whether one was due. */
+  #probe(nowNs: TimeNs, pauseNs: number): boolean {
+    if (nowNs < this.#probeNs) return false;
+    this.#probeNs = nowNs + Math.max(4 * POLL_NS, pauseNs);
+    for (const node of this.#options.clientNodes.filter((it) => this.#members.has(it)))
+      void this.#markers.probe(node, nowNs, this.#options, this.#answers);
+    return true;
+  }
+
+  #isExcused(missing: readonly Part[], limitMs: number): boolean {
+    const [{ cluster }, journal] = [this.#options, this.#options.journal()];
+    const { toleratedOutageMs } = this.#case.system;
+    const claim = { beyondClaim: this.#case.plan.faultsBeyondClaim ?? [], toleratedOutageMs };
+    const failures = missing.flatMap((it) => [...it.failures.values()]);
+    if (this.#hasOwnCheck && failures.length > 0 && failures.every(mayBeByDesign)) return true;
+    // A lease or a timer can be off by as much as the clocks were.
+    const isSkewed = clockSpreadMs(journal.history()) > limitMs / 2;
+    return !this.isStrict || isSkewed || isExcused({ cluster, journal }, claim);
+  }
+
+  /** Notes the broadest failure, which explains the others. */
+  #giveUp(missing: readonly Part[], nowNs: TimeNs, waitedMs: number): void {
+    this.stuckNs = nowNs;
+    const { kind } = missing.find((it) => it.kind !== "replica") ?? { kind: "replica" as const };
+    if (kind !== "replica" && this.#hasOwnCheck) return;
+    const parts = missing.filter((it) => it.kind === (kind === "cluster" ? "node" : kind));
+    const nodes = parts.map(({ node }) => node).sort();
+    const error = [failureSince((parts[0] ?? missing[0]) as Part, 0)?.error].flat().join(": ");
+    this.#options.journal().note({ note: "stuck", kind, nodes, waitedMs, error });
+  }
+}
+
+function failureSince({ failures }: Part, sinceNs: TimeNs) {
+  return [...failures.values()].find(({ time }) => time >= sinceNs);
+}
