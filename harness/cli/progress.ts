@@ -1,5 +1,6 @@
 import type { RunPhase } from "../cluster/driver.ts";
 import { evidenceByNode } from "../core/faults/evidence.ts";
+import { displayFaultName, isMomentary } from "../core/faults/fault-types.ts";
 import { faultRecord } from "../core/faults/faults.ts";
 import { harnessNote } from "../core/history/notes.ts";
 import type { Op } from "../core/history/op.ts";
@@ -87,13 +88,17 @@ function onNemesisOp(
   printStatus: (message: string) => void,
 ): void {
   const record = faultRecord(op);
-  if (record?.outcome === "installed") active.set(record.fault, record.description);
+  if (record?.outcome === "installed" && !isMomentary(record.fault))
+    active.set(record.fault, record.description);
   if (record?.outcome === "healed") active.delete(record.fault);
   if (record?.outcome === "failed") {
     const error = evidenceByNode(record)
       .find((it) => it.error)
       ?.error?.split("\n")[0];
-    printStatus(`fault failed: ${record.fault}: ${record.description}${error ? `: ${error}` : ""}`);
+    // A heal is retried, and the verdict says if no attempt succeeded.
+    const what = record.phase === "start" ? "fault failed" : "not healed yet";
+    const name = displayFaultName(record.fault);
+    printStatus(`${what}: ${name}: ${record.description}${error ? `: ${error}` : ""}`);
   }
   const note = harnessNote(op);
   if (note?.note === "incident") printStatus(abbreviate(note.message));

@@ -1,3 +1,4 @@
+import { resolve } from "node:path";
 import type { Driver } from "../cluster/driver.ts";
 import { UsageError } from "../core/errors.ts";
 import type { History } from "../core/history/history.ts";
@@ -7,7 +8,12 @@ import type { RunData } from "../report/run-data.ts";
 import type { Case } from "../run/case.ts";
 import { execute } from "../run/execute.ts";
 import { finish } from "../run/finish.ts";
-import { createRunFolder, type RunFolder, writePlan } from "../run/folder/run-folder.ts";
+import {
+  createRunFolder,
+  openRunFolder,
+  type RunFolder,
+  writePlan,
+} from "../run/folder/run-folder.ts";
 import { assertCanLogMessages, logMessages } from "../run/log-messages.ts";
 import { followStderr } from "../run/logs/follow-files.ts";
 import { openTelemetry } from "../run/open-telemetry.ts";
@@ -127,5 +133,5 @@ export async function runCase(
   const data = await finish(folder, checked, history, { problems, messages, withSources }, rates);
   const unsent = await telemetry?.end(data.verdict, history);
   if (unsent) log(`Could not send telemetry: ${unsent}`);
-  return { data, folder };
+  return { data, folder: openRunFolder(resolve(data.runFolder ?? folder.path)) };
 }

@@ -1,4 +1,5 @@
-import { faultWindows } from "../core/faults/faults.ts";
+import { faultBands } from "../core/faults/fault-bands.ts";
+import { displayFaultName } from "../core/faults/fault-types.ts";
 import { countOf } from "../core/text/numbers.ts";
 import { shellWord } from "../core/text/shell-word.ts";
 import { oneLine } from "../core/text/visible.ts";
@@ -116,14 +117,14 @@ function commandLines({ plan, system }: RunData): readonly string[] {
   return lines.length === 0 ? [] : ["Command lines:", lines.join("\n")];
 }
 
-function faultLines({ history }: RunData): readonly string[] {
-  const windows = faultWindows(history);
+function faultLines({ history, verdict }: RunData): readonly string[] {
+  const windows = faultBands(history, verdict.driver);
   const seconds = (ns: number): string => `${(ns / 1e9).toFixed(2)} s`;
   const lines = windows
     .slice(0, MAX_FAULTS)
     .map(
       ({ description, fault, fromNs, toNs }) =>
-        `- ${seconds(fromNs)} to ${toNs === null ? "the end" : seconds(toNs)}: ${code(`${fault}: ${description}`, 300)}`,
+        `- ${seconds(fromNs)} to ${toNs === null ? "the end" : seconds(toNs)}: ${code(`${displayFaultName(fault)}: ${description}`, 300)}`,
     );
   const more = windows.length - lines.length;
   if (lines.length === 0) return ["No faults were injected."];

@@ -1,5 +1,6 @@
 import { renderToString } from "preact-render-to-string";
 import { faultBands } from "../core/faults/fault-bands.ts";
+import { displayFaultName } from "../core/faults/fault-types.ts";
 import { type FaultWindow, faultWindows } from "../core/faults/faults.ts";
 import { overloadIn } from "../core/history/notes.ts";
 import { oneLine, showHidden } from "../core/text/visible.ts";
@@ -7,6 +8,7 @@ import { CausesSection } from "./causal/causes-section.tsx";
 import { MessagesSection } from "./causal/messages-section.tsx";
 import { faultExposures } from "./facts/exposure.ts";
 import { headlineOf } from "./facts/headline.ts";
+import { leaderTerms } from "./facts/leader-terms.ts";
 import { type ReportFinding, reportFindingsOf } from "./facts/report-findings.ts";
 import { CheckersSection } from "./html/checkers-section.tsx";
 import { CounterexampleSection } from "./html/counterexample-section.tsx";
@@ -24,7 +26,7 @@ import { SystemSection } from "./html/system-section.tsx";
 import { pageBlocks } from "./page/page-blocks.ts";
 import type { RunData } from "./run-data.ts";
 import { serverStories } from "./story/server-story.ts";
-import { storyOf } from "./story/story.ts";
+import { type Story, storyOf } from "./story/story.ts";
 import { STORY_ROWS, StorySection } from "./story/story-section.tsx";
 
 /**
@@ -35,10 +37,19 @@ export function renderHtmlReport(data: RunData, options: PageOptions = {}): stri
   const { verdict, history } = data;
   const { word } = headlineOf(verdict.valid, data.unchecked);
   const title = `${word} · ${verdict.system} / ${verdict.workload} · seed ${verdict.seed}`;
-  const windows = [...overloadBands(data), ...faultBands(history, verdict.driver)];
-  const findings = reportFindingsOf(data);
-  const body = renderToString(<Report data={data} findings={findings} windows={windows} />);
-  const blocks = history.columns.count === 0 ? "" : pageBlocks(data, findings, windows);
+  const windows = [...overloadBands(data), ...faultBands(history, verdict.driver)].map((it) => ({
+    ...it,
+    fault: displayFaultName(it.fault),
+  }));
+  const stories = storiesOf(data);
+  const story = stories[0]?.[1];
+  const isTold = ({ steps }: ReportFinding) => Number(`${steps}` === `${story?.finding?.steps}`);
+  const findings = reportFindingsOf(data).toSorted((a, b) => isTold(b) - isTold(a));
+  const isFirst = story !== undefined && isStoryFirst(data, story, findings[0]);
+  const bands = [...leaderTerms(history), ...windows];
+  const body = renderToString(<Report {...{ data, findings, isFirst, stories }} windows={bands} />);
+  const opening = isFirst ? story.spanNs : undefined;
+  const blocks = history.columns.count === 0 ? "" : pageBlocks(data, findings, windows, opening);
   const titleElement = renderToString(<title>{oneLine(title, 200)}</title>);
   return htmlDocument(showHidden(titleElement), showHidden(body), blocks, options);
 }
@@ -56,33 +67,34 @@ interface ReportProps {
   readonly data: RunData;
   readonly findings: readonly ReportFinding[];
   readonly windows: readonly FaultWindow[];
+  readonly stories: ReturnType<typeof serverStories>;
+  /** Whether the page opens with the first story. */
+  readonly isFirst: boolean;
 }
 
-function Report({ data, findings, windows }: ReportProps) {
+function Report({ data, findings, isFirst, stories, windows }: ReportProps) {
   const exposures = faultExposures(data, faultWindows(data.history));
   const isInvalid = data.verdict.valid === false;
   const isCoverageLast = isInvalid || data.unchecked !== undefined;
-  const stories = storiesOf(data);
   const storySection = stories.map(([failure, story], at) => (
     <StorySection
       key={failure}
       id={`story${at || ""}`}
       title={stories.length > 1 ? `Story of ${failure}` : "Story"}
       story={story}
+      bands={isFirst ? windows : null}
       data={data}
     />
   ));
-  const storyPlace =
-    stories.length === 0 ? null : isStoryFirst(data, findings[0]) ? "first" : "second";
   const coverage = <CoverageSection data={data} exposures={exposures} />;
   return (
     <main>
       <HeadlineSection data={data} findings={findings} />
-      <Contents data={data} storyPlace={storyPlace} hasFinding={findings.length > 0 || isInvalid} />
-      {storyPlace === "first" && storySection}
+      <Contents {...{ data, findings, isFirst, stories }} />
+      {isFirst && storySection}
       {isCoverageLast ? null : coverage}
       <CounterexampleSection findings={findings} windows={windows} invalid={isInvalid} />
-      {storyPlace === "second" && storySection}
+      {!isFirst && storySection}
       <MeasurementsSection data={data} />
       <ExplorerSection data={data} />
       {data.trace && isInvalid ? <CausesSection data={data} trace={data.trace} /> : null}
@@ -101,36 +113,30 @@ function Report({ data, findings, windows }: ReportProps) {
 }
 
 function storiesOf(data: RunData): ReturnType<typeof serverStories> {
-  if (data.plan?.driver !== "sim" && data.logLines?.length) return serverStories(data);
+  if (data.plan ? data.plan.driver !== "sim" : data.logLines?.length) return serverStories(data);
   const story = data.plan && storyOf(data, STORY_ROWS);
   return story ? [["", story]] : [];
 }
 
 /** In a long run without lines of code, the counterexample says more, unless it lacks the operations and faults behind it. */
-function isStoryFirst({ messages, plan, trace }: RunData, finding?: ReportFinding): boolean {
+function isStoryFirst({ messages, plan, trace }: RunData, story: Story, finding?: ReportFinding) {
+  if (story.steps.some(({ kind }) => kind === "episode")) return true;
   const isOfEffects = Boolean(finding?.nemesisOps.length) || finding?.checker === "final-check";
   return Boolean(plan?.schedule ?? messages?.frames) || (trace === null && isOfEffects);
 }
 
 /** The table of contents, in page order. The verdict determines which section comes first. */
-function Contents({
-  data,
-  hasFinding,
-  storyPlace,
-}: {
-  readonly data: RunData;
-  readonly hasFinding: boolean;
-  readonly storyPlace: "first" | "second" | null;
-}) {
+function Contents({ data, findings, isFirst, stories }: Omit<ReportProps, "windows">) {
   const story = ["story", "Story"] as const;
   const coverage = ["effort", "Test coverage"] as const;
   const isInvalid = data.verdict.valid === false;
   const isCoverageLast = isInvalid || data.unchecked !== undefined;
+  const hasFinding = findings.length > 0 || isInvalid;
   const sections: readonly (readonly [string, string])[] = [
-    ...(storyPlace === "first" ? [story] : []),
+    ...(isFirst ? [story] : []),
     ...(isCoverageLast ? [] : [coverage]),
     ...(hasFinding ? [["proof", isInvalid ? "Counterexample" : "Findings"] as const] : []),
-    ...(storyPlace === "second" ? [story] : []),
+    ...(!isFirst && stories.length > 0 ? [story] : []),
     ...(measurementsOf(data).length > 0 ? [["measurements", "Measurements"] as const] : []),
     ["timeline", "Timeline"],
     ...(data.trace && isInvalid ? [["causes", "Causal trace"] as const] : []),

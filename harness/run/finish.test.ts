@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { describe, expect, test } from "vitest";
 import { exitCodeOf } from "../cli/exit-code.ts";
@@ -6,7 +6,7 @@ import { parseRunFlags } from "../cli/run-flags.ts";
 import { History } from "../core/history/history.ts";
 import { staleRead } from "../report/testing/stale-read.ts";
 import { finish } from "./finish.ts";
-import { createRunFolder } from "./folder/run-folder.ts";
+import { createRunFolder, openRunFolder, readPlan, runPath } from "./folder/run-folder.ts";
 import { ALL_CAPABILITIES } from "./plan/plan.ts";
 import { RUN_DEFAULTS } from "./plan/run-defaults.ts";
 import { builtInCase, builtInPlan, simulateBuiltIn } from "./testing/built-in.ts";
@@ -78,4 +78,29 @@ describe("a valid run", () => {
     expect(readFileSync(folder.file("report.html"), "utf8")).toContain("UNKNOWN");
     expect((await finish(folder, builtInCase(calm), history)).verdict.valid).toBe(true);
   });
+});
+
+test("a run of several workloads moves to the folder of the one that failed", async () => {
+  const out = realpathSync(mkdtempSync(`${tmpdir()}/faultline-finish-`));
+  const group = { fromMs: 0, untilMs: 1, concurrency: 1, rate: 1, keyCount: 1, firstKey: 0 };
+  const groups = ["list-append", "register"].map((workload) => ({ ...group, workload }));
+  const mixed = { ...plan, driver: "local", workload: "list-append", concurrency: 2, groups };
+  mixed.reproduce = `replay ${runPath(out, mixed)}`;
+  const read = { process: 1, f: "read", key: 0 };
+  const history = new History([
+    { ...read, index: 0, time: 0, type: "invoke", value: null },
+    { ...read, index: 1, time: 1, type: "ok", value: 7 },
+  ]);
+  const folder = createRunFolder(out, mixed);
+  const { runFolder, verdict } = await finish(folder, builtInCase(mixed), history, {
+    problems: [],
+  });
+  const path = `${out}/raft-kv-register/20261120T100000.000Z-seed7`;
+  expect([realpathSync(runFolder), realpathSync(`${out}/latest`)]).toEqual([path, path]);
+  expect(verdict).toMatchObject({
+    workload: "register",
+    reproduce: `replay ${path}`,
+    problems: [],
+  });
+  expect(runPath(out, readPlan(openRunFolder(path)))).toBe(path);
 });

@@ -1,10 +1,13 @@
-import { relative } from "node:path";
+import { existsSync } from "node:fs";
+import { relative, resolve } from "node:path";
 import { WORKLOADS } from "../../workloads/registry.ts";
 import { messageOf } from "../core/errors.ts";
 import { appendTo, writeWhole } from "../core/files/files.ts";
 import type { History } from "../core/history/history.ts";
 import type { Trace } from "../core/history/trace.ts";
+import { groupOfProcess } from "../core/plans/client-groups.ts";
 import { asJson } from "../core/text/as-json.ts";
+import { failuresIn } from "../core/verdicts/named-failure.ts";
 import { renderRun } from "../report/report.ts";
 import type { RunData } from "../report/run-data.ts";
 import { traitsOf } from "../system/node-traits.ts";
@@ -14,7 +17,14 @@ import { saveSecretPlaces } from "./bundle/secret-places.ts";
 import { type Case, SEED_VARIABLE } from "./case.ts";
 import { packMessages, readMessages } from "./folder/messages-file.ts";
 import { writeNodeOutput } from "./folder/node-output.ts";
-import { type RunFile, type RunFolder, readNodeLogTails } from "./folder/run-folder.ts";
+import {
+  moveRun,
+  namedAfter,
+  type RunFile,
+  type RunFolder,
+  readNodeLogTails,
+  runPath,
+} from "./folder/run-folder.ts";
 import { saveDefinition, systemFactsOf } from "./folder/system-facts.ts";
 import { readTimedLines } from "./logs/timed-lines.ts";
 
@@ -33,7 +43,7 @@ export interface Recorded {
 /**
  * Checks a run's history, writes the verdict and reports to its folder, and returns them. Write errors are added to the
  * verdict's problems. INVALID stands regardless, but a newly `recorded` VALID run becomes UNKNOWN, because it cannot be
- * rechecked.
+ * rechecked. A new run of several workloads on real nodes then moves to the folder of the workload that failed.
  */
 export async function finish(
   folder: RunFolder,
@@ -50,15 +60,22 @@ export async function finish(
     ? writeNodeOutput(folder, recorded.messages)
     : [];
   const unplaced = recorded === null ? [] : errorsOf(() => saveSecretPlaces(folder, testCase));
+  const [failed] = Object.values(verdict.checkers)
+    .flatMap((result) => (result.valid === false ? failuresIn(result).flatMap((it) => it.ops) : []))
+    .map((index) => history.opWithIndex(index)?.process)
+    .flatMap((it) => (typeof it === "number" && groupOfProcess(testCase.plan, it)?.workload) || []);
+  const plan = namedAfter(testCase.plan, recorded && verdict.driver !== "sim" ? failed : undefined);
+  const isMoved = plan !== testCase.plan;
+  const path = isMoved ? runPath(resolve(folder.path, "../.."), plan) : folder.path;
   const checked: RunData = {
-    plan: testCase.plan,
-    verdict,
+    plan,
+    verdict: { ...verdict, workload: failed ?? verdict.workload, reproduce: plan.reproduce },
     history,
     trace: recorded?.trace ?? null,
     messages: recorded === null ? readMessages(folder) : (explained ?? recorded.messages ?? null),
     nodeLogs: readNodeLogTails(folder, LOG_TAIL_BYTES),
     logLines: readTimedLines(folder),
-    runFolder: relative(process.cwd(), folder.path),
+    runFolder: relative(process.cwd(), path),
     plantedBugs,
     system: systemFactsOf(folder, testCase),
     replay: replayOf(testCase),
@@ -77,10 +94,13 @@ export async function finish(
     writeFiles(folder, data);
   }
   try {
+    // Until now, a hunt must find the history in its planned place, in case this process dies.
+    if (isMoved) moveRun(folder, plan);
     writeGithubSummary(data);
     return data;
   } catch (thrown) {
-    return withUnwritten(data, [messageOf(thrown)], false);
+    const runFolder = relative(process.cwd(), existsSync(path) ? path : folder.path);
+    return withUnwritten({ ...data, runFolder }, [messageOf(thrown)], false);
   }
 }
 

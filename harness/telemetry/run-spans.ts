@@ -8,6 +8,7 @@ import {
   type Tracer,
   trace,
 } from "@opentelemetry/api";
+import { isMomentary } from "../core/faults/fault-types.ts";
 import { isFaultRecord } from "../core/faults/faults.ts";
 import { harnessNote } from "../core/history/notes.ts";
 import { lineOf, type Op } from "../core/history/op.ts";
@@ -74,7 +75,9 @@ export class RunSpans {
       "faultline.nodes": [...nodes],
       "faultline.description": description,
     };
-    this.#faults.set(fault, this.#start(fault, time, attributes));
+    const span = this.#start(fault, time, attributes);
+    if (isMomentary(fault)) span.end(this.#at(time));
+    else this.#faults.set(fault, span);
     for (const { faults } of this.#operations.values()) faults.add(fault);
   }
 

@@ -117,7 +117,7 @@ function textOf(result: ShrinkResult): string {
       clip(it, (process.stdout.columns || 120) - 1),
     ),
     `  report  ${kept.runFolder}/report.html`,
-    `  replay  ${smallest.failure?.plan.reproduce}`,
+    `  replay  ${kept.verdict.reproduce}`,
   ]);
 }
 

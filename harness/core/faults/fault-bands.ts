@@ -1,34 +1,46 @@
 import type { History } from "../history/history.ts";
+import type { Op } from "../history/op.ts";
 import type { TimeNs } from "../ids.ts";
 import { shutdownNs } from "./evidence.ts";
 import { explicitNodeFaultsSchema } from "./explicit-values.ts";
+import { displayFaultName, isMomentary } from "./fault-types.ts";
 import { type FaultWindow, faultRecord, faultRecords, faultWindows } from "./faults.ts";
 
 /**
  * The periods in which each fault may have affected the system: from the request to inject it, which can be seconds
  * before it is verified, until it is healed. The simulator injects at the moment of verification, and any time before
- * that was spent waiting for the right moment.
+ * that was spent waiting for the right moment. An admin operation ends when the system has executed it.
  */
 export function faultBands(history: History, driver: string): readonly FaultWindow[] {
   const windows = faultWindows(history);
-  const injections = driver === "sim" ? simulatedInjectionTimes(history) : injectionTimes(history);
-  return windows.map((window, at) => ({ ...window, fromNs: injections[at] ?? window.fromNs }));
+  const requests = history.view(requestTimes);
+  const injections = faultRecords(history)
+    .filter(({ record }) => record.outcome === "installed")
+    // In the simulator, only `terminate` takes time.
+    .map(({ op, record }) => (driver === "sim" ? op.time - shutdownNs(record) : requests.get(op)));
+  return windows.map((window, at) => ({
+    ...window,
+    fromNs: injections[at] ?? window.fromNs,
+    toNs: isMomentary(window.fault) ? window.fromNs : window.toNs,
+  }));
 }
 
-/** Only `terminate` takes time. */
-function simulatedInjectionTimes(history: History): readonly TimeNs[] {
-  return faultRecords(history).flatMap(({ op, record }) =>
-    record.outcome === "installed" ? op.time - shutdownNs(record) : [],
-  );
+/** The injections that failed, each from its request to its result. They may have had a part of their effect. */
+export function failedInjections(history: History): readonly FaultWindow[] {
+  return faultRecords(history).flatMap(({ op, record }) => {
+    if (record.outcome !== "failed" || record.phase !== "start") return [];
+    const fromNs = history.view(requestTimes).get(op) ?? op.time;
+    return { ...record, fault: `failed ${displayFaultName(record.fault)}`, fromNs, toNs: op.time };
+  });
 }
 
-/** The time of the request for each verified injection, in order. Requests and records are paired by `f`. */
-function injectionTimes({ nemesisOps }: History): readonly TimeNs[] {
+/** The time of the request for each fault record. Requests and records are paired by `f`. */
+function requestTimes({ nemesisOps }: History): ReadonlyMap<Op, TimeNs> {
   const requestedAt = new Map<string, TimeNs>();
-  const times: TimeNs[] = [];
+  const times = new Map<Op, TimeNs>();
   for (const op of nemesisOps) {
     const record = faultRecord(op);
-    if (record?.outcome === "installed") times.push(requestedAt.get(op.f) ?? op.time);
+    if (record) times.set(op, requestedAt.get(op.f) ?? op.time);
     if (record === null && op.error === undefined) requestedAt.set(op.f, op.time);
     else requestedAt.delete(op.f);
   }

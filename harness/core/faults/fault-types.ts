@@ -195,3 +195,8 @@ export function storedFaultName<Name>(name: Name | "leader-transfer"): Name | "h
 export function displayFaultName(name: string): string {
   return name === "hand-over" ? "leader-transfer" : name;
 }
+
+/** Whether this is an admin operation that is over once it is executed, so that its heal does nothing. */
+export function isMomentary(fault: string): boolean {
+  return ["hand-over", "compaction", "defragmentation", "upgrade"].includes(fault);
+}

@@ -2,6 +2,7 @@
  * The one definition of "recovered": for each operation type, a request that was sent after the last heal was served.
  * The wait at the end of a run, the simulator's probes, the `recover` hook and the verdict all read it.
  */
+import { displayFaultName, isMomentary } from "../faults/fault-types.ts";
 import { faultRecords } from "../faults/faults.ts";
 import type { TimeNs } from "../ids.ts";
 import type { History } from "./history.ts";
@@ -106,6 +107,7 @@ export function heals(history: History): readonly Heal[] {
   return faultRecords(history).flatMap(({ op, record: { description, fault, outcome } }) => {
     if (outcome === "installed") active.add(fault);
     if (outcome !== "healed" || !active.delete(fault)) return [];
-    return { index: op.index, timeNs: op.time, description, isComplete: active.size === 0 };
+    const told = isMomentary(fault) ? `the end of ${displayFaultName(fault)}` : description;
+    return { index: op.index, timeNs: op.time, description: told, isComplete: active.size === 0 };
   });
 }

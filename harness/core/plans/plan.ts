@@ -108,6 +108,8 @@ export const planSchema = z
     keyCount: z.number().int().positive(),
     /** Several workloads, of which `workload` is the first. Default: all clients run `workload`. */
     groups: z.array(clientGroupSchema).min(1).readonly().exactOptional(),
+    /** The workload of the group that had a violation. It names the run folder. Default: `workload`. */
+    failedWorkload: z.string().exactOptional(),
     /** Written values range from 0 up to this number. Null: every written value is unique. */
     valueCount: z.number().int().positive().nullable(),
     /** Default: `DEFAULT_TRANSACTION_SHAPE`. */

@@ -5,7 +5,7 @@ import { messageOf } from "../../core/errors.ts";
 import { appendTo, assertWritable, makeFolder, writeWhole } from "../../core/files/files.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
-import { pointLatestAt } from "../../run/folder/run-folder.ts";
+import { namedAfter, pointLatestAt } from "../../run/folder/run-folder.ts";
 import type { HuntReport } from "../report.ts";
 import { openRuns } from "../run-case.ts";
 import { isInThisProcess } from "../subject.ts";
@@ -123,10 +123,10 @@ function record(
   printStatus: (message: string) => void,
 ): void {
   const { elapsedMs: foundAfterMs, finds, hunt } = outcome;
-  const { plan } = planned;
+  const plan = namedAfter(planned.plan, run.failedWorkload);
   const { folder } = run;
   outcome.tally.add(plan.seed, run.summary);
-  outcome.runs.push({ ...run, planned });
+  outcome.runs.push({ ...run, planned: { ...planned, plan } });
   printStatus(runLine(planned, run, foundAfterMs));
   if (folder === null) return;
   for (const failure of run.failures) {

@@ -48,6 +48,7 @@ export const realRunSchema = z.object({
   failures: z.array(failureSchema).readonly(),
   /** Relative to the working directory. Null if the cluster did not start, or if the folder stayed on a worker. */
   folder: z.string().nullable(),
+  failedWorkload: z.string().optional(),
   ops: z.object({ ok: z.number(), info: z.number() }).optional(),
   wasInterrupted: z.boolean().optional(),
   /** The fault that Faultline could not inject or undo, with the error. */
@@ -111,8 +112,9 @@ export async function checkRemains(
     });
     if (history.lineCount === 0) return unfinished;
     const problems = [messageOf(cause)];
+    const observation = observe(history, folder, plan);
     const data = await finish(folder, caseFor(readPlan(folder), subject), history, { problems });
-    const run = checkedRun(data, observe(history, folder, plan));
+    const run = checkedRun(data, observation);
     // The system had no chance to recover.
     return { ...run, failures: run.failures.filter((it) => it.isViolation) };
   } catch {
@@ -130,6 +132,7 @@ function checkedRun(data: RunData, observation: Observation): RealRun {
     ownFailure: verdict.checkers.faultline?.reason,
     ops: verdict.ops.total,
     folder: runFolder,
+    failedWorkload: data.plan?.failedWorkload,
   };
 }
 
@@ -182,7 +185,7 @@ export function failuresOf(data: RunData): readonly RealFailure[] {
           result.valid === false
             ? groupName(checker, { anomaly: finding.anomaly })
             : group.replace(/: .*/s, ""),
-        reason: finding.message,
+        reason: story?.finding?.steps.join("\n") ?? finding.message,
         isViolation: result.valid === false,
         storyLines: storyLines(story),
         story: storyDocument(story),

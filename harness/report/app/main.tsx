@@ -12,6 +12,7 @@ import { initPage } from "./page.ts";
 import { refreshStatic } from "./refresh-static.ts";
 import { RunsApp } from "./runs/runs-app.tsx";
 import { Store } from "./store.ts";
+import { around } from "./timeline/view.ts";
 
 initPage();
 void start();
@@ -41,8 +42,9 @@ async function waitForOperations(page: Document): Promise<void> {
 async function startExplorer(host: HTMLElement): Promise<void> {
   const store = await storeOf(document);
   showFinding(store, 0);
+  const { endUs, findings, openingNs: span } = store.facts;
+  if (span) store.set({ view: around({ fromUs: span[0] / 1e3, toUs: span[1] / 1e3 }, endUs) });
   store.set(readHash(store.facts));
-  const { findings } = store.facts;
   const row = findings[0]?.stuck ?? findings[0]?.rows.at(-1);
   if (row !== undefined) store.set({ cursorUs: store.table.startUs[row] ?? 0 });
   else store.set({ cursorUs: findings[0]?.atUs ?? null });

@@ -1,4 +1,5 @@
 import { assertNever } from "../../core/assert.ts";
+import { displayFaultName } from "../../core/faults/fault-types.ts";
 import type { Trace, TraceEvent } from "../../core/history/trace.ts";
 import { oneLine } from "../../core/text/visible.ts";
 import { callText, resultText } from "../text/operations.ts";
@@ -116,7 +117,7 @@ function detailsOf(event: TraceEvent, byId: ReadonlyMap<number, TraceEvent>): st
       return `${lane} ${returnText(event, byId)}`;
     case "fault": {
       const { fault, phase, outcome, description } = event;
-      const what = `${oneLine(fault, NAME_CHARS)} ${phase} ${oneLine(outcome, NAME_CHARS)}`;
+      const what = `${oneLine(displayFaultName(fault), NAME_CHARS)} ${phase} ${oneLine(outcome, NAME_CHARS)}`;
       return `${what} ${oneLine(description, DETAIL_CHARS)}`.trimEnd();
     }
     case "violation":

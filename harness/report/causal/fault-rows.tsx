@@ -1,3 +1,4 @@
+import { displayFaultName } from "../../core/faults/fault-types.ts";
 import type { Trace, TraceEvent } from "../../core/history/trace.ts";
 import { oneLine } from "../../core/text/visible.ts";
 import { fitting } from "../html/svg/time-frame.tsx";
@@ -27,7 +28,7 @@ export function FaultRows({ trace, frame }: FaultRowsProps) {
           y={frame.faultY(fault) + 13}
           text-anchor="end"
         >
-          {oneLine(fault, 10)}
+          {oneLine(displayFaultName(fault), 10)}
         </text>
       ))}
       {faultSpans(trace).map((span) => (
@@ -50,7 +51,7 @@ function FaultBar({
   const description = oneLine(start.description, 200);
   return (
     <g class="fault-other">
-      <title>{`${oneLine(start.fault, 40)} ${description}`}</title>
+      <title>{`${oneLine(displayFaultName(start.fault), 40)} ${description}`}</title>
       <rect
         class="fault-band"
         x={left}

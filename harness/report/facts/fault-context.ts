@@ -1,4 +1,4 @@
-import { displayFaultName } from "../../core/faults/fault-types.ts";
+import { displayFaultName, isMomentary } from "../../core/faults/fault-types.ts";
 import type { FaultWindow } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
 import { positionText } from "../../core/history/op.ts";
@@ -42,7 +42,7 @@ export function timingText(time: TimeNs, windows: readonly FaultWindow[]): strin
     null,
   );
   if (latest?.toNs != null)
-    return `${durationText(time - latest.toNs)} after ${nameOf(latest)} was healed.`;
+    return `${durationText(time - latest.toNs)} after ${nameOf(latest)}${isMomentary(latest.fault) ? "" : " was healed"}.`;
   return "before any fault was injected.";
 }
 

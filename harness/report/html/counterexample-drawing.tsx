@@ -22,7 +22,9 @@ const RESULT_CHARS = 18;
 interface CounterexampleDrawingProps {
   readonly operations: readonly Operation[];
   readonly windows: readonly FaultWindow[];
-  readonly placement: Placement | undefined;
+  readonly placement?: Placement | undefined;
+  /** Default: the period of the operations. */
+  readonly spanNs?: readonly [from: number, to: number];
 }
 
 /**
@@ -42,9 +44,10 @@ interface DrawingProps extends CounterexampleDrawingProps {
   readonly isNarrow?: boolean;
 }
 
-function Drawing({ operations, windows, placement, isNarrow = false }: DrawingProps) {
-  const first = Math.min(...operations.map(({ invoke }) => invoke.time));
-  const last = Math.max(...operations.map((o) => o.completion?.time ?? o.invoke.time));
+function Drawing({ operations, windows, placement, spanNs, isNarrow = false }: DrawingProps) {
+  const first = Math.min(spanNs?.[0] ?? Infinity, ...operations.map(({ invoke }) => invoke.time));
+  const last =
+    spanNs?.[1] ?? Math.max(...operations.map((o) => o.completion?.time ?? o.invoke.time));
   const margin = Math.max(NS_PER_MS / 10, (last - first) * 0.06);
   const fromNs = Math.max(0, first - margin);
   const toNs = last + margin;

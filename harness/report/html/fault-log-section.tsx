@@ -1,3 +1,4 @@
+import { displayFaultName } from "../../core/faults/fault-types.ts";
 import { countOf, momentText } from "../../core/text/numbers.ts";
 import { oneLine } from "../../core/text/visible.ts";
 import { type FaultLogEntry, faultLog } from "../facts/fault-log.ts";
@@ -6,14 +7,14 @@ import { indentedJson } from "../text/operations.ts";
 import { Notes, Section } from "./parts.tsx";
 import { NumberCell, Table } from "./table.tsx";
 
-const MAX_ENTRIES = 300;
+const MAX_ENTRIES = 600;
 /** More entries than a typical run has. */
 const MANY_ENTRIES = 50;
 const EVIDENCE_CHARS = 3_000;
 
 /** Each nemesis action with its outcome and evidence. */
 export function FaultLogSection({ data }: { readonly data: RunData }) {
-  const entries = faultLog(data.history);
+  const entries = faultLog(data.history).filter((it) => it.description !== "nothing to undo");
   const cut = entries.length - MAX_ENTRIES;
   return (
     <Section id="faults" title="Fault log">
@@ -41,7 +42,7 @@ function EntryRow({ entry }: { readonly entry: FaultLogEntry }) {
   return (
     <tr>
       <NumberCell name="at">{momentText(time)}</NumberCell>
-      <td class="code">{oneLine(f, 60)}</td>
+      <td class="code">{oneLine(displayFaultName(f), 60)}</td>
       <td>
         <span class={`outcome outcome-${outcome}`}>{outcome}</span>
       </td>

@@ -1,3 +1,4 @@
+import { displayFaultName, isMomentary } from "../../core/faults/fault-types.ts";
 import { countText, durationText } from "../../core/text/numbers.ts";
 import { oneLine } from "../../core/text/visible.ts";
 import type { FaultCounts } from "../../core/verdicts/verdict-document.ts";
@@ -20,7 +21,7 @@ export function FaultTable({ exposures }: { readonly exposures: readonly FaultEx
     <Table caption="Faults by type (verified: confirmed to have taken effect)" columns={columns}>
       {exposures.map(({ fault, counts, windows, activeNs, operationCount }) => (
         <tr key={fault}>
-          <th scope="row">{oneLine(fault, 60)}</th>
+          <th scope="row">{oneLine(displayFaultName(fault), 60)}</th>
           {counts ? (
             COUNTS.map((name) => (
               <NumberCell key={name} name={name} isWarning={showsCoverageGap(name, counts)}>
@@ -33,7 +34,7 @@ export function FaultTable({ exposures }: { readonly exposures: readonly FaultEx
             </td>
           )}
           <NumberCell name="time active">
-            {windows.length === 0 ? "never" : durationText(activeNs)}
+            {windows.length === 0 ? "never" : isMomentary(fault) ? "–" : durationText(activeNs)}
           </NumberCell>
           <NumberCell name="overlapping operations">{countText(operationCount)}</NumberCell>
         </tr>
@@ -66,7 +67,7 @@ export function CoverageTable({ data: { verdict }, exposures }: CoverageTablePro
     >
       {exposures.map(({ fault, okByF }) => (
         <tr key={fault}>
-          <th scope="row">{oneLine(fault, 60)}</th>
+          <th scope="row">{oneLine(displayFaultName(fault), 60)}</th>
           {functions.map((f) => {
             const ok = okByF.get(f) ?? 0;
             return (

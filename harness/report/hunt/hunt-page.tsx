@@ -70,7 +70,7 @@ function Findings({ findings }: HuntPage) {
       {findings.map(({ folder, foundAfterMs, group, reason, shrunk }) => (
         <article key={group} class="proof">
           <h3>{group}</h3>
-          <LongText text={reason} />
+          <LongText text={reason.replace(/\.?\n/g, "; ")} />
           <p>
             <a href={reportHref(folder)}>First run</a>: found after{" "}
             {Math.round(foundAfterMs / 1_000)} s.

@@ -1,6 +1,7 @@
 import type { FaultWindow } from "../../core/faults/faults.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import { oneLine } from "../../core/text/visible.ts";
+import { leaderTerms } from "../facts/leader-terms.ts";
 import { nodeGroups } from "../facts/node-groups.ts";
 import type { ReportFinding } from "../facts/report-findings.ts";
 import type { RunData } from "../run-data.ts";
@@ -38,6 +39,7 @@ export function pageFacts(
     groups,
     nodes: groups.flatMap(({ nodes }) => nodes),
     windows: windows.map(pageWindow),
+    leaders: leaderTerms(history).map((it) => ({ ...pageWindow(it), isTerm: true })),
     findings: findings.map((finding) => pageFinding(finding, rowOf)),
     moments: logs.moments,
     logs: logs.logs,

@@ -18,6 +18,7 @@ export function pageBlocks(
   data: RunData,
   findings: readonly ReportFinding[],
   windows: readonly FaultWindow[],
+  openingNs?: readonly [from: number, to: number],
 ): string {
   const { history } = data;
   const { rows, notes } = around(history, findings);
@@ -29,7 +30,7 @@ export function pageBlocks(
     return row >= rows.from && row < rows.to ? row - rows.from : undefined;
   };
   const facts = pageFacts(data, findings, windows, shownRowOf, notes);
-  return `${dataBlock("facts", JSON.stringify(facts))}
+  return `${dataBlock("facts", JSON.stringify({ ...facts, openingNs }))}
 ${block}`;
 }
 

@@ -7,6 +7,9 @@ export interface PageFacts {
   readonly groups: readonly { readonly role: string | null; readonly nodes: readonly string[] }[];
   readonly nodes: readonly string[];
   readonly windows: readonly PageWindow[];
+  readonly leaders: readonly PageWindow[];
+  /** What the timeline shows at first. Default: the first finding. */
+  readonly openingNs?: readonly [from: number, to: number];
   /** In the same order as the findings on the page. */
   readonly findings: readonly PageFinding[];
   readonly moments: readonly NodeMoment[];
@@ -22,6 +25,7 @@ export interface PageFacts {
 }
 
 export interface PageWindow {
+  readonly isTerm?: true;
   readonly fault: string;
   readonly description: string;
   readonly nodes: readonly string[];

@@ -1,4 +1,5 @@
 import { renderToString } from "preact-render-to-string";
+import { displayFaultName } from "../../core/faults/fault-types.ts";
 import { countOf, countText, shareText } from "../../core/text/numbers.ts";
 import { oneLine, showHidden } from "../../core/text/visible.ts";
 import type { RunEntry } from "../../core/verdicts/run-entry.ts";
@@ -34,7 +35,7 @@ function fitToShow(run: RunEntry): RunEntry {
     reproduce: one(run.reproduce),
     startedAt: one(run.startedAt),
     bugs: run.bugs.map(one),
-    faults: run.faults.map(one),
+    faults: run.faults.map(displayFaultName).map(one),
     anomalies: run.anomalies.slice(0, 8).map(one),
     settings: Object.fromEntries(
       Object.entries(run.settings).map(([name, value]) => [one(name), one(value)]),

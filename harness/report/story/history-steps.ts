@@ -1,5 +1,6 @@
 import { evidenceByNode } from "../../core/faults/evidence.ts";
 import { faultBands } from "../../core/faults/fault-bands.ts";
+import { displayFaultName, isMomentary } from "../../core/faults/fault-types.ts";
 import {
   type FaultRecord,
   type FaultWindow,
@@ -17,6 +18,7 @@ import type { RunData } from "../run-data.ts";
 import { callText, nodeOf, resultText } from "../text/operations.ts";
 import { NO_CODE, type Step, WEIGHTS } from "./step.ts";
 
+type Faults = readonly FaultWindow[];
 const NS_PER_US = 1_000;
 /** A run this small has been shrunk, so all of it matters. */
 const FEW_OPERATIONS = 8;
@@ -35,11 +37,12 @@ const VERBS = new Map<string, readonly [start: string, end: string]>([
 ]);
 
 /** The operations, faults, calls of mocks and crashes that lead to a finding. Every driver has these. */
-export function historySteps(data: RunData, finding: ReportFinding): readonly Step[] {
+export function historySteps(data: RunData, finding: ReportFinding, faults?: Faults): Step[] {
   const operations = operationSteps(data, finding);
   const notes = finding.nemesisOps.flatMap(noteSteps);
   const fromUs = Math.min(...[...operations, ...notes].map(({ atUs }) => atUs));
-  return [...operations, ...faultSteps(data, finding, fromUs), ...notes];
+  const told = faults ?? likelyFaults(data, finding, fromUs);
+  return [...operations, ...faultSteps(data, told, endOf(finding)), ...notes];
 }
 
 /** When the failure was complete. A lost task has no such moment. */
@@ -97,7 +100,7 @@ function operationStep(operation: Operation, weight: number): Step {
 }
 
 /** The faults that the finding blames, or else those since the first step, with the ones that stop a node first. */
-function faultSteps(data: RunData, finding: ReportFinding, fromUs: number): readonly Step[] {
+function likelyFaults(data: RunData, finding: ReportFinding, fromUs: number) {
   const untilUs = endOf(finding);
   const all = faultBands(data.history, data.verdict.driver).filter(
     ({ fromNs }) => fromNs / NS_PER_US <= untilUs,
@@ -106,19 +109,22 @@ function faultSteps(data: RunData, finding: ReportFinding, fromUs: number): read
     finding.suspects.some(
       (it) => it.fault === fault && it.atNs >= fromNs && it.atNs <= (toNs ?? Infinity),
     );
-  const records = faultRecords(data.history);
   const blamed = all.filter(isBlamed);
   const later = all.filter(({ toNs }) => (toNs ?? Infinity) / NS_PER_US >= fromUs);
   // A final check comes after all faults.
   const since = later.length > 0 ? later : all.slice(-FEW_FAULTS);
   const likely = since.toSorted((a, b) => Number(VERBS.has(b.fault)) - Number(VERBS.has(a.fault)));
   const isShrunk = Boolean(data.plan?.schedule) && all.length <= FEW_FAULTS;
-  const chosen = isShrunk ? all : blamed.length > 0 ? blamed : likely;
-  return chosen.slice(0, FEW_FAULTS).flatMap(({ description, fault, fromNs, nodes, toNs }) => {
-    const what = description.replace(`${nodes[0]}: `, "");
+  return (isShrunk ? all : blamed.length > 0 ? blamed : likely).slice(0, FEW_FAULTS);
+}
+
+function faultSteps(data: RunData, faults: Faults, untilUs: number) {
+  const records = faultRecords(data.history);
+  return faults.flatMap(({ description, fault, fromNs, nodes, toNs }): readonly Step[] => {
+    const [name, what] = [displayFaultName(fault), description.replace(`${nodes[0]}: `, "")];
     const [start, end] = VERBS.get(fault) ?? [
-      what.includes(fault) ? what : `${fault}: ${what}`,
-      "for",
+      what.includes(name) ? what : `${name}: ${what}`,
+      isMomentary(fault) ? "took" : "for",
     ];
     const { record } =
       records.find(
@@ -126,23 +132,19 @@ function faultSteps(data: RunData, finding: ReportFinding, fromUs: number): read
           it.op.time >= fromNs && it.record.fault === fault && it.record.outcome === "installed",
       ) ?? {};
     const healed = toNs === null ? "" : `, ${end} ${durationText(toNs - fromNs)}`;
-    const text = `${start}${forcedKill(record)}${healed}`;
-    const isLocal = VERBS.has(fault) || /^(crash-point|disk-|clock)/.test(fault);
+    const text = `${start}${forcedKill(record)}${toNs === fromNs && isMomentary(fault) ? "" : healed}`;
+    const isLocal =
+      VERBS.has(fault) || isMomentary(fault) || /^(crash-point|failed |disk-|clock)/.test(fault);
     const isOfNodes = nodes.length > 0 && (isLocal || nodes.length === 1);
-    const step = stepAt(
-      fromNs,
-      isOfNodes ? nodes.join(",") : "network",
-      text,
-      "fault",
-      WEIGHTS.fault,
-    );
+    const who = isOfNodes ? nodes.join(",") : "network";
+    const step = stepAt(fromNs, who, text, "fault", WEIGHTS.fault);
     const at = record?.at;
     const isTold = at === undefined || !VERBS.has(fault);
     const moment = isTold ? [] : [{ text: momentText(at), ...NO_CODE }];
     // The return of a clock is a second jump, which can expire a lock.
     const hasReturned = fault.startsWith("clock") && toNs !== null && toNs / NS_PER_US <= untilUs;
     const back = hasReturned
-      ? [stepAt(toNs, step.who, "the clock returns to the correct time", "fault", WEIGHTS.fault)]
+      ? [stepAt(toNs, who, "the clock returns to the correct time", "fault", WEIGHTS.fault)]
       : [];
     return [{ ...step, remarks: moment }, ...back];
   });
@@ -183,7 +185,13 @@ function noteSteps(op: Op): readonly Step[] {
   }
 }
 
-function stepAt(ns: number, who: string, text: string, kind: Step["kind"], weight: number): Step {
+export function stepAt(
+  ns: number,
+  who: string,
+  text: string,
+  kind: Step["kind"],
+  weight = 0,
+): Step {
   const atUs = Math.round(ns / NS_PER_US);
   return { atUs, event: null, who, text, kind, operation: null, remarks: [], weight, ...NO_CODE };
 }

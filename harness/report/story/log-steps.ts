@@ -1,9 +1,9 @@
 import { groupBy } from "../../core/history/history.ts";
 import { messageIn, templateOf } from "../../core/history/log-lines.ts";
 import type { TimedLogLine } from "../run-data.ts";
-import { NO_CODE, type Step } from "./step.ts";
+import { stepAt } from "./history-steps.ts";
+import type { Step } from "./step.ts";
 
-const NS_PER_US = 1_000;
 /** A line is not rare if the run has more lines with its template. */
 const MAX_REPEATS = 12;
 /** One event, such as a start, logs many rare lines. A story takes at most this many from one node within a second. */
@@ -30,19 +30,15 @@ const TOPICS: readonly (readonly [points: number, words: RegExp])[] = [
 /** The `count` lines that say the most about a span of time, each with another template. */
 export function logSteps(
   lines: readonly TimedLogLine[],
-  [fromUs, untilUs]: readonly [number, number],
+  [fromNs, untilNs]: readonly [number, number],
   count: number,
 ): readonly Step[] {
   const all = lines
     .filter(({ text }) => !STACK_FRAME.test(text))
-    .map(({ node, text, time }) => ({
-      atUs: Math.round(time / NS_PER_US),
-      node,
-      text: messageIn(text),
-    }));
+    .map((line) => ({ ...line, text: messageIn(line.text) }));
   const steps = [...groupBy(all, ({ text }) => templateOf(text)).values()].flatMap(
     (alike): Step[] => {
-      const inside = alike.filter(({ atUs }) => atUs >= fromUs && atUs <= untilUs);
+      const inside = alike.filter(({ time }) => time >= fromNs && time <= untilNs);
       const line = inside.at(-1);
       if (line === undefined || alike.length > MAX_REPEATS) return [];
       const points = TOPICS.reduce(
@@ -51,7 +47,7 @@ export function logSteps(
       );
       // A line that also appears at other times says less about this failure.
       const weight = points + inside.length / alike.length - Math.log2(alike.length) / 2;
-      return [{ ...logStep(line.atUs, line.node, `log: ${line.text}`), weight }];
+      return [stepAt(line.time, line.node, `log: ${line.text}`, "program", weight)];
     },
   );
   const chosen: Step[] = [];
@@ -63,9 +59,4 @@ export function logSteps(
       chosen.push(step);
   }
   return chosen;
-}
-
-export function logStep(atUs: number, who: string, text: string): Step {
-  const rest = { event: null, operation: null, remarks: [], weight: 0, ...NO_CODE };
-  return { atUs, who, text, kind: "program", ...rest };
 }

@@ -1,4 +1,3 @@
-import { faultBands } from "../../core/faults/fault-bands.ts";
 import { type FaultWindow, faultRecords } from "../../core/faults/faults.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
 import { messageIn, templateOf } from "../../core/history/log-lines.ts";
@@ -6,71 +5,87 @@ import { harnessNotes, notedLines } from "../../core/history/notes.ts";
 import { groupName } from "../../core/verdicts/failure-groups.ts";
 import { failuresIn, resultsNamed } from "../../core/verdicts/named-failure.ts";
 import type { Finding } from "../../core/verdicts/verdict.ts";
+import { leaderTerms } from "../facts/leader-terms.ts";
 import { type ReportFinding, reportFindingsOf } from "../facts/report-findings.ts";
 import type { RunData } from "../run-data.ts";
 import { nodeOf } from "../text/operations.ts";
-import { endOf, historySteps } from "./history-steps.ts";
-import { logStep, logSteps, STACK_FRAME } from "./log-steps.ts";
+import { historySteps, stepAt } from "./history-steps.ts";
+import { logSteps, STACK_FRAME } from "./log-steps.ts";
 import { NO_CODE, type Step } from "./step.ts";
 import type { Story } from "./story.ts";
+import { toldEpisodes } from "./told-episodes.ts";
 
 const NS_PER_US = 1_000;
 const MAX_ROWS = 20;
-const MAX_OPERATIONS = 8;
 const MAX_PER_CHECKER = 3;
-const MAX_FAULTS = 4;
-const RECENT_NS = 5e9;
-const MAX_LOG_LINES = 8;
+const MAX_LOG_LINES = 6;
 const MAX_ERRORS = 3;
 const ERROR_LEVEL = /\b(?:error|fatal|panic)\b/i;
-/** The cause of a failure can come shortly before its first operation, and a server can log it shortly after the last. */
-const MARGIN_US = 2_000_000;
+/** How long after an event a server may log it. */
+const MARGIN_NS = 2e9;
 
 /**
- * Tells one failure of a run on real nodes: its operations, the faults, and the rare log lines between them. If the
- * system did not recover, the story ends with the end of a node's log. Null if the run has no such failure.
+ * Tells the first occurrence of a failure on real nodes: the episodes before it, its operations, and rare log lines. If
+ * the system did not recover, the story ends with the end of a node's log. Null if the run has no such failure.
  * @param failure the name of its group.
  */
-export function serverStoryOf(data: RunData, failure: string): Story | null {
+export function serverStoryOf(data: RunData, failure: string, maxRows = MAX_ROWS): Story | null {
   const [[checker, result] = []] = Object.entries(resultsNamed(data.verdict.checkers, failure));
-  const first = result?.findings?.[0];
+  const lastOf = (it: Finding): number => it.blame?.contradicted ?? it.ops.at(-1) ?? Infinity;
+  const first = result?.findings?.toSorted((a, b) => lastOf(a) - lastOf(b))[0];
   if (checker === undefined || first === undefined) return null;
   const { anomaly, blame } = first;
-  const ops = linesOf(first, data);
+  const node = result?.doubts?.find(({ name }) => name === first.name)?.node;
+  const ops = linesOf(first, data, node);
   const checkers = { [checker]: { valid: false, findings: [{ ...first, ops }] } };
   const [finding] = reportFindingsOf({ ...data, verdict: { ...data.verdict, checkers } });
   if (finding === undefined) return null;
-  const faults = faultsBefore(finding, data);
-  const suspects = faults.map(({ fault, fromNs }) => ({ fault, atNs: fromNs }));
-  const all = historySteps(data, { ...finding, suspects }).toSorted(byTime);
-  const operations = all.filter(({ kind }) => kind === "operation");
   const isUnrecovered = anomaly === "no-recovery" || result?.valid === "unknown";
-  const node = result?.doubts?.find(({ name }) => name === first.name)?.node;
+  const { goodNs, wrongNs } = momentsOf(finding, first, data);
+  const episodes = toldEpisodes(data, goodNs, wrongNs);
   // A long counterexample keeps its start and its end.
-  const omitted = isUnrecovered
-    ? operations
-    : operations.slice(MAX_OPERATIONS / 2, -MAX_OPERATIONS / 2);
+  const half = Math.floor(maxRows / 6);
+  const otherRows = isUnrecovered ? MAX_LOG_LINES : Math.min(finding.operations.length, 2 * half);
+  const distanceOf = ({ fromNs }: FaultWindow): number =>
+    Math.min(Math.abs(fromNs - goodNs), Math.abs(fromNs - (wrongNs ?? goodNs)));
+  const faults = episodes
+    .flatMap((it) => it.faults)
+    .sort((a, b) => distanceOf(a) - distanceOf(b))
+    .slice(0, maxRows - otherRows - half - episodes.length);
+  const titles = episodes.flatMap(({ faults: own, fromNs, label }): Step | [] => {
+    const hidden = own.filter((it) => !faults.includes(it)).length;
+    const text = `${label?.name ?? "a chain of faults"}${hidden ? ` (${hidden} of ${own.length} faults not shown)` : ""}`;
+    return label || hidden ? stepAt(fromNs, `episode ${label?.number ?? ""}`, text, "episode") : [];
+  });
+  // A node reports what it has lost when its fault is healed, and the loss may be read much later.
+  const healedNs = Math.max(goodNs, ...faults.map((it) => it.toNs ?? it.fromNs)) + MARGIN_NS;
+  const untilNs = isUnrecovered ? Math.min(healedNs, wrongNs ?? healedNs) : (wrongNs ?? healedNs);
+  const all = historySteps(data, finding, faults)
+    .filter(({ atUs }) => checker !== "audit" || atUs <= untilNs / NS_PER_US)
+    .sort(byTime);
+  const operations = all.filter(({ kind }) => kind === "operation");
+  const omitted = isUnrecovered ? operations : operations.slice(half, -half);
   const missed = anomaly === "lost-write" && blame && !blame.isCounter ? operations.at(-1) : null;
   const known = all
-    .filter((it) => !omitted.includes(it) && (it.kind !== "fault" || faults.length > 0))
+    .filter((it) => !omitted.includes(it))
     .map((it) => (it === missed ? { ...it, text: `misses the write: ${it.text}` } : it));
-  const room = Math.max(1, Math.min(MAX_LOG_LINES, MAX_ROWS - known.length));
-  // A node reports what it has lost when its fault is healed, and the loss may be read much later.
-  const healedUs = Math.max(0, ...faults.map(({ toNs }) => (toNs ?? Infinity) / NS_PER_US));
-  const untilUs = blame?.faults.length ? healedUs + MARGIN_US : endOf(finding);
-  const span = [(known[0]?.atUs ?? 0) - MARGIN_US, untilUs + MARGIN_US] as const;
+  const room = Math.max(1, Math.min(MAX_LOG_LINES, maxRows - known.length - titles.length));
+  const fromNs = Math.min(goodNs, episodes[0]?.fromNs ?? goodNs - MARGIN_NS);
   const logs = isUnrecovered
     ? logEnd(data, room, known, node)
-    : logSteps(data.logLines ?? [], span, room);
-  return { steps: [...known, ...logs].sort(byTime), race: null };
+    : logSteps(data.logLines ?? [], [fromNs, untilNs], room);
+  const steps = withLeaders([...titles, ...known, ...logs].sort(byTime), data);
+  return { steps, race: null, finding, spanNs: faults.length > 0 ? [fromNs, untilNs] : undefined };
 }
 
-/** The stories of the first failures of each checker, by the failure's name. */
-export function serverStories(data: RunData): readonly (readonly [string, Story])[] {
-  return Object.entries(data.verdict.checkers).flatMap(([checker, result]) => {
+/** The stories of the first failures of each checker, by the failure's name. Violations come first. */
+export function serverStories(data: RunData, maxRows?: number) {
+  const results = Object.entries(data.verdict.checkers);
+  results.sort(([, a], [, b]) => Number(b.valid === false) - Number(a.valid === false));
+  return results.flatMap(([checker, result]) => {
     const names = new Set(failuresIn(result).map((it) => groupName(checker, it)));
     return [...names].slice(0, MAX_PER_CHECKER).flatMap((name) => {
-      const story = serverStoryOf(data, name);
+      const story = serverStoryOf(data, name, maxRows);
       // A counterexample shows operations better.
       return story?.steps.some(({ kind }) => kind !== "operation") ? [[name, story] as const] : [];
     });
@@ -78,12 +93,12 @@ export function serverStories(data: RunData): readonly (readonly [string, Story]
 }
 
 /** The history lines to tell. The first read that missed a write says more than the final read. */
-function linesOf({ anomaly, blame, ops }: Finding, { history }: RunData): readonly number[] {
+function linesOf({ anomaly, blame, ops }: Finding, { history }: RunData, node?: string) {
   if (anomaly === "lost-write" && blame)
     return [blame.acknowledged, blame.lastSeen ?? [], blame.contradicted].flat();
-  const exit = notedLines(history).find(
-    ({ note }) => note.note === "incident" && note.kind === "exited" && !note.cause,
-  );
+  const exit = notedLines(history)
+    .filter(({ note }) => note.note === "incident" && note.kind === "exited" && !note.cause)
+    .find(({ note }) => "node" in note && note.node === (node ?? note.node));
   return anomaly === "exit" && exit ? [exit.op.index] : ops;
 }
 
@@ -91,27 +106,34 @@ function byTime(a: Step, b: Step): number {
   return a.atUs - b.atUs;
 }
 
-/** The faults that the finding blames, and then those during its operations or shortly before. */
-function faultsBefore(
-  finding: ReportFinding,
-  { history, verdict }: RunData,
-): readonly FaultWindow[] {
-  const { operations, suspects } = finding;
-  const earlier = faultBands(history, verdict.driver).filter(
-    ({ fromNs }) => fromNs / NS_PER_US <= endOf(finding),
-  );
-  const blamed = earlier.filter((it) => suspects.some(({ atNs }) => atNs === it.fromNs));
+/** See `toldEpisodes`. A failure that names no line began after the last successful operation. */
+function momentsOf(finding: ReportFinding, { blame }: Finding, { history }: RunData) {
+  const { checker, nemesisOps, operations, placement } = finding;
   const ordinary = operations.filter(({ invoke }) => invoke.index < finalPhaseIndex(history));
-  const firstNs = ordinary[0]?.invoke.time ?? 0;
-  const recent = earlier.filter(({ toNs }) => (toNs ?? Infinity) >= firstNs - RECENT_NS);
-  // A final read only reveals a loss, which most likely happened soon after the write.
-  const isRevealed = ordinary.length > 0 && ordinary.length < operations.length;
-  const distanceOf = ({ fromNs, toNs }: FaultWindow): number =>
-    Math.max(0, fromNs - firstNs, firstNs - (toNs ?? Infinity));
-  const likely = isRevealed
-    ? recent.sort((a, b) => distanceOf(a) - distanceOf(b))
-    : recent.reverse();
-  return [...new Set([...blamed, ...likely])].slice(0, MAX_FAULTS);
+  const stuck = operations.filter(({ invoke }) => invoke.index === placement?.stuck);
+  // An operation that timed out ended long after its effect.
+  const results = (stuck.length > 0 ? stuck : operations).map(({ completion, invoke }) =>
+    completion?.type === "ok" ? completion : invoke,
+  );
+  const [wrong] = [...results, ...nemesisOps].sort((a, b) => b.index - a.index);
+  const good =
+    (blame && history.opWithIndex(blame.lastSeen ?? blame.acknowledged)) ??
+    nemesisOps[0] ??
+    (ordinary[0] ?? history.operations.findLast((it) => it.completion?.type === "ok"))?.invoke;
+  const isRevealed = checker === "audit" || (wrong?.index ?? 0) > finalPhaseIndex(history);
+  const wrongNs = isRevealed && ordinary.length > 0 ? null : (wrong?.time ?? history.endNs);
+  return { goodNs: good?.time ?? 0, wrongNs };
+}
+
+function withLeaders(steps: readonly Step[], { history }: RunData): readonly Step[] {
+  const terms = leaderTerms(history);
+  return steps.map((step) => {
+    const atNs = step.atUs * NS_PER_US;
+    const begun = terms.filter(({ fromNs }) => fromNs <= atNs);
+    const leaders = begun.flatMap(({ nodes, toNs }) => ((toNs ?? Infinity) > atNs ? nodes : []));
+    const isKnown = begun.length > 0 && terms.some(({ toNs }) => (toNs ?? 0) >= atNs);
+    return isKnown ? { ...step, leaders } : step;
+  });
 }
 
 /** The errors and last lines of the node that exited, or else did not restart, or else failed the last request, or else has a log. */
@@ -146,9 +168,9 @@ function logEnd(
       ERROR_LEVEL.test(it.text) &&
       !templates.includes(templateOf(messageIn(it.text))),
   );
-  const endUs = Math.round((history.nemesisOps.at(-1)?.time ?? 0) / NS_PER_US);
+  const title = `nodes/${log.node}/${log.name} ends with:`;
   return [
-    ...logSteps(errors, [told[0]?.atUs ?? 0, endUs], MAX_ERRORS),
-    { ...logStep(endUs, log.node, `nodes/${log.node}/${log.name} ends with:`), remarks },
+    ...logSteps(errors, [(told[0]?.atUs ?? 0) * NS_PER_US, history.endNs], MAX_ERRORS),
+    { ...stepAt(history.endNs, log.node, title, "program"), remarks },
   ];
 }

@@ -16,7 +16,9 @@ export interface Step extends Remark {
   readonly event: number | null;
   /** A node, or several. */
   readonly who: string;
-  readonly kind: "operation" | "fault" | "crash" | "program";
+  readonly kind: "operation" | "fault" | "crash" | "program" | "episode";
+  /** The nodes that said that they led, the newest last. Absent if the run did not ask them. */
+  readonly leaders?: readonly string[];
   /** The history index of the operation for which the step happened. */
   readonly operation: number | null;
   /** Further lines, such as the writes that a power loss discarded. */

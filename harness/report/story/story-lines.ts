@@ -1,6 +1,6 @@
 import { oneLine } from "../../core/text/visible.ts";
 import { shortened } from "./program-steps.ts";
-import { framesText, type Remark, shortFramesText } from "./step.ts";
+import { framesText, type Remark, type Step, shortFramesText } from "./step.ts";
 import type { Story } from "./story.ts";
 
 /** With the verdict and the commands, a story of this size fills 25 lines. */
@@ -15,7 +15,7 @@ const DEFAULT_WIDTH = 180;
 const READABLE_CHARS = 60;
 const LEAST_CHARS = 20;
 
-/** One line for each step: its number in the trace, the time, the node, what happened, and the line of code. */
+/** One line for each step: its number in the trace, the time, the leader, the node, what happened, and the line of code. */
 export function storyLines(
   story: Story | null,
   width = process.stdout.columns || DEFAULT_WIDTH,
@@ -31,12 +31,17 @@ export function storyLines(
       text: `${indent}${lead}${oneLine(remark.text, TEXT_CHARS)}`,
       code: oneLine(shortFramesText(remark.frames), 2 * TEXT_CHARS),
     });
-    const head = [event === null ? "" : `#${event}`, secondsText(atUs), oneLine(who, 30)];
-    return [rowOf(step, head, ""), ...remarks.map((it) => rowOf(it, ["", "", ""], "  "))];
+    const head = [
+      event === null ? "" : `#${event}`,
+      secondsText(atUs),
+      leadersText(step),
+      oneLine(who, 30),
+    ];
+    return [rowOf(step, head, ""), ...remarks.map((it) => rowOf(it, ["", "", "", ""], "  "))];
   });
   const widest = (cellOf: (row: (typeof rows)[number]) => string | undefined): number =>
     Math.max(...rows.map((it) => cellOf(it)?.length ?? 0));
-  const widths = [0, 1, 2].map((at) => widest(({ head }) => head[at]));
+  const widths = [0, 1, 2, 3].map((at) => widest(({ head }) => head[at]));
   const room = widths.reduce((left, it) => left - (it && it + 2), width - 4);
   const isNarrow = room - widest(({ code }) => code) < READABLE_CHARS;
   const shown = (code: string): string => (isNarrow ? code.replace(/.*(?:\/| via )/, "") : code);
@@ -55,6 +60,11 @@ export function storyLines(
   });
 }
 
+export function leadersText({ leaders }: Step): string {
+  if (leaders === undefined) return "";
+  return leaders.length === 0 ? "[no leader]" : `[leader ${oneLine(leaders.join(","), 20)}]`;
+}
+
 export function secondsText(us: number): string {
   return `${(us / 1e6).toFixed(3)} s`;
 }
@@ -66,7 +76,7 @@ export function storyDocument(story: Story | null): readonly object[] {
     source: frames.map((it) => framesText([it])),
   });
   return (story?.steps ?? []).map((step) => {
-    const { atUs, event, kind, remarks, who: node } = step;
-    return { event, atUs, node, kind, ...factsOf(step), remarks: remarks.map(factsOf) };
+    const { atUs, event, kind, leaders, remarks, who: node } = step;
+    return { event, atUs, node, kind, leaders, ...factsOf(step), remarks: remarks.map(factsOf) };
   });
 }

@@ -1,42 +1,48 @@
 import type { Frame } from "../../core/history/trace.ts";
 import { oneLine } from "../../core/text/visible.ts";
+import type { Band } from "../facts/leader-terms.ts";
+import { CounterexampleDrawing } from "../html/counterexample-drawing.tsx";
 import { Notes, Section } from "../html/parts.tsx";
 import type { RunData } from "../run-data.ts";
 import { framesText, type Remark, type Step } from "./step.ts";
 import type { Story } from "./story.ts";
-import { secondsText } from "./story-lines.ts";
+import { leadersText, secondsText } from "./story-lines.ts";
 
 export const STORY_ROWS = 20;
 const TEXT_CHARS = 300;
+const RACE_NOTE = "The two columns are requests that ran at the same time.";
+const CODE_NOTE =
+  "Open a line of code to see its context. To stop at a step in a debugger, pass its number to replay --break-at.";
 
 interface StoryProps {
   readonly id: string;
   readonly title: string;
   readonly data: RunData;
   readonly story: Story;
+  /** The faults and leaders to draw above the steps. Null for no diagram. */
+  readonly bands: readonly Band[] | null;
 }
 
 /** The events that caused the violation. In a race, each of the two requests has a column. */
-export function StorySection({ data, id, story, title }: StoryProps) {
-  const { race, steps } = story;
+export function StorySection({ bands, data, id, story, title }: StoryProps) {
+  const { finding, race, spanNs, steps } = story;
+  const windows = (bands ?? []).filter(({ fromNs }) => fromNs <= (spanNs?.[1] ?? 0));
+  const operations = (finding?.operations ?? []).filter(({ invoke }) =>
+    steps.some((it) => it.operation === invoke.index && invoke.time <= (spanNs?.[1] ?? 0)),
+  );
   const sideOf = ({ operation }: Step): string =>
     race === null || operation === null ? "" : (["left", "right"][race.indexOf(operation)] ?? "");
-  const notes = [
-    ...(race ? ["The two columns are requests that ran at the same time."] : []),
-    ...(data.messages?.frames
-      ? [
-          "Open a line of code to see its context. To stop at a step in a debugger, pass its number to replay --break-at.",
-        ]
-      : []),
-  ];
+  const notes = [...(race ? [RACE_NOTE] : []), ...(data.messages?.frames ? [CODE_NOTE] : [])];
   return (
     <Section id={id} title={title}>
+      {bands && spanNs && <CounterexampleDrawing {...{ operations, spanNs, windows }} />}
       <ol class="story">
         {steps.map((step, at) => (
           <li key={at} class={`story-${step.kind}`}>
             <span class="story-time">
               {secondsText(step.atUs)}
               {step.event !== null && <small> #{step.event}</small>}
+              {step.leaders && ` ${leadersText(step)}`}
             </span>
             <b>{oneLine(step.who, 40)}</b>
             <div class={`story-what ${sideOf(step)}`}>

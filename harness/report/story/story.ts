@@ -18,6 +18,9 @@ export interface Story {
   readonly steps: readonly Step[];
   /** The history indexes of two operations that ran at the same time, if the story is a race between them. */
   readonly race: readonly [number, number] | null;
+  /** On real nodes: the finding that the story tells, and the period from its first fault on, if it has one. */
+  readonly finding?: ReportFinding;
+  readonly spanNs?: readonly [from: number, to: number] | undefined;
 }
 
 /** Tells the first violation of a run in at most `maxRows` steps and remarks. Null if there is nothing to tell. */

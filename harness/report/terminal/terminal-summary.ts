@@ -1,7 +1,9 @@
+import { episodesIn } from "../../core/faults/episodes.ts";
 import { countText } from "../../core/text/numbers.ts";
 import { commandsOf } from "../facts/commands.ts";
 import { type ReportFinding, reportFindingsOf } from "../facts/report-findings.ts";
 import type { RunData } from "../run-data.ts";
+import { serverStories } from "../story/server-story.ts";
 import { storyOf } from "../story/story.ts";
 import { storyLines } from "../story/story-lines.ts";
 import { type Line, type LineOptions, renderLines } from "../text/terminal-line.ts";
@@ -43,7 +45,9 @@ export function renderTerminalSummary(data: RunData, options: TerminalOptions): 
 function storyLinesOf(data: RunData, [finding]: readonly ReportFinding[]): readonly Line[] {
   const isOfOperations = finding?.nemesisOps.length === 0 && finding.operations.length > 1;
   if (data.plan === null || finding?.graph || (isOfOperations && !data.messages?.frames)) return [];
-  const lines = storyLines(storyOf(data, STORY_ROWS));
+  const hasEpisodes = data.plan.driver !== "sim" && episodesIn(data.history).length > 0;
+  const [told] = hasEpisodes && data.verdict.valid === false ? serverStories(data, STORY_ROWS) : [];
+  const lines = storyLines(told?.[1] ?? storyOf(data, STORY_ROWS));
   return lines.map((text) => ({ label: null, text, isLaidOut: true }));
 }
 

@@ -70,6 +70,7 @@ const planPart = z.object({
   schema: z.literal(1).optional(),
   system: z.string(),
   workload: z.string(),
+  failedWorkload: z.string().optional(),
   driver: z.string(),
   seed: z.number(),
   startedAt: z.string(),
@@ -102,8 +103,9 @@ function entryOf(results: string, path: string, nowMs: number): RunEntry {
   const folder = openRunFolder(join(results, path));
   const hasReport = existsSync(folder.file("report.html"));
   try {
-    const { schema: _, ...plan } = partOf(folder, "plan.json", planPart);
-    return { path, hasReport, ...plan, ...verdictSummary(folder, nowMs) };
+    const { schema: _, failedWorkload, ...plan } = partOf(folder, "plan.json", planPart);
+    const workload = failedWorkload ?? plan.workload;
+    return { path, hasReport, ...plan, workload, ...verdictSummary(folder, nowMs) };
   } catch (thrown) {
     return { ...UNREADABLE, path, hasReport, reason: messageOf(thrown) };
   }

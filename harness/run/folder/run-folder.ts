@@ -7,6 +7,7 @@ import {
   readlinkSync,
   readSync,
   renameSync,
+  rmdir,
   rmSync,
   statSync,
   symlinkSync,
@@ -42,9 +43,30 @@ export interface NewRunFolder extends RunFolder {
   discard(): void;
 }
 
-export function runPath(results: string, { seed, startedAt, system, workload }: Plan): string {
-  const time = startedAt.replace(/[-:]/g, "");
-  return resolve(results, `${system}-${workload}`, `${time}-seed${seed}`);
+export function runPath(results: string, plan: Plan): string {
+  const time = plan.startedAt.replace(/[-:]/g, "");
+  const workload = plan.failedWorkload ?? plan.workload;
+  return resolve(results, `${plan.system}-${workload}`, `${time}-seed${plan.seed}`);
+}
+
+/** The plan of a run whose folder is named after this one of its workloads. The same object if nothing changes. */
+export function namedAfter(plan: Plan, failedWorkload = ""): Plan {
+  const named = { ...plan, failedWorkload };
+  const [from, to] = [relative("", runPath("", plan)), relative("", runPath("", named))];
+  if (from === to || !plan.groups?.some((it) => it.workload === failedWorkload)) return plan;
+  return { ...named, reproduce: plan.reproduce.replace(from, () => to) };
+}
+
+/** Moves a run within its results folder, to the place of its new plan. `latest` follows it. */
+export function moveRun({ path: from }: RunFolder, plan: Plan): void {
+  const results = resolve(from, "../..");
+  const to = runPath(results, plan);
+  makeFolder(dirname(to));
+  renameSync(from, to);
+  writePlan(openRunFolder(to), plan);
+  if (latestIn(results) === from) pointLatestAt(results, to);
+  // This fails if the folder has other runs.
+  rmdir(dirname(from), () => {});
 }
 
 /**

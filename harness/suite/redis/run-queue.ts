@@ -9,7 +9,7 @@ import { HarnessError } from "../../core/errors.ts";
 import { makeFolder, writeWhole } from "../../core/files/files.ts";
 import { sleep, withDeadline } from "../../core/time/waiting.ts";
 import { type RealRunner, realRunSchema, unfinishedRun } from "../../hunt/real/real-run.ts";
-import { runPath } from "../../run/folder/run-folder.ts";
+import { namedAfter, runPath } from "../../run/folder/run-folder.ts";
 import { CLOSE_MS, connectRedis } from "./job-queue.ts";
 import { redisLibraries } from "./libraries.ts";
 import {
@@ -100,8 +100,9 @@ function runnerOn(queue: Queue, redis: Redis, options: SeedQueueOptions): RealRu
         `No worker completed the run: ${failed?.failedReason ?? "Redis lost it"}`,
       );
     }
-    const folder = unpack(files, runPath(job.out, job.plan));
-    return { ...realRunSchema.parse(JSON.parse(result)), folder };
+    const run = realRunSchema.parse(JSON.parse(result));
+    const folder = unpack(files, runPath(job.out, namedAfter(job.plan, run.failedWorkload)));
+    return { ...run, folder };
   };
 }
 

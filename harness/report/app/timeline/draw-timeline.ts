@@ -54,14 +54,14 @@ function clipped({ context, geometry }: DrawInput, draw: () => void): void {
 
 function drawBands({ context, geometry, colors, windows, view, endUs }: DrawInput): void {
   const { faults, faultHeight, top, height } = geometry;
-  for (const { fault, description, fromUs, toUs } of windows) {
+  for (const { fault, description, fromUs, isTerm, toUs } of windows) {
     if (fromUs > view.toUs || (toUs ?? endUs) < view.fromUs) continue;
     const row = faults.find(({ name }) => name === fault);
     if (!row) continue;
     const x0 = Math.max(geometry.left, xOf(geometry, view, fromUs));
     const x1 = Math.max(x0 + 1.5, Math.min(geometry.right, xOf(geometry, view, toUs ?? endUs)));
-    context.fillStyle = colors.fault(fault);
-    context.globalAlpha = BAND_OPACITY;
+    context.fillStyle = isTerm ? colors.link : colors.fault(fault);
+    context.globalAlpha = isTerm ? 0 : BAND_OPACITY;
     context.fillRect(x0, top, x1 - x0, height - top);
     context.globalAlpha = 0.3;
     context.fillRect(x0, row.y, x1 - x0, faultHeight);

@@ -59,7 +59,7 @@ export class TimelineCanvas {
     const { lanes, cutCount } = lanesOf(table, state.laneMode, facts.concurrency);
     this.cutCount = cutCount;
     const width = this.#canvas.parentElement?.clientWidth ?? 600;
-    return geometryOf(width, lanes, facts.windows, facts.logs);
+    return geometryOf(width, lanes, [...facts.leaders, ...facts.windows], facts.logs);
   }
 
   #arrange(): void {
@@ -101,7 +101,7 @@ export class TimelineCanvas {
       geometry: this.geometry,
       colors: this.#colors,
       mask: this.#mask,
-      windows: facts.windows,
+      windows: [...facts.leaders, ...facts.windows],
       endUs: facts.endUs,
       view: state.view,
       selected: state.selected,

@@ -1,8 +1,8 @@
 import type { ComponentChildren } from "preact";
-import type { FaultWindow } from "../../../core/faults/faults.ts";
 import { NS_PER_S, type TimeNs } from "../../../core/ids.ts";
 import { durationText, momentText } from "../../../core/text/numbers.ts";
 import { clip, oneLine } from "../../../core/text/visible.ts";
+import type { Band } from "../../facts/leader-terms.ts";
 import { linearScale, niceTicks, type Scale, secondsTexts } from "./scale.ts";
 
 const FRAME_WIDTH = 1080;
@@ -33,7 +33,7 @@ interface TimeFrameProps {
   readonly label: string;
   readonly fromNs: TimeNs;
   readonly toNs: TimeNs;
-  readonly windows: readonly FaultWindow[];
+  readonly windows: readonly Band[];
   /** Width of the label column on the left. */
   readonly gutter: number;
   readonly plotHeight: number;
@@ -100,7 +100,7 @@ export function fitting(text: string, width: number, charWidth = CHAR_WIDTH): st
 }
 
 interface FaultBandProps {
-  readonly window: FaultWindow;
+  readonly window: Band;
   readonly row: number;
   readonly plot: Plot;
   readonly fromNs: TimeNs;
@@ -113,11 +113,11 @@ function FaultBand({ window, row, plot, fromNs, toNs }: FaultBandProps) {
   const y = row * FAULT_ROW + 2;
   const healed =
     window.toNs === null
-      ? "not healed"
+      ? "the end of the run"
       : `${momentText(window.toNs)}, ${durationText(window.toNs - window.fromNs)}`;
   const description = oneLine(window.description, 200);
   return (
-    <g class={faultClass(window.fault)}>
+    <g class={window.isTerm ? "term" : faultClass(window.fault)}>
       <title>{`${oneLine(window.fault, 40)} ${description}: ${momentText(window.fromNs)} – ${healed}`}</title>
       <rect
         class="fault-band"
