@@ -9,7 +9,8 @@ import {
   type EndSignal,
   type Incarnation,
 } from "../containers/container-node.ts";
-import { type Ended, NodeContainer, type NodeContainerSpec } from "./node-container.ts";
+import type { NodeContainerSpec } from "./container-spec.ts";
+import { type Ended, NodeContainer } from "./node-container.ts";
 import { freezeContainer, pauseContainer, resumeContainer, thawContainer } from "./pausing.ts";
 import type { DiskCorruption } from "./storage/disk-helper/protocol.ts";
 import type { NodeDisk } from "./storage/node-disk.ts";

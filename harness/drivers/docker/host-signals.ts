@@ -39,6 +39,11 @@ export function continueFromHost(containerId: string, pid: number): Verification
   return { holds: !states.includes("T"), evidence };
 }
 
+/** The other processes die with the first. @returns false if the signal has to go through Docker. */
+export function killFromHost(containerId: string, pid: number): boolean {
+  return processesOf(containerId, pid).includes(pid) && send(pid, "SIGKILL");
+}
+
 /** Empty unless the cgroup of `pid` is named after the container, so no other process is ever signaled. */
 function processesOf(containerId: string, pid: number): readonly number[] {
   const line = new RegExp(`^\\d+:(pids|):(.*${containerId}(?:\\.scope)?)$`, "m");

@@ -2,54 +2,14 @@ import { constants } from "node:os";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type Dockerode from "dockerode";
-import type { NodeId } from "../../core/ids.ts";
-import { NODE_SETTINGS_VARIABLE, type NodeSettings } from "../../node/node-settings.ts";
 import { within } from "../common/within.ts";
 import { copyFiles } from "./container-logs.ts";
+import { creationOf, type NodeContainerSpec } from "./container-spec.ts";
 import { dockerRequest, statusOf } from "./docker-request.ts";
-import { type ContextFile, tarOf } from "./images/build-context.ts";
-import type { Labels } from "./labels.ts";
+import { killFromHost } from "./host-signals.ts";
+import { tarOf } from "./images/build-context.ts";
 import { NodeLogs } from "./node-logs.ts";
-import { COMPILED_ROOT } from "./options.ts";
 import { markVoidstar } from "./voidstar.ts";
-
-/** The built-in program that a node runs. */
-export interface BuiltInProgram {
-  /** A path relative to the compiled root. */
-  readonly entry: string;
-  readonly settings: NodeSettings;
-}
-
-/** The container settings for one incarnation of a node. */
-export interface NodeContainerSpec {
-  readonly docker: Dockerode;
-  readonly node: NodeId;
-  readonly name: string;
-  readonly image: string;
-  /** Null for a third-party server. */
-  readonly program: BuiltInProgram | null;
-  /** The server's command, or null to use the image's default. */
-  readonly command: readonly string[] | null;
-  /** Runs as PID 1. Default: the image's. */
-  readonly entryPoint?: readonly string[];
-  /** Default: the image's. */
-  readonly workingFolder?: string;
-  /** The absolute paths of log files to copy next to `stderrFile`. */
-  readonly logs: readonly string[];
-  /** A file that the container can write, and the folder to copy it to at the end. Default: none. */
-  readonly output?: { readonly file: string; readonly copyTo: string };
-  /** See {@link markVoidstar}. */
-  readonly looksForVoidstar?: boolean;
-  /** Files to copy into the container before it starts. */
-  readonly files: readonly ContextFile[];
-  readonly labels: Labels;
-  /** The container whose network namespace this container joins. */
-  readonly netContainerId: string;
-  readonly stderrFile: string;
-  readonly mounts: readonly Dockerode.MountSettings[];
-  /** `NAME=value` */
-  readonly env: readonly string[];
-}
 
 /** How an incarnation exited. */
 export interface Ended {
@@ -64,14 +24,11 @@ export interface Ended {
 
 export type ContainerState = Dockerode.ContainerInspectInfo["State"];
 
-/** An unprivileged user with no name. */
-const UNPRIVILEGED_USER = "1000:1000";
 const WRITABLE_FOLDER_MODE = 0o40777;
 const KILL_TIMEOUT_MS = 5_000;
 const RETRY_MS = 250;
 /** A daemon that is unresponsive for this long is considered dead, along with its containers. */
 const DAEMON_LOST_MS = 5_000;
-const MAX_LOG_FILES = { "max-size": "16m", "max-file": "2" };
 
 /** One incarnation of a node: a container in the network of its pod. */
 export class NodeContainer {
@@ -86,6 +43,7 @@ export class NodeContainer {
   /** The id of the main process on the Docker host. 0 if unknown. */
   readonly hostPid: Promise<number>;
   #isEnded = false;
+  #wasFrozen = false;
   #savingLogs: Promise<void> | null = null;
 
   /** @throws HarnessError if Docker fails to start the container. */
@@ -166,7 +124,9 @@ export class NodeContainer {
 
   /** Sends SIGKILL. Returns the exit details, or null if the container is still running after a few seconds. */
   async kill(): Promise<Ended | null> {
-    if (!this.#isEnded) await this.signal("SIGKILL");
+    // A frozen container may die only when Docker thaws it.
+    const isSent = !this.#wasFrozen && killFromHost(this.#container.id, await this.hostPid);
+    if (!isSent && !this.#isEnded) await this.signal("SIGKILL");
     return this.endWithin(KILL_TIMEOUT_MS);
   }
 
@@ -177,6 +137,7 @@ export class NodeContainer {
 
   /** Pauses the container with the cgroup freezer. */
   async freeze(): Promise<void> {
+    this.#wasFrozen = true;
     await dockerRequest(`pause ${this.name}`, this.#container.pause());
   }
 
@@ -246,51 +207,6 @@ const NO_STATUS = { exitCode: null, oomKilled: false, isLost: false } as const;
 async function discard(container: Dockerode.Container): Promise<void> {
   const request = container.remove({ force: true, v: true });
   await dockerRequest(`remove container ${container.id}`, request).catch(() => {});
-}
-
-function creationOf(spec: NodeContainerSpec): Dockerode.ContainerCreateOptions {
-  const { command, image, name, program, labels, netContainerId, mounts, env } = spec;
-  const { HostConfig, ...rest } =
-    program === null ? withImageDefaults(command) : confined(program, env);
-  return {
-    name,
-    Image: image,
-    Env: [...env],
-    Labels: labels,
-    ...(spec.workingFolder && { WorkingDir: spec.workingFolder }),
-    ...(spec.entryPoint && { Entrypoint: [...spec.entryPoint] }),
-    ...rest,
-    HostConfig: {
-      NetworkMode: `container:${netContainerId}`,
-      Mounts: [...mounts],
-      LogConfig: { Type: "json-file", Config: MAX_LOG_FILES },
-      ...(spec.entryPoint && { Init: false }),
-      ...HostConfig,
-    },
-  };
-}
-
-/** Third-party images run as under `docker run`: they can start as root, write anywhere and switch users. */
-function withImageDefaults(command: readonly string[] | null): Dockerode.ContainerCreateOptions {
-  return command === null ? {} : { Cmd: [...command] };
-}
-
-function confined(
-  { entry, settings }: BuiltInProgram,
-  env: readonly string[],
-): Dockerode.ContainerCreateOptions {
-  return {
-    Cmd: ["node", `${COMPILED_ROOT}/${entry}`],
-    Env: [...env, `${NODE_SETTINGS_VARIABLE}=${JSON.stringify(settings)}`],
-    User: UNPRIVILEGED_USER,
-    StopSignal: "SIGTERM",
-    HostConfig: {
-      CapDrop: ["ALL"],
-      SecurityOpt: ["no-new-privileges"],
-      ReadonlyRootfs: true,
-      Tmpfs: { "/tmp": "" },
-    },
-  };
 }
 
 function endOf({ ExitCode: exitCode, OOMKilled: oomKilled }: ContainerState): Ended {

@@ -1,8 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { assert } from "../../core/assert.ts";
-import { connectDaemon } from "./daemon.ts";
 import { STOPPED } from "./reaper.ts";
-import { listRunObjects, removeRunObjects } from "./removal.ts";
 
 /** A request sent just before the controller died can still complete later, so one empty check is not enough. */
 const EMPTY_CHECKS = 8;
@@ -34,6 +32,9 @@ async function reap(run: string, emptyChecks: number): Promise<void> {
 /** Returns true if there was nothing to remove. */
 async function removeOnce(run: string): Promise<boolean> {
   try {
+    // Most reapers never get here, and loading these would slow the start of their cluster.
+    const { connectDaemon } = await import("./daemon.ts");
+    const { listRunObjects, removeRunObjects } = await import("./removal.ts");
     const { docker } = await connectDaemon();
     const traces = await listRunObjects(docker, run);
     await Promise.all(traces.map((each) => removeRunObjects(docker, each)));

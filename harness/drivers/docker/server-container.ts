@@ -5,8 +5,8 @@ import { launchOf, portsOf, roleNameOf } from "../../cluster/server/roles.ts";
 import { addressOf } from "../../cluster/server/server.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { packageRoot } from "../../node/compiled-entry.ts";
+import type { NodeContainerSpec } from "./container-spec.ts";
 import { foldersAbove } from "./images/server-image.ts";
-import type { NodeContainerSpec } from "./node-container.ts";
 import type { RoleInImage, ServerInImage, ServerVersion } from "./options.ts";
 import { DATA_FOLDER } from "./storage/node-disk.ts";
 

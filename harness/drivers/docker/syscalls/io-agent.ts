@@ -1,6 +1,7 @@
 import { text } from "node:stream/consumers";
 import type Dockerode from "dockerode";
 import { eachLine } from "../../../node/line-splitter.ts";
+import type { NodeContainerSpec } from "../container-spec.ts";
 import { dockerRequest } from "../docker-request.ts";
 import {
   type HelperContainer,
@@ -9,7 +10,6 @@ import {
   startAttached,
 } from "../helper-container.ts";
 import { labelsOf } from "../labels.ts";
-import type { NodeContainerSpec } from "../node-container.ts";
 import { IO_PROGRAM } from "../storage/disk-helper/protocol.ts";
 import type { StraceSpec } from "./strace.ts";
 
