@@ -1,7 +1,7 @@
-import { Agent, request as send } from "node:http";
+import type { Dispatcher } from "undici";
 import { DefiniteFailure } from "../../../harness/cluster/server/server.ts";
 
-const agent = new Agent({ keepAlive: true, timeout: 4_000 });
+let agent: Promise<Dispatcher> | undefined;
 
 /** Calls the JSON gateway of etcd's v3 API. @throws The error that etcd returned. */
 export async function call<Answer>(
@@ -13,23 +13,49 @@ export async function call<Answer>(
   return JSON.parse(await textAt(`${url}/v3/${path}`, JSON.stringify(request), signal)) as Answer;
 }
 
-/** With `fetch`, the clients need more CPU time than etcd does, which limits the load. */
-export function textAt(url: string, body?: string, signal?: AbortSignal | null): Promise<string> {
+/**
+ * Uses undici's lowest level. With `fetch`, the clients need more CPU time than etcd does, which limits the load.
+ * @param isEnough ends a streamed response early.
+ */
+export async function textAt(
+  url: string,
+  body: string | null = null,
+  signal?: AbortSignal | null,
+  isEnough?: (text: string) => boolean,
+): Promise<string> {
+  // The package's main module would also install its own dispatcher for `fetch`.
+  agent ??= import("undici/lib/dispatcher/agent.js").then((it) => new it.default());
+  const dispatcher = await agent;
+  const slash = url.indexOf("/", "http://".length);
+  const request = { origin: url.slice(0, slash), path: url.slice(slash), body };
   return new Promise((resolve, reject) => {
-    const onError = (error: NodeJS.ErrnoException) =>
-      reject(error.code === "ECONNREFUSED" ? new DefiniteFailure("connection refused") : error);
-    send(url, { agent, method: body ? "POST" : "GET", ...(signal && { signal }) }, (response) => {
-      let text = "";
-      response.setEncoding("utf8").on("error", reject);
-      response.on("data", (part) => {
-        text += part;
-      });
-      response.on("end", () =>
-        response.statusCode === 200 ? resolve(text) : reject(refusal(text)),
-      );
-    })
-      .on("error", onError)
-      .end(body);
+    let [text, isOk, cancel] = ["", false, () => {}];
+    signal?.addEventListener("abort", () => {
+      reject(signal.reason);
+      cancel();
+    });
+    const handlers: Dispatcher.DispatchHandlers = {
+      onConnect(abort) {
+        cancel = abort;
+        if (signal?.aborted) abort();
+      },
+      onHeaders(status) {
+        isOk = status === 200;
+        return true;
+      },
+      onData(part) {
+        // Keys and values are in Base64, so no character spans two parts.
+        text += part.toString();
+        if (!isOk || !isEnough?.(text)) return true;
+        resolve(text);
+        cancel();
+        return true;
+      },
+      onComplete: () => (isOk ? resolve(text) : reject(refusal(text))),
+      onError: (error: NodeJS.ErrnoException) =>
+        reject(error.code === "ECONNREFUSED" ? new DefiniteFailure("connection refused") : error),
+    };
+    dispatcher.dispatch({ ...request, method: body ? "POST" : "GET" }, handlers);
   });
 }
 

@@ -82,13 +82,13 @@ export const etcd: DefinedSystem = defineSystem({
       .map((node) => `${node.name}=http://${node.host}:${node.ports.peer}`)
       .join(),
   }),
-  ready: async ({ signal, url }) => (await fetch(`${url}/health`, { signal })).ok,
+  ready: ({ signal, url }) => textAt(`${url}/health`, null, signal).then(() => true),
   readyTimeout: 20,
   isLeader,
   administration: ETCD_ADMINISTRATION,
   client: EtcdClient,
   versionCommand: ["etcd", "--version"],
-  runningVersion: async ({ url }) => (await fetch(`${url}/version`)).text(),
+  runningVersion: ({ url }) => textAt(`${url}/version`),
   settings: SETTINGS.list,
   checkSettings: SETTINGS.read,
   workloads: [

@@ -1,4 +1,5 @@
 import type { Json } from "../../../harness/core/values/json.ts";
+import { textAt } from "./call.ts";
 import { decoded, encoded, type KeyValue } from "./keys.ts";
 
 type Change = readonly [revision: number, value: Json];
@@ -22,33 +23,24 @@ export async function changesBetween(
   from: number,
   to: number,
 ): Promise<readonly Change[] | null> {
-  const controller = new AbortController();
-  const { signal } = controller;
-  // Avoid AbortSignal.any: Node.js 20 would garbage-collect the timeout signal before it fires.
-  AbortSignal.timeout(TIMEOUT_MS).addEventListener("abort", () => controller.abort());
   const body = JSON.stringify({ create_request: { key: encoded(key), start_revision: from } });
-  const response = await fetch(`${url}/v3/watch`, { method: "POST", body, signal });
-  const changes: Change[] = [];
-  try {
-    for await (const { result = {} } of responsesIn(response)) {
-      if (result.compact_revision !== undefined) return null;
-      if (result.canceled) throw new Error("the watch was canceled");
-      for (const { kv } of result.events ?? [])
-        changes.push([Number(kv.mod_revision), decoded(kv.value)]);
-      if ((changes.at(-1)?.[0] ?? 0) >= to) return changes;
-    }
-  } finally {
-    controller.abort();
-  }
-  throw new Error(`the watch ended before revision ${to}`);
+  const isEnough = (text: string) => changesIn(text, to) !== undefined;
+  const text = await textAt(`${url}/v3/watch`, body, AbortSignal.timeout(TIMEOUT_MS), isEnough);
+  const changes = changesIn(text, to);
+  if (changes === undefined) throw new Error(`the watch ended before revision ${to}`);
+  return changes;
 }
 
-/** Parses a stream with one JSON response per line. */
-async function* responsesIn({ body }: Response): AsyncGenerator<WatchResponse> {
-  let rest = "";
-  for await (const text of body?.pipeThrough(new TextDecoderStream()) ?? []) {
-    const lines = `${rest}${text}`.split("\n");
-    rest = lines.pop() ?? "";
-    for (const line of lines) yield JSON.parse(line) as WatchResponse;
+/** Parses a stream with one JSON response per line. Returns undefined if it has not reached revision `to` yet. */
+function changesIn(text: string, to: number): readonly Change[] | null | undefined {
+  const changes: Change[] = [];
+  for (const line of text.split("\n").slice(0, -1)) {
+    const { result = {} } = JSON.parse(line) as WatchResponse;
+    if (result.compact_revision !== undefined) return null;
+    if (result.canceled) throw new Error("the watch was canceled");
+    for (const { kv } of result.events ?? [])
+      changes.push([Number(kv.mod_revision), decoded(kv.value)]);
+    if ((changes.at(-1)?.[0] ?? 0) >= to) return changes;
   }
+  return undefined;
 }
