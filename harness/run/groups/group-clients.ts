@@ -20,6 +20,7 @@ import { atRate } from "../request-rate.ts";
 import { notBefore, until } from "../runner/until.ts";
 import { shifted, shiftKeys } from "./shift-keys.ts";
 import { sparingClients } from "./spare-clients.ts";
+import { TimerSlack } from "./timer-slack.ts";
 
 /** An operation that was generated within its window can start this much later. */
 const LATE_MS = 1_000;
@@ -65,7 +66,7 @@ export class GroupClients {
     const all = [...this.#parts].map(([group, { firstKey, options, plan, workload }]) => {
       const ops = shiftKeys(firstKey, workload.generator(options));
       const own = atRate(plan, group.hasSpares ? sparingClients(options.nodes.length, ops) : ops);
-      const started = notBefore(group.fromMs * NS_PER_MS, own);
+      const started = notBefore(group.fromMs * NS_PER_MS, new TimerSlack(own));
       const ending = isLasting(group, this.#plan)
         ? started
         : until(() => group.untilMs * NS_PER_MS, started);

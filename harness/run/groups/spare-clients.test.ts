@@ -19,3 +19,11 @@ test("only a silent node uses its spare clients, in order, while the other nodes
   expect(used.filter(isSilent)).toEqual([1, 4, 7, 10]);
   expect(new Set(used.filter((it) => !isSilent(it)))).toEqual(new Set([0, 2]));
 });
+
+test("the spare clients of a node that rejects requests back off too", () => {
+  const at = (ms) => new ThreadTable([0, 1]).context(ms * 1e6);
+  const rejection = { thread: 0, type: "fail", time: 0, error: "temporarily-unavailable" };
+  const reads = emitEach(() => ({ f: "read" }));
+  const rejected = sparingClients(1, reads).update(at(0), rejection);
+  expect([1, 100].map((ms) => rejected.next(at(ms)).kind)).toEqual(["pending", "op"]);
+});
