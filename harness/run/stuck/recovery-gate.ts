@@ -89,7 +89,8 @@ export class RecoveryGate {
     if (!this.#probe(nowNs, Math.min(NS_PER_S, (nowNs - wait.fromNs) / 4))) return nowNs + POLL_NS;
     const { plan, system } = this.#case;
     const slowMs = (system.failoverMs ?? 0) + (system.rejoinMs ?? 0);
-    const limitMs = system.recoveryTimeoutMs ?? Math.max(TIMEOUT_MS, slowMs);
+    const mostMs = this.#hasOwnCheck && !plan.audit ? TIMEOUT_MS : Infinity;
+    const limitMs = Math.min(mostMs, system.recoveryTimeoutMs ?? Math.max(TIMEOUT_MS, slowMs));
     const isLong = nowNs - wait.fromNs >= BRIEF_MS * NS_PER_MS;
     const stuck = missing.filter((it) => failureSince(it, wait.fromNs + limitMs * NS_PER_MS));
     if ((isLong || !plan.phases || stuck.length > 0) && this.#isExcused(missing, limitMs))
