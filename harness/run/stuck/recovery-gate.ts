@@ -29,7 +29,7 @@ export class RecoveryGate {
   readonly isStrict: boolean;
   /** When a wait ran out. No fault follows. */
   stuckNs: TimeNs | null = null;
-  /** The time spent waiting while some fault of a single run was still untried. */
+  /** The waits of a single run, until each fault was tried. All waits of a simulated built-in system. */
   extensionNs = 0;
   wait: { readonly fromNs: TimeNs; lastNs: TimeNs; isAnnounced?: true } | null = null;
   #probeNs = 0;
@@ -82,12 +82,13 @@ export class RecoveryGate {
     if (this.#markers.operation && nowNs < LEARNING_NS) return LEARNING_NS;
     const wait = this.wait ?? { fromNs: nowNs, lastNs: nowNs };
     const missing = this.#missing(wait.fromNs, nowNs);
-    if (this.#untried.size > 0) this.extensionNs += nowNs - wait.lastNs;
+    const { plan, system } = this.#case;
+    const isCheap = plan.driver === "sim" && !plan.phases && !this.#hasOwnCheck;
+    if (isCheap || this.#untried.size > 0) this.extensionNs += nowNs - wait.lastNs;
     wait.lastNs = nowNs;
     this.wait = missing.length > 0 ? wait : null;
     if (missing.length === 0) return null;
     if (!this.#probe(nowNs, Math.min(NS_PER_S, (nowNs - wait.fromNs) / 4))) return nowNs + POLL_NS;
-    const { plan, system } = this.#case;
     const slowMs = (system.failoverMs ?? 0) + (system.rejoinMs ?? 0);
     const mostMs = this.#hasOwnCheck && !plan.audit ? TIMEOUT_MS : Infinity;
     const limitMs = Math.min(mostMs, system.recoveryTimeoutMs ?? Math.max(TIMEOUT_MS, slowMs));
