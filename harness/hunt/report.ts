@@ -32,6 +32,7 @@ export interface RealFacts {
   readonly ops: Readonly<Record<"invoked" | "ok" | "info", number>>;
   readonly notRecovered: readonly FindFacts[];
   readonly reached: { readonly faults: number; readonly crashedSites: readonly string[] };
+  readonly advice: string | null;
   readonly neverHappened: readonly string[];
   readonly doubts: readonly UnknownRun[];
   readonly gaps: readonly Gap[];

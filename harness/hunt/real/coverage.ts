@@ -3,9 +3,12 @@
 import { displayFaultName } from "../../core/faults/fault-types.ts";
 import type { ClientGroup } from "../../core/plans/client-groups.ts";
 import { countOf, shareText } from "../../core/text/numbers.ts";
+import { traitsOf } from "../../system/node-traits.ts";
+import { isBuiltIn } from "../../system/registry.ts";
 import { faultsIn } from "./feedback.ts";
 import { neverInjected, notTestedOf, type RealOutcome } from "./outcome.ts";
 import type { RealRun } from "./real-run.ts";
+import { faultsFor } from "./search-space.ts";
 
 /** The page has the complete lists. */
 const MAX_LISTED = 8;
@@ -39,11 +42,17 @@ export function coverageOf(outcome: RealOutcome) {
     .map((it) => ({ ...it, name: `${it.call} ${it.file}` }));
   const crashedSites = [...new Set(sites.filter((it) => it.crashes > 0).map((it) => it.name))];
   const failovers = sum((it) => it.failovers);
+  const variety = varietyOf(outcome);
+  const missing = ({ possible, tried }: typeof variety.sizes) =>
+    possible.filter((it) => !tried.includes(it));
   const never = {
     "Faults that never took effect": neverInjected(outcome),
     "Workloads that never ran": search.workloads.filter(
       (name) => !phases.some((it) => it.workloads.includes(name)),
     ),
+    "Partitions that never happened": missing(variety.partitions),
+    "Cluster sizes that never ran": missing(variety.sizes),
+    "Stress values that never ran": missing(variety.stressValues),
     "I/O sites without a crash": [...new Set(sites.map((it) => it.name))].filter(
       (it) => !crashedSites.includes(it),
     ),
@@ -58,6 +67,10 @@ export function coverageOf(outcome: RealOutcome) {
     workShare: sum((it) => it.workMs) / Math.max(1, elapsedMs * hunt.jobs),
     reached: {
       phases: phases.length,
+      episodes: sum((it) => it.episodes.length),
+      partitions: variety.partitions.tried,
+      nodeCounts: variety.sizes.tried.map(Number),
+      stressValues: variety.stressValues.tried,
       faults: sum((it) => it.faults.length),
       failovers,
       logTemplates: distinct("log"),
@@ -67,14 +80,86 @@ export function coverageOf(outcome: RealOutcome) {
   };
 }
 
+function varietyOf({
+  hunt: {
+    run,
+    subject: { system },
+  },
+  runs,
+  usual,
+}: RealOutcome) {
+  const plans = runs.flatMap((it) => (it.observation.workMs > 0 ? it.planned.plan : []));
+  const of = (possible: readonly (string | number)[], tried: typeof possible) => ({
+    possible: possible.map(String),
+    tried: [...new Set(tried.map(String))].sort(),
+  });
+  const stressValues = system.settings.flatMap(({ name, stress = [] }) =>
+    name in run.settings ? [] : stress.map((it) => `${name}=${it}`),
+  );
+  const used = plans.flatMap(({ settings }) => Object.entries(settings).map((it) => it.join("=")));
+  const injected = runs.flatMap((it) => it.observation.faults);
+  return {
+    partitions: of(
+      faultsFor(usual, system).faults.find((it) => it.name === "partition")?.targets ?? [],
+      injected.flatMap(({ fault, target }) => (fault === "partition" && target) || []),
+    ),
+    sizes: of(
+      (!run.nodeCount && system.nodeCounts?.(run.settings)) || [],
+      plans.map((it) => it.nodes.length),
+    ),
+    stressValues: of(
+      stressValues,
+      stressValues.filter((it) => used.includes(it)),
+    ),
+  };
+}
+
+/** The addition to a user's definition that would let a hunt test the most. */
+export function adviceOf({
+  hunt: {
+    subject: { system },
+  },
+  usual,
+}: RealOutcome): string | null {
+  const { administration, clientMethods = [], server } = traitsOf(system);
+  if (server === null || isBuiltIn(system)) return null;
+  const isCluster = usual.nodes.length > 1;
+  const additions = [
+    isCluster &&
+      system.hasLeaders === false &&
+      "isLeader, if the system has a leader, so that faults can follow it",
+    !server.existing &&
+      !system.settings.some((it) => it.stress?.length) &&
+      "stress values to its settings, such as a short timeout and frequent snapshots",
+    isCluster &&
+      !clientMethods.includes("readReplica") &&
+      "the client method readReplica, so that each node's copy is checked",
+    isCluster &&
+      !administration &&
+      "administration, so that members and leaders change during faults",
+    isCluster &&
+      !server.existing &&
+      !system.nodeCounts &&
+      "nodeCounts, with an even size among them",
+  ];
+  const first = additions.find(Boolean);
+  return first ? `To test more, extend the definition: add ${first}.` : null;
+}
+
 /** The lines of the summary. */
 export function coverageLines(outcome: RealOutcome): readonly string[] {
   const reached = reachedOf(outcome).map(([count, noun]) => countOf(count, noun));
+  const { partitions, sizes, stressValues } = varietyOf(outcome);
+  const lists = { Partitions: partitions, "Cluster sizes": sizes, "Stress values": stressValues };
   return [
     `Reached ${reached.join(", ")}.`,
+    ...Object.entries(lists).flatMap(([what, { tried }]) =>
+      tried.length > 0 ? `${what}: ${tried.join(", ")}` : [],
+    ),
     `Clients were at work for ${shareText(coverageOf(outcome).workShare, 1)} of the time.`,
     ...neverLines(outcome, MAX_LISTED),
     ...gapLines(outcome),
+    ...[adviceOf(outcome) ?? []].flat(),
   ];
 }
 
@@ -107,9 +192,9 @@ export function gapLines(outcome: RealOutcome): readonly string[] {
 export function reachedOf(outcome: RealOutcome): readonly (readonly [number, string])[] {
   const { reached } = coverageOf(outcome);
   return [
-    [reached.phases, "phase"],
+    [reached.episodes, "episode"],
     [reached.faults, "fault"],
-    [reached.failovers, "failover"],
+    [reached.failovers, "leader change"],
     [reached.crashedSites, "crashed I/O site"],
     [reached.logTemplates, "distinct log message"],
     [reached.clientErrors, "distinct client error"],

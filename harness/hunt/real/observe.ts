@@ -27,7 +27,7 @@ export const observationSchema = z.object({
     z.object({ kind: z.enum(BEHAVIOR_KINDS), text: z.string(), atMs: z.number() }),
   ),
   /** The faults that took effect, with the time at which their injection began. */
-  faults: z.array(z.object({ fault: z.string(), atMs: z.number() })),
+  faults: z.array(z.object({ fault: z.string(), target: z.string().optional(), atMs: z.number() })),
   /** The groups of clients that had no success. */
   starved: z
     .array(z.object({ workload: z.string(), fromMs: z.number(), untilMs: z.number() }))
@@ -99,9 +99,9 @@ export function observe(history: History, folder: RunFolder | null, plan: Plan):
   const tested = [...new Set(records.map(({ record }) => record.fault))].filter(
     (it) => whyUntested(it, history) === null,
   );
-  const faults = records.flatMap(({ op, record: { fault, isUnconfirmed, outcome } }) =>
+  const faults = records.flatMap(({ op, record: { fault, isUnconfirmed, outcome, target } }) =>
     outcome === "installed" && !isUnconfirmed && tested.includes(fault)
-      ? { fault, atMs: invokedMs(op) }
+      ? { fault, target, atMs: invokedMs(op) }
       : [],
   );
   const restartsMs = records.flatMap(({ op, record: { fault, nodes, outcome } }) =>

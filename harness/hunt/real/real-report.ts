@@ -18,7 +18,14 @@ import {
   remarks,
   totalsOf,
 } from "../report.ts";
-import { coverageLines, coverageOf, gapLines, neverLines, reachedOf } from "./coverage.ts";
+import {
+  adviceOf,
+  coverageLines,
+  coverageOf,
+  gapLines,
+  neverLines,
+  reachedOf,
+} from "./coverage.ts";
 import { doubtsOf, notTestedOf, type RealFind, type RealOutcome, verdictOf } from "./outcome.ts";
 import type { RealHunt } from "./real-request.ts";
 import type { RealRun } from "./real-run.ts";
@@ -157,6 +164,7 @@ function documentOf(outcome: RealOutcome): HuntDocument & RealFacts {
     notRecovered: outcome.finds.filter((it) => !it.isViolation).map(described),
     reached: { ...reached, crashedSites },
     neverHappened: neverLines(outcome),
+    advice: adviceOf(outcome),
     doubts: doubtsOf(outcome),
     gaps: outcome.tally.openGaps,
     notTested: notTestedOf(outcome),

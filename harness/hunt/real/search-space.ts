@@ -6,7 +6,6 @@ import { UsageError } from "../../core/errors.ts";
 import { isClientFault } from "../../core/faults/fault-types.ts";
 import { FAULT_NAMES, type FaultName } from "../../core/faults/faults.ts";
 import type { Plan } from "../../core/plans/plan.ts";
-import type { Random } from "../../core/random.ts";
 import { ownTargets } from "../../nemesis/aim/aim.ts";
 import { roleTargets } from "../../nemesis/aim/role-targets.ts";
 import type { Setting } from "../../nemesis/episodes/draw.ts";
@@ -14,7 +13,6 @@ import { faultNamed, hasTrait } from "../../nemesis/faults/registry.ts";
 import { needsLeader } from "../../nemesis/targets.ts";
 import { planOf } from "../../run/plan/plan.ts";
 import type { RunFlags } from "../../run/plan/run-request.ts";
-import { replicasOf } from "../../run/system-shape.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import type { System } from "../../system/system.ts";
 import { caseFor, listedWorkloads } from "../subject.ts";
@@ -57,7 +55,7 @@ export function usualPlan(
 }
 
 /** The faults and targets that suit the cluster of a run. */
-export function settingOf(plan: Plan, system: System, stream: Random): Setting {
+export function faultsFor(plan: Plan, system: System): Setting {
   const isSingle = plan.nodes.length === 1;
   const suits = (target: string): boolean =>
     needsLeader(target)
@@ -71,11 +69,9 @@ export function settingOf(plan: Plan, system: System, stream: Random): Setting {
       targets: roleTargets(it, plan).filter(suits),
       otherTargets: it.targets,
     }));
-  const [replicas = []] = stream.shuffle(Object.values(replicasOf(plan, system)));
   return {
     faults: faults.filter(({ targets }) => targets.length > 0),
     targetsOf: (fault) => ownTargets(fault).filter(suits),
-    replicas: stream.shuffle(replicas),
   };
 }
 

@@ -12,6 +12,8 @@ import { HUNT_OPTIONS } from "../../options/hunt-options.ts";
 import { parseOptions } from "../../options/parse-options.ts";
 import { ALL_CAPABILITIES } from "../../run/plan/plan.ts";
 import { defineSystem } from "../../system/define-system.ts";
+import { Tally } from "../tally.ts";
+import { coverageLines } from "./coverage.ts";
 import { NOTHING_OBSERVED } from "./observe.ts";
 import { realHuntOf } from "./real-request.ts";
 import { Search } from "./search.ts";
@@ -293,4 +295,26 @@ it("plans no run beyond the rest of the budget", async () => {
   );
   for (let leftMs = 8_000; leftMs < 36_000; leftMs += 2_000)
     expect(search.next({ leftMs, overheadMs: 5_000 }).plan.timeLimitMs).toBeLessThanOrEqual(leftMs);
+});
+
+it("sums up what a hunt tried, what it did not, and what the definition lacks", async () => {
+  const linesOf = async (system) => {
+    const [planned] = await runsOf(system, {}, { count: 1 });
+    const faults = [{ fault: "partition", target: "bridge", atMs: 0 }];
+    const runs = [
+      { planned, summary: {}, observation: { ...NOTHING_OBSERVED, workMs: 1, faults } },
+    ];
+    const [hunt, search] = [
+      await requestOf(system, { on: "local" }),
+      { faults: [], workloads: [] },
+    ];
+    return coverageLines({ hunt, runs, search, tally: new Tally(), usual: planned.plan }).join(
+      "\n",
+    );
+  };
+  const text = await linesOf(varied);
+  expect(text).toContain("Partitions: bridge\nCluster sizes: 3\nStress values: segment=10");
+  expect(text).toMatch(/never happened: one, .*ring, one-way.*\nCluster sizes that never ran: 1/);
+  expect(text).toContain("add administration");
+  expect(await linesOf(plain)).toContain("add isLeader");
 });

@@ -8,6 +8,7 @@ import type { Plan } from "../../core/plans/plan.ts";
 import { random } from "../../core/random.ts";
 import { median } from "../../core/values/statistics.ts";
 import { assumedFailoverMs } from "../../nemesis/episodes/timing.ts";
+import { replicasOf } from "../../run/system-shape.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import { commandToReplay } from "../replay/command-to-replay.ts";
 import { Choices } from "./choices.ts";
@@ -30,7 +31,7 @@ import {
   TRIED,
 } from "./phases.ts";
 import type { RealHunt } from "./real-request.ts";
-import { chooseCluster, settingOf, usualPlan, withGivenLoad, workloadsOf } from "./search-space.ts";
+import { chooseCluster, faultsFor, usualPlan, withGivenLoad, workloadsOf } from "./search-space.ts";
 import type { Knowledge } from "./store.ts";
 
 export interface PlannedRun {
@@ -246,8 +247,10 @@ export class Search {
     const hasLeaders =
       system.hasLeaders !== false && (!seemsLeaderless || choices.share("leader", 0.1));
     const faults = plan.faults.filter((it) => isLast || !this.#fatal.has(it));
+    const [replicas = []] = choices.stream.shuffle(Object.values(replicasOf(plan, system)));
     const setting = {
-      ...settingOf({ ...plan, faults }, { ...system, hasLeaders }, choices.stream),
+      ...faultsFor({ ...plan, faults }, { ...system, hasLeaders }),
+      replicas: choices.stream.shuffle(replicas),
       sites: (feedback && (known[nodeCount] ?? Object.values(known)[0])) || [],
       keepsPower: !isLast && this.#fatal.has("power-loss"),
     };
