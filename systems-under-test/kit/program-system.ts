@@ -32,7 +32,10 @@ export type ConfigurationSpec = Pick<Configuration, "name" | "rationale"> & Part
 /** The definition of a built-in system. {@link System} documents the fields that have no comment here. */
 export interface Definition<Values, Bug extends string, Node extends NodeProgram>
   extends Pick<System, "name" | "summary" | "administration" | "hasLeaders" | "readsReplicas">,
-    Pick<System, "deduplicatesRequests" | "nodeCount" | "votersOf" | "servesWhenWhole">,
+    Pick<
+      System,
+      "deduplicatesRequests" | "nodeCount" | "nodeCounts" | "votersOf" | "servesWhenWhole"
+    >,
     Pick<Program, "notesBlocking"> {
   /** The folder under systems-under-test/ that holds the folder of this system. */
   readonly group: "consensus" | "replication" | "transactions" | "coordination" | "messaging";

@@ -4,16 +4,22 @@ import { CATALOGUE } from "../registry.ts";
 import { mongodb } from "./mongodb/system.ts";
 import { tunedValues, tuning } from "./server-settings.ts";
 
-test.each(CATALOGUE["servers that people run"])(
-  "$name accepts its stress values, with the same claim",
-  (system) => {
-    for (const { name, stress = [] } of system.settings)
-      for (const value of stress) {
-        system.checkSettings({ [name]: value });
-        expect(system.claimOf({ [name]: value })).toEqual(system.claimOf({}));
-      }
-  },
-);
+test.each(
+  Object.values(CATALOGUE)
+    .flat()
+    .filter(({ settings }) => settings.some((it) => it.stress)),
+)("$name accepts each combination of its stress values, with the same claim", (system) => {
+  let combinations = [{}];
+  for (const { name, stress } of system.settings)
+    if (stress)
+      combinations = combinations.flatMap((it) =>
+        stress.map((value) => ({ ...it, [name]: value })),
+      );
+  for (const settings of combinations) {
+    system.checkSettings(settings);
+    expect(system.claimOf(settings)).toEqual(system.claimOf({}));
+  }
+});
 
 test("a server receives only the options that have a value, in its own spelling", () => {
   const option = tuning("", "1");
@@ -34,7 +40,7 @@ test("a user's stress values must be valid values of their setting", () => {
 });
 
 test("shards fix the node count", () => {
-  expect(mongodb.nodeCounts({})).toEqual([1, 3]);
+  expect(mongodb.nodeCounts({})).toEqual([1, 3, 4]);
   expect(mongodb.nodeCounts({ shards: "1" })).toEqual([3]);
   expect(mongodb.nodeCounts({ shards: "2" })).toEqual([4]);
 });

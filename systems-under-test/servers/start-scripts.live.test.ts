@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { expect, test } from "vitest";
 import { temporaryOut } from "../../harness/api/testing/run-ledger.ts";
+import { START_SCRIPT as ETCD } from "./etcd/start.ts";
 import { START_SCRIPT as KAFKA } from "./kafka/start.ts";
 import { filesOf } from "./patroni/files.ts";
 import { START_SCRIPT as POSTGRES } from "./postgresql/start.ts";
@@ -37,6 +38,17 @@ test.each([
   const programs = { etcd: program(""), patroni: program('cat "$1"'), postgres: refusing(refused) };
   const { postgresql } = JSON.parse(await start({ ...files, ...programs }));
   expect(postgresql.parameters.recovery_init_sync_method).toBe(method);
+});
+
+test.each([
+  ["a refused join is retried", { removed: "" }, "exit 1", 42],
+  ["a failure after a join is final", { removed: "" }, "mkdir -p data/member/wal; exit 1", 1],
+  ["a panic during a join is final", { removed: "" }, "exit 2", 2],
+  ["a failure of a founding member is final", {}, "exit 1", 1],
+])("etcd: %s", async (_, state, firstStart, exitCode) => {
+  const etcd = program(`[ -e tried ] && exit 42; touch tried; ${firstStart}`);
+  const files = { ...state, start: ETCD, etcd, node: program("echo peer,") };
+  await expect(start(files, { ETCD_DATA_DIR: "data" })).rejects.toMatchObject({ exitCode });
 });
 
 test("Kafka's variables can name properties with underscores and hyphens", async () => {

@@ -9,14 +9,17 @@ import {
 export const RAFT_SETTINGS = defineSettings(
   "raft-kv",
   {
-    "election-timeout-ms": integer(
-      300,
-      "minimum election timeout; each timeout is random between this and twice this",
-    ),
-    "heartbeat-ms": integer(
-      50,
-      "interval between a leader's heartbeats, at most half the election timeout",
-    ),
+    "election-timeout-ms": {
+      ...integer(
+        300,
+        "minimum election timeout; each timeout is random between this and twice this",
+      ),
+      stress: ["100", "150"],
+    },
+    "heartbeat-ms": {
+      ...integer(50, "interval between a leader's heartbeats, at most half the election timeout"),
+      stress: ["25"],
+    },
     "snapshot-every": integer(500, "number of applied entries between snapshots"),
     "snapshot-chunk": integer(128, "number of snapshot records per message"),
     "initial-members": countOrAll("number of nodes, starting from n1, that vote at the start"),

@@ -11,6 +11,8 @@ export const raftKv = programSystem({
   group: "consensus",
   summary: "a key-value store replicated with Raft: linearizable read, write and cas",
   settings: RAFT_SETTINGS,
+  nodeCount: 5,
+  nodeCounts: () => [5, 6],
   bugs: RAFT_BUGS,
   start: (env, setup) => new RaftNode(env, setup),
   invariants: createInvariants,

@@ -44,11 +44,14 @@ export const QUORUM_SETTINGS = defineSettings(
       OR_ZERO,
     ),
     vnodes: integer(8, "number of virtual nodes per node on the hash ring", COPIES),
-    "request-timeout-ms": integer(800, "how long a coordinator waits for a quorum"),
-    "retry-ms": integer(
-      100,
-      "how long a coordinator waits before it resends a request to a replica",
-    ),
+    "request-timeout-ms": {
+      ...integer(800, "how long a coordinator waits for a quorum"),
+      stress: ["300"],
+    },
+    "retry-ms": {
+      ...integer(100, "how long a coordinator waits before it resends a request to a replica"),
+      stress: ["50"],
+    },
     "initial-members": countOrAll(
       "number of nodes, starting from n1, that store data at the start",
     ),

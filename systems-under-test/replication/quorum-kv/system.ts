@@ -44,6 +44,8 @@ export const quorumKv = programSystem({
   summary:
     "a Dynamo-style store with tunable quorums (n, r, w): last write wins, siblings, ABD or CRDTs",
   settings: QUORUM_SETTINGS,
+  nodeCount: 5,
+  nodeCounts: () => [5, 6],
   bugs: QUORUM_BUGS,
   start: (env, setup) => new QuorumNode(env, setup),
   invariants: createQuorumInvariants,

@@ -19,7 +19,7 @@ export const cassandra: DefinedSystem = defineSystem({
   name: "cassandra",
   summary: "Cassandra: a replicated wide-column store",
   count: 3,
-  nodeCounts: [1, 3],
+  nodeCounts: [1, 3, 4],
   mavenArtifacts: ["org.apache.cassandra:cassandra-all:5.0.9"],
   clientPackages: ["cassandra-driver"],
   command: commandOf,

@@ -13,7 +13,7 @@ export const consul: DefinedSystem = defineSystem({
   name: "consul",
   summary: "Consul: a Raft-based key-value store (conda-forge; public image not run yet)",
   count: 3,
-  nodeCounts: [1, 3, 5],
+  nodeCounts: [1, 3, 4, 5],
   image: "hashicorp/consul:1.20",
   commandInImage: true,
   program: "consul",

@@ -16,6 +16,11 @@ export const TUNING = {
     "the bytes of metadata between two snapshots",
     "2048",
   ),
+  // An idle leader holds each fetch for 500 ms, which no option changes.
+  "controller-quorum-fetch-timeout-ms": tuning(
+    "the time until controllers start an election",
+    "1200",
+  ),
 };
 
 export const SETTINGS = defineServerSettings("kafka", {
@@ -34,6 +39,11 @@ export const SETTINGS = defineServerSettings("kafka", {
     "1",
     "the clients' transaction protocol; 2 gives each transaction a new epoch, and needs Kafka 4",
   ),
+  // Kafka requires the allowed lag to cover the 500 ms that a fetch can wait.
+  "broker-session-timeout-ms": {
+    ...integer(3_000, "time until a silent broker is fenced or out of sync", { least: 500 }),
+    stress: ["1500"],
+  },
   ...VERSION_SETTINGS,
   ...TUNING,
 });

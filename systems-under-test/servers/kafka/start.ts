@@ -50,7 +50,7 @@ export function environmentOf(node: ServerNode): Readonly<Record<string, string>
 
 function propertiesOf(node: ServerNode): object {
   const { dataFolder, host, nodes, ports, settings } = node;
-  const { minInsyncReplicas, uncleanElection } = SETTINGS.read(settings);
+  const { brokerSessionTimeoutMs, minInsyncReplicas, uncleanElection } = SETTINGS.read(settings);
   const replicas = Math.min(REPLICATION_FACTOR, nodes.length);
   const inSync = Math.min(minInsyncReplicas, replicas);
   const listenersAt = (address: string) =>
@@ -76,9 +76,9 @@ function propertiesOf(node: ServerNode): object {
     // By default, a broker exits if it finds no quorum within a minute of its start.
     "initial.broker.registration.timeout.ms": 3_600_000,
     // With the defaults, failures take up to 30 seconds to detect, and leaders stay unbalanced for 5 minutes.
-    "broker.session.timeout.ms": 3_000,
-    "broker.heartbeat.interval.ms": 500,
-    "replica.lag.time.max.ms": 3_000,
+    "broker.session.timeout.ms": brokerSessionTimeoutMs,
+    "broker.heartbeat.interval.ms": Math.floor(brokerSessionTimeoutMs / 6),
+    "replica.lag.time.max.ms": brokerSessionTimeoutMs,
     "replica.socket.timeout.ms": 3_000,
     "replica.fetch.backoff.ms": 200,
     "leader.imbalance.check.interval.seconds": 3,

@@ -28,6 +28,10 @@ export const SETTINGS = defineServerSettings("mongodb", {
     least: 0,
     most: 8,
   }),
+  "election-timeout-millis": {
+    ...integer(1_000, "time without a primary before an election", { least: 4 }),
+    stress: ["400"],
+  },
   ...VERSION_SETTINGS,
   ...TUNING,
 });

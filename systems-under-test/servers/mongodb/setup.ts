@@ -6,6 +6,7 @@ import type {
 } from "../../../harness/cluster/server/server.ts";
 import { pollUntil } from "../poll-until.ts";
 import { COLLECTION, DATABASE, roleOf, withClient } from "./connection.ts";
+import { SETTINGS } from "./settings.ts";
 import { CONFIG_SET, type ReplicaSet, topologyOf } from "./topology.ts";
 
 const ADMIN_TIMEOUT_MS = 20_000;
@@ -46,12 +47,13 @@ export async function setup(cluster: ServerCluster): Promise<void> {
 }
 
 /** The first member initiates the replica set. @returns whether the node knows the primary. */
-function join(node: ReachedNode, { members, name }: ReplicaSet<ReachedNode>): Promise<boolean> {
+function join(node: ServerEndpoint, { members, name }: ReplicaSet<ReachedNode>): Promise<boolean> {
+  const ms = SETTINGS.read(node.settings).electionTimeoutMillis;
   const replSetInitiate = {
     _id: name,
     ...(name === CONFIG_SET && { configsvr: true }),
     members: members.map((member, _id) => ({ _id, host: hostOf(member) })),
-    settings: { electionTimeoutMillis: 1_000, heartbeatIntervalMillis: 250 },
+    settings: { electionTimeoutMillis: ms, heartbeatIntervalMillis: Math.floor(ms / 4) },
   };
   return withClient(node, async (client) => {
     const { isWritablePrimary, primary, secondary } = await roleOf(client);

@@ -25,7 +25,7 @@ export const mongodb: DefinedSystem = defineSystem({
   summary: "MongoDB: a replicated document store (conda-forge; public image not run yet)",
   count: nodeCountOf,
   canAudit: (given) => SETTINGS.read(given).shards === 0,
-  nodeCounts: (given) => (SETTINGS.read(given).shards === 0 ? [1, 3] : [nodeCountOf(given)]),
+  nodeCounts: (given) => (SETTINGS.read(given).shards === 0 ? [1, 3, 4] : [nodeCountOf(given)]),
   image: "mongo:7.0",
   commandInImage: true,
   program: "mongod",

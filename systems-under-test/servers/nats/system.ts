@@ -17,7 +17,7 @@ export const nats: DefinedSystem = defineSystem({
   name: "nats",
   summary: "NATS JetStream: a replicated key-value bucket and message streams",
   count: 3,
-  nodeCounts: [3, 5],
+  nodeCounts: [3, 4, 5],
   packages: ["nats-server"],
   goModule: "github.com/nats-io/nats-server/v2",
   clientPackages: CLIENT_PACKAGES,

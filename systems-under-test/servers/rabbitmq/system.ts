@@ -13,7 +13,7 @@ export const rabbitmq: DefinedSystem = defineSystem({
   name: "rabbitmq",
   summary: "RabbitMQ: a message broker with quorum (Raft) or mirrored queues",
   count: 3,
-  nodeCounts: [1, 3],
+  nodeCounts: [1, 3, 4],
   packages: ["rabbitmq-server"],
   program: "/usr/lib/rabbitmq/bin/rabbitmq-server",
   clientPackages: ["amqplib"],

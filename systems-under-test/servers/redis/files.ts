@@ -43,16 +43,18 @@ function serverLines({ host, name, nodes, port, settings }: ServerNode): readonl
   ];
 }
 
-function sentinelLines({ host, nodes, ports }: ServerNode): readonly string[] {
+function sentinelLines({ host, nodes, ports, settings }: ServerNode): readonly string[] {
   const [first] = nodes;
+  const { downAfterMilliseconds } = SETTINGS.read(settings);
   const majority = Math.floor(nodes.length / 2) + 1;
   return [
     `port ${ports.sentinel}`,
     "protected-mode no",
     `sentinel announce-ip ${host}`,
     `sentinel monitor kv ${first?.host} ${first?.port} ${majority}`,
-    "sentinel down-after-milliseconds kv 1000",
-    "sentinel failover-timeout kv 3000",
+    `sentinel down-after-milliseconds kv ${downAfterMilliseconds}`,
+    // After a split vote, Sentinels wait twice this long.
+    `sentinel failover-timeout kv ${3 * downAfterMilliseconds}`,
   ];
 }
 

@@ -22,6 +22,10 @@ export const SETTINGS = defineServerSettings("redis", {
   }),
   wait: integer(0, "replicas that a client waits for after a write (WAIT)", { least: 0 }),
   failover: choice(["yes", "no"], "yes", "whether Sentinels run and promote a new primary"),
+  "down-after-milliseconds": {
+    ...integer(1_000, "time until a Sentinel counts a silent node as failed"),
+    stress: ["500"],
+  },
   engine: choice(
     ["auto", "redis", "valkey"],
     "auto",

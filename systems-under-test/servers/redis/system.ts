@@ -16,7 +16,7 @@ export const redis: DefinedSystem = defineSystem({
   // Sentinel needs three nodes, and writes that wait for replicas need those replicas.
   nodeCounts(given) {
     const { failover, minReplicasToWrite, wait } = SETTINGS.read(given);
-    return failover === "no" && minReplicasToWrite + wait === 0 ? [1, 3] : [3, 5];
+    return failover === "no" && minReplicasToWrite + wait === 0 ? [1, 3] : [3, 4, 5];
   },
   packages: ["redis-server"],
   program: "redis-server",

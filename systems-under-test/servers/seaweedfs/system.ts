@@ -31,6 +31,7 @@ export const seaweedfs: DefinedSystem = defineSystem({
   name: "seaweedfs",
   summary: "SeaweedFS: an S3-compatible object store with conditional writes",
   count: 3,
+  // SeaweedFS refuses an even number of masters.
   nodeCounts: [1, 3],
   condaPackage: "seaweedfs=4.18",
   program: "weed",
@@ -95,6 +96,7 @@ function commandOf({
     ),
     // A gateway fails over to the other filers of its group, whose metadata may be stale.
     ...(isUnused ? [`-filer.filerGroup=${name}`] : []),
+    `-master.electionTimeout=${SETTINGS.read(settings).electionTimeoutMs}ms`,
     "-master.resumeState",
     // Store each object on two nodes, in volumes that fit a small disk.
     `-master.defaultReplication=${nodes.length > 1 ? "001" : "000"}`,

@@ -7,7 +7,10 @@ import { ValkeyClusterClient } from "./client.ts";
 import { formCluster } from "./setup.ts";
 
 const SETTINGS = defineServerSettings("valkey-cluster", {
-  "cluster-node-timeout": integer(15_000, "milliseconds until a silent node counts as failed"),
+  "cluster-node-timeout": {
+    ...integer(15_000, "milliseconds until a silent node counts as failed"),
+    stress: ["1000"],
+  },
   appendfsync: choice(
     ["always", "everysec", "no"],
     "always",

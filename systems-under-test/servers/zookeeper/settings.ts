@@ -19,5 +19,10 @@ export const SETTINGS = defineServerSettings("zookeeper", {
     ),
     stress: ["20000"],
   },
+  // A shorter tick would also shorten sessions, and the time that a follower has to load a snapshot.
+  "sync-limit": {
+    ...integer(10, "ticks of 200 ms until a leader or follower drops a silent peer"),
+    stress: ["3"],
+  },
   ...VERSION_SETTINGS,
 });

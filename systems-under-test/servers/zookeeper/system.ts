@@ -42,7 +42,7 @@ export const zookeeper: DefinedSystem = defineSystem({
   name: "zookeeper",
   summary: "ZooKeeper: a coordination service replicated with Zab",
   count: 3,
-  nodeCounts: [1, 3],
+  nodeCounts: [1, 3, 4],
   packages: ["zookeeper"],
   mavenArtifacts: [
     "org.apache.zookeeper:zookeeper",
@@ -115,7 +115,7 @@ function configurationOf({ dataFolder, nodes, ports, settings }: ServerNode): st
   const lines = [
     "tickTime=200",
     "initLimit=25",
-    "syncLimit=10",
+    `syncLimit=${SETTINGS.read(settings).syncLimit}`,
     "maxClientCnxns=0",
     "preAllocSize=1024",
     "admin.enableServer=false",

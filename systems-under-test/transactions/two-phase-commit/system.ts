@@ -12,6 +12,8 @@ export const twoPhaseCommit = programSystem({
   group: "transactions",
   summary: "a sharded store with strict two-phase locking and two-phase commit (presumed abort)",
   settings: TWO_PHASE_SETTINGS,
+  nodeCount: 5,
+  nodeCounts: () => [5, 6],
   bugs: TWO_PHASE_BUGS,
   start: (env, setup) => new TwoPhaseNode(env, setup),
   invariants: createTwoPhaseInvariants,
