@@ -26,6 +26,7 @@ import { pickVictims, victimStream } from "./processes/victims.ts";
 import type { Failovers } from "./scheduler/failovers.ts";
 import type { LeaderWatch } from "./scheduler/leader-watch.ts";
 import type { Policy } from "./scheduler/policy.ts";
+import type { RejoinGate } from "./scheduler/rejoin.ts";
 import { faultScheduler, finalHeal, type Waits } from "./scheduler/scheduler.ts";
 import { needsLeader } from "./targets.ts";
 import type { IoSearch } from "./triggers/io-sampler.ts";
@@ -40,6 +41,8 @@ export { DEFAULT_FAULTS, parseFaults, withAdministration } from "./parse-faults.
 export interface FaultSetting extends Omit<NemesisContext, "endangered" | "holds"> {
   /** Allow any kind of corruption on any node. No system is guaranteed to survive this. */
   readonly unboundedDamage?: boolean;
+  /** Default: a fault does not wait for nodes to be ready. */
+  readonly rejoin?: RejoinGate | null;
   /** Default: the system has no leaders. */
   readonly failovers?: Failovers | null;
   /** Default: each fault asks the nodes for their leader. */
@@ -164,7 +167,8 @@ export function nemesisOf(fault: Fault<string>, context: NemesisContext & FaultS
   const waiting = context.ioFaults ? atIoEvents(fault, own, context, context.ioSearch) : own;
   const nemesis = aiming(fault, waiting, layoutOf(context));
   const watched = context.failovers?.watch(fault, nemesis) ?? nemesis;
-  return context.triggers?.watch(fault, watched) ?? watched;
+  const guarded = context.rejoin?.guard(fault, watched) ?? watched;
+  return context.triggers?.watch(fault, guarded) ?? guarded;
 }
 
 function packageOf(

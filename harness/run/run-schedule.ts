@@ -17,6 +17,7 @@ import {
   type FaultSetting,
 } from "../nemesis/packages.ts";
 import { Failovers } from "../nemesis/scheduler/failovers.ts";
+import { RejoinGate } from "../nemesis/scheduler/rejoin.ts";
 import { traitsOf } from "../system/node-traits.ts";
 import type { Case } from "./case.ts";
 import { type FaultEvents, usesRareLogs } from "./fault-events.ts";
@@ -179,6 +180,8 @@ function generated(
     ? { nemeses: createScheduledPackages(schedule.faults, setting) }
     : createNemeses({
         ...setting,
+        rejoin:
+          system.rejoinMs && traitsOf(system).isOpaque ? new RejoinGate(setting.cluster) : null,
         faults,
         defined,
         aims,

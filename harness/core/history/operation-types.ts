@@ -82,6 +82,7 @@ function wasServedAt(lines: LineColumns, at: number): boolean {
 
 const READING_TYPES = new Set([
   "read",
+  "get",
   "read-only txn",
   "read-log",
   "scan",

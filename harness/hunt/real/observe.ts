@@ -113,8 +113,8 @@ export function observe(history: History, folder: RunFolder | null, plan: Plan):
     behaviors: [...behaviors.values()],
     faults,
     starved: [...starved],
-    unhealed: records.flatMap(({ record: it }) =>
-      it.phase === "stop" && it.outcome === "failed" ? it.fault : [],
+    unhealed: [...new Map(records.map(({ record }) => [record.fault, record])).values()].flatMap(
+      (it) => (it.phase === "stop" && it.outcome === "failed" ? it.fault : []),
     ),
     episodes: episodesIn(history).flatMap(({ op, planned }) =>
       planned ? { phase: planned[0], position: planned[1], atMs: op.time / NS_PER_MS } : [],

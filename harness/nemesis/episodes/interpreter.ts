@@ -57,7 +57,7 @@ class Interpreter implements Policy {
 
   next(nowNs: TimeNs, last: readonly Step[]): Decision {
     const { failovers, onUnhealed } = this.#options;
-    if (onUnhealed && this.#progress.unhealed !== null) {
+    if (onUnhealed && this.#progress.isUnhealed) {
       onUnhealed(nowNs);
       return { kind: "done" };
     }
@@ -80,9 +80,9 @@ class Interpreter implements Policy {
   }
 
   dueNs(steps: readonly Step[], at: number, nowNs: TimeNs): TimeNs | null {
-    const { episode, isAbandoned, unhealed } = this.#progress;
+    const { episode, isAbandoned, isUnhealed } = this.#progress;
     const { attempts, dueNs, status } = steps[at] as Step;
-    const isEnding = isAbandoned || (unhealed !== null && this.#options.onUnhealed);
+    const isEnding = isAbandoned || (isUnhealed && this.#options.onUnhealed);
     if (status === "active" && (attempts > 0 || isEnding)) return dueNs;
     if (isEnding) return null;
     const timing = new Timing(this.#progress, steps, nowNs, this.#options);
@@ -139,9 +139,11 @@ class Interpreter implements Policy {
         ...(options && { options }),
         episode: label,
       },
-      healAt: (_, doneNs) => (fault.isAdminOperation ? null : doneNs + durationMs * NS_PER_MS),
+      // Removed members return within their episode, or a later restart would wait for them in vain.
+      healAt: (_, doneNs) =>
+        fault.isAdminOperation && !fault.losesMembers ? null : doneNs + durationMs * NS_PER_MS,
       // A retry would miss the moment of the other steps.
-      retries: start === "with" && !step.awaits && !step.options ? 3 : 0,
+      retries: start === "with" && !step.awaits && !step.options && !fault.isAdminOperation ? 3 : 0,
       replaces: start === "instead" && fault.isReplaceable === true,
     };
   }

@@ -27,8 +27,8 @@ export interface Progress {
   readonly writers: readonly ThreadId[];
   readonly writes: number;
   readonly isAbandoned: boolean;
-  /** The fault whose latest heal failed. */
-  readonly unhealed: ThreadId | null;
+  /** Whether the last attempt to heal some fault has failed. */
+  readonly isUnhealed: boolean;
   /** The longest time that writes took to resume under a fault: the failover time of a system that names no leader. */
   readonly stallMs: number | null;
 }
@@ -46,7 +46,7 @@ export const BEFORE_FIRST_EPISODE: Progress = {
   marks: [],
   changedNs: 0,
   isAbandoned: false,
-  unhealed: null,
+  isUnhealed: false,
   stallMs: null,
 };
 
@@ -107,13 +107,16 @@ function afterFault(progress: Progress, event: GeneratorEvent, steps: readonly S
     const waited = status === "injecting" ? awaits === "write" : status === "healing" && until;
     return waited && marks[at]?.writtenNs === undefined;
   });
-  const other = progress.unhealed === thread ? null : progress.unhealed;
+  const isFinal = steps.some(
+    (it) => it.fault.name === thread && it.status === "done" && it.dueNs === time,
+  );
   return {
     ...progress,
     ...NO_WRITES,
     marks,
     changedNs: time,
     isAbandoned: progress.isAbandoned || (episode.needsProgress === true && hasTimedOut),
-    ...(record?.phase === "stop" && { unhealed: record.outcome === "failed" ? thread : other }),
+    isUnhealed:
+      progress.isUnhealed || (isFinal && record?.phase === "stop" && record.outcome === "failed"),
   };
 }

@@ -1,6 +1,6 @@
 import { isFaultRecord } from "../../core/faults/faults.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
-import type { Json } from "../../core/values/json.ts";
+import { type Json, membersOf } from "../../core/values/json.ts";
 import type { Context, Generator, GeneratorEvent, Next } from "../../generator/generator.ts";
 import type { Failovers } from "./failovers.ts";
 import { type Injection, isOver, type Lane, type Policy, type Step } from "./policy.ts";
@@ -162,7 +162,8 @@ function afterCompletion(step: Step, { time, value }: GeneratorEvent): Partial<S
     if (outcome === "healed" || isLast) return { status: "done", dueNs: time };
     return { status: "active", dueNs: time + HEAL_RETRY_NS, attempts };
   }
-  if (outcome !== "skipped") {
+  // An admin request that got no response may still take effect.
+  if (outcome !== "skipped" || (fault.isAdminOperation && membersOf(value).effect)) {
     const dueNs = step.healAt(step.invokedNs, time);
     return dueNs === null
       ? { status: "done", dueNs: time }

@@ -155,7 +155,7 @@ function mainGenerator(options: RunOptions): Generator {
   const limited = (limitMs: number, g: Generator): Generator =>
     extensionMs ? until(() => (limitMs + extensionMs()) * NS_PER_MS, g) : timeLimit(limitMs, g);
   const faultsMs = liveness ? timeLimitMs : timeLimitMs - recoveryMs;
-  // An admin operation can cure a stuck node, and so can undoing it.
+  // An admin operation can revive a stuck node, and so can undoing it.
   const gated = nemeses.filter(({ name }) => gate && hasTrait(name, "isAdminOperation"));
   const heal = (packages: readonly NemesisPackage[]): Generator =>
     any(...packages.map((it) => onLane(it.name, it.finalGenerator)));

@@ -23,7 +23,7 @@ const POLL_NS = 10 * NS_PER_MS;
 
 type Options = Access & { journal(): Journal; log(message: string): void };
 
-/** Holds the next fault back until every node works again, because that fault could cure a stuck node. */
+/** Holds the next fault back until every node works again, because that fault could revive a stuck node. */
 export class RecoveryGate {
   /** Whether the run can have a stuck node. If not, the gate only spaces the episodes of a hunt. */
   readonly isStrict: boolean;
@@ -109,7 +109,9 @@ export class RecoveryGate {
     if (record === null) return;
     const { effect, evidence, fault, outcome, phase } = record;
     this.#untried.delete(fault);
-    if (phase === "stop" && !(outcome === "healed" && this.#active.delete(fault))) return;
+    if (fault === "membership" && outcome === "healed")
+      for (const node of record.nodes) this.#members.add(node);
+    else if (phase === "stop" && !(outcome === "healed" && this.#active.delete(fault))) return;
     if (phase === "start" && outcome !== "skipped" && !hasTrait(fault, "isAdminOperation"))
       this.#active.add(fault);
     // A removal that timed out can still take effect, so only a confirmed addition makes a member.

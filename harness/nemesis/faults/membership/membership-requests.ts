@@ -61,7 +61,9 @@ export class MembershipRequests {
     if (afterMs > 0) await sleep(clock, afterMs);
     const before = this.membersBy(await this.#cluster.inspect(ask)) ?? [];
     const request = administration.changeRequest({ add, remove });
-    const answer = await this.#requests.ask(ask, request, CHANGE_TIMEOUT_MS);
+    // A real server under load needs longer, and only a confirmed change counts.
+    const timeoutMs = (this.#cluster.driver === "sim" ? 1 : 4) * CHANGE_TIMEOUT_MS;
+    const answer = await this.#requests.ask(ask, request, timeoutMs);
     await transferring;
     return { change, before, wanted: changed(before, change), answer };
   }
