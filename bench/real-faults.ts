@@ -55,6 +55,8 @@ async function compare(what: string, command: string): Promise<void> {
       );
       add("minutes", minutes);
       add("CPU ms for an operation", cpuMs / invoked.length);
+      const succeeded = histories.flatMap(({ ops }) => ops.filter(({ type }) => type === "ok"));
+      add("CPU ms for a successful operation", cpuMs / succeeded.length);
       add("elections a minute", elections.length / minutes);
       add(
         "chained share of them",

@@ -8,7 +8,8 @@ const AFTERMATH_NS = 2e9;
 
 /**
  * The elections in the logs of an etcd run that followed a fault on the leader or on its majority. An election is
- * `isChained` if the leader before the deposed one had not yet heard from it, and so cannot have caught up.
+ * `isChained` if the leader before the deposed one had not caught up: it never followed the deposed leader, or it took part in
+ * the election without any entry of that leader.
  */
 export function causedElections(
   folder: string,
@@ -43,6 +44,8 @@ export function causedElections(
     const hadFollowed = followed.some(
       (it) => it.node === earlier?.node && it.term === deposed.term,
     );
-    return { isChained: earlier !== undefined && !hadFollowed };
+    const votes = earlier ? logged(`"msg":"\\w+ \\[logterm: ${earlier.term},.*Vote.*`) : [];
+    const votedBehind = votes.some((it) => it.node === earlier?.node && it.term > deposed.term);
+    return { isChained: earlier !== undefined && (!hadFollowed || votedBehind) };
   });
 }

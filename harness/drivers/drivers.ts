@@ -18,6 +18,8 @@ import { assertStartable } from "./planning.ts";
 import { assertVersionSettings } from "./server-version.ts";
 import { openSimDriver } from "./sim-driver.ts";
 
+export { trialResults } from "./common/trial-cache.ts";
+
 export interface DriverOptions {
   readonly on: Plan["driver"];
   /** On Kubernetes: the context of the kubeconfig, and where to push images. */

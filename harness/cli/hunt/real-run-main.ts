@@ -1,6 +1,7 @@
 // The process that executes and checks the runs of a hunt on real nodes, one at a time.
 
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
+import { trialResults } from "../../drivers/drivers.ts";
 import { checkRemains, runReal, unfinishedRun } from "../../hunt/real/real-run.ts";
 import type { RunRequest, RunResponse } from "../../hunt/real/run-processes.ts";
 import { subjectOf } from "../../hunt/subject.ts";
@@ -21,6 +22,7 @@ let current = new AbortController();
 process.on("message", async (request: RunRequest) => {
   if (request.kind === "interrupt") return current.abort();
   current = new AbortController();
+  if (request.kind === "run") for (const entry of request.trials) trialResults.set(...entry);
   const { job } = request;
   const run = await subjectOf(job.plan, SYSTEMS).then(
     (subject) =>

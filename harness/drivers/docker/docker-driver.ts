@@ -5,6 +5,7 @@ import type { Plan } from "../../core/plans/plan.ts";
 import { plural } from "../../core/values/plural.ts";
 import type { System } from "../../system/system.ts";
 import { clusterOptionsOf } from "../cluster-options.ts";
+import { trialCache } from "../common/trial-cache.ts";
 import { probeDocker } from "./capabilities.ts";
 import { whyNoServerClocks } from "./clock/server-clock.ts";
 import { connectDaemon, type Daemon } from "./daemon.ts";
@@ -17,15 +18,16 @@ import { dataFolderOf } from "./server-container.ts";
 import { sweepDeadRuns } from "./sweep.ts";
 import { whyNoIoAgent } from "./syscalls/io-agent.ts";
 import { whyNoStrace } from "./syscalls/strace.ts";
-import { inTrialRun, trialCache } from "./trial-run.ts";
+import { inTrialRun } from "./trial-run.ts";
 
 /** For clocks, strace and the I/O agent: why it cannot work here, or null. */
 type ServerProbes = readonly [string | null, string | null, string | null];
 
 const probedOnce = trialCache<UnmetNeeds<DockerNeed>>(
+  "faults",
   (it) => !it.powerLoss && !it.diskFull && !it.filter,
 );
-const probedOnceForServers = trialCache<ServerProbes>((reasons) =>
+const probedOnceForServers = trialCache<ServerProbes>("server faults", (reasons) =>
   reasons.every((it) => it === null),
 );
 

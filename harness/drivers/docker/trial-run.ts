@@ -23,21 +23,3 @@ export async function inTrialRun<T>(
     void reaper.close();
   }
 }
-
-/**
- * Keeps the results of a trial for the life of this process. A hunt opens the driver for each run.
- * @param isSuccess a failure is not kept, because it may be temporary.
- */
-export function trialCache<T>(isSuccess: (result: T) => boolean) {
-  const results = new Map<string, T>();
-  return async (
-    daemon: { readonly endpoint: string },
-    subject: string,
-    trial: () => Promise<T>,
-  ): Promise<T> => {
-    const key = `${daemon.endpoint} ${subject}`;
-    const result = results.get(key) ?? (await trial());
-    if (isSuccess(result)) results.set(key, result);
-    return result;
-  };
-}

@@ -101,7 +101,10 @@ function varietyOf({
   return {
     partitions: of(
       faultsFor(usual, system).faults.find((it) => it.name === "partition")?.targets ?? [],
-      injected.flatMap(({ fault, target }) => (fault === "partition" && target) || []),
+      injected.flatMap(
+        ({ fault, target }) =>
+          (fault === "partition" && !/^n\d+$/.test(target ?? "") && target) || [],
+      ),
     ),
     sizes: of(
       (!run.nodeCount && system.nodeCounts?.(run.settings)) || [],

@@ -10,7 +10,7 @@ import {
   type Setting,
 } from "../../nemesis/episodes/draw.ts";
 import { canGenerate, generate } from "../../nemesis/episodes/generate.ts";
-import { MS_PER_WRITE } from "../../nemesis/episodes/timing.ts";
+import { MS_PER_WRITE, USUAL_FAILOVER_MS } from "../../nemesis/episodes/timing.ts";
 import { hasTrait } from "../../nemesis/faults/registry.ts";
 import type { Choices } from "./choices.ts";
 
@@ -39,8 +39,8 @@ export interface PlannedPhase extends Phase {
 }
 
 export const PHASE_MS = 5_000;
-/** A phase has more episodes than should fit, because the estimate of their times is rough. */
-const SPARE = 1.5;
+/** Estimates are rough, so this many generated episodes wait for any time that a phase has left. */
+const SPARE_EPISODES = 4;
 /** The topic that counts how often each fault has been tried. */
 export const TRIED = "tried";
 
@@ -81,20 +81,38 @@ export function choosePhase(
       const basic = basics[n];
       return basic && drawn(own.pick("basics", [basic.name]), basic.template, at, own);
     });
-  const untried = () => at.faults.filter(({ name }) => choices.countOf(TRIED, name) < 1);
-  if (position % 2 === 1 && untried().length > 0)
+  if (position % 2 === 1 && untriedIn(at, choices).length > 0)
     return filled("single faults", at, choices, PHASE_MS, (own) => {
-      const faults = untried().length > 0 ? untried() : at.faults;
-      return drawn("one fault", TEMPLATES["one fault"], { ...at, faults }, own);
+      const [fault] = own.stream.shuffle(untriedIn(at, own));
+      const name = fault?.name === "partition" ? "one partition" : "one fault";
+      return fault && drawn(name, TEMPLATES[name], { ...at, faults: [fault] }, own);
     });
   const topic = `theme with ${at.nodeCount}`;
   const kinds = (Object.keys(SHARES) as Kind[]).filter((it) => canUse(it, at));
+  const unused = Object.entries(shares).filter(([name]) => kinds.every((it) => it !== name));
+  // Generated episodes never run out of new states, so they get the time of the themes that the run cannot have.
+  const generated = unused.reduce((sum, [, share]) => sum + share, shares.generated);
   // A single node fails mostly by its disk and by its races.
-  const shareOf = (it: Kind) => shares[it === "no fault" && at.nodeCount === 1 ? "disks" : it];
-  const kind = choices.pick(topic, kinds, shareOf);
+  const own = {
+    ...shares,
+    generated: shares.generated && generated,
+    ...(at.nodeCount === 1 && { "no fault": shares.disks }),
+  };
+  const kind = choices.pick(topic, kinds, (it) => own[it]);
   const phase = filled(kind, at, choices, PHASE_MS, (own, n) => episodeOf(kind, n, at, own));
   choices.add(topic, kind, phase.lengthMs / PHASE_MS - 1);
   return phase;
+}
+
+/** The faults that the hunt has yet to try. Each shape of partition counts. */
+function untriedIn({ faults }: Situation, choices: Choices): Situation["faults"] {
+  const isNew = (name: string): boolean => choices.countOf(TRIED, name) < 1;
+  return faults.flatMap((fault) => {
+    const targets = fault.targets.filter(
+      (it) => fault.name === "partition" && isNew(`partition ${it}`),
+    );
+    return targets.length > 0 ? { ...fault, targets } : isNew(fault.name) ? fault : [];
+  });
 }
 
 function canUse(kind: Kind, at: Situation): boolean {
@@ -126,7 +144,7 @@ function drawn(name: string, template: EpisodeTemplate, at: Situation, choices: 
   return { episode: draw(name, template, at, choices), needsBurst: template.needsBurst === true };
 }
 
-/** Adds episodes until `wantedMs` are full. The phase lasts until the end of the last one that should start in that time. */
+/** Adds episodes until they should take `wantedMs`. */
 function filled(
   theme: string,
   at: Situation,
@@ -135,27 +153,29 @@ function filled(
   next: (choices: Choices, n: number) => Drawn | undefined,
 ) {
   const all: (Drawn & { readonly choices: Choices })[] = [];
-  let lengthMs = PHASE_MS;
-  for (let totalMs = 0; totalMs < SPARE * Math.max(wantedMs, lengthMs); ) {
+  let totalMs = 0;
+  while (totalMs < wantedMs) {
     const choices = parent.fork();
     const one = next(choices, all.length);
     if (one === undefined) break;
-    const ownMs = estimatedMs(one.episode, at);
-    const isSpare = totalMs >= wantedMs;
-    // A long spare episode would take the time of the next phase.
-    if (isSpare && ownMs > PHASE_MS) {
-      choices.retry(1);
-      break;
-    }
-    for (const fault of new Set(one.episode.steps.map((it) => it.fault)))
-      choices.pick(TRIED, [fault]);
+    const { steps } = one.episode;
+    const shapes = steps.flatMap((it) =>
+      it.fault === "partition" ? `partition ${it.target}` : [],
+    );
+    for (const name of new Set([...steps.map((it) => it.fault), ...shapes]))
+      choices.pick(TRIED, [name]);
     all.push({ ...one, choices });
-    totalMs += ownMs;
-    if (!isSpare) lengthMs = Math.max(lengthMs, Math.round(totalMs));
+    totalMs += estimatedMs(one.episode, at);
+  }
+  // With slow failovers, a spare episode would take the whole next phase.
+  const hasSpares = all.length > 0 && at.failoverMs <= USUAL_FAILOVER_MS && canUse("generated", at);
+  for (let n = 0; hasSpares && n < SPARE_EPISODES; n++) {
+    const choices = parent.fork();
+    all.push({ episode: generate(at, choices), needsBurst: false, choices });
   }
   return {
     theme,
-    lengthMs,
+    lengthMs: Math.round(Math.max(PHASE_MS, totalMs)),
     episodes: all.map((it) => it.episode),
     choices: all.map((it) => it.choices),
     needsBurst: all.some((it) => it.needsBurst),

@@ -1,5 +1,6 @@
 import { type ChildProcess, fork } from "node:child_process";
 import type { Plan } from "../../core/plans/plan.ts";
+import { trialResults } from "../../drivers/drivers.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 import { runPath } from "../../run/folder/run-folder.ts";
 import type { Observation } from "./observe.ts";
@@ -12,7 +13,7 @@ import {
 } from "./real-run.ts";
 
 export type RunRequest =
-  | { readonly kind: "run"; readonly job: RealJob }
+  | { readonly kind: "run"; readonly job: RealJob; readonly trials: [string, unknown][] }
   | { readonly kind: "check"; readonly job: RealJob; readonly cause: string }
   | { readonly kind: "interrupt" };
 
@@ -36,7 +37,7 @@ export class RunProcesses {
 
   /** If the process of a run dies, another one checks what it had recorded. */
   readonly run: RealRunner = async (job, observers) => {
-    const run = await this.#request({ kind: "run", job }, observers);
+    const run = await this.#request({ kind: "run", job, trials: [...trialResults] }, observers);
     if (typeof run !== "string") return run;
     const remains = await this.#request({ kind: "check", job, cause: run }, observers);
     if (typeof remains !== "string") return remains;
@@ -94,7 +95,8 @@ export class RunProcesses {
     const child = fork(compiledEntry("harness/cli/hunt/real-run-main.js"), {
       // What a configuration prints must not end up in the output of --json.
       stdio: ["ignore", 2, 2, "ipc"],
-      execArgv: [],
+      // Most objects live for one request, and the servers need the other cores.
+      execArgv: ["--min-semi-space-size=16", "--single-threaded-gc"],
       // Ctrl-C in a terminal would also end the tools with which the run heals its faults.
       detached: true,
     });

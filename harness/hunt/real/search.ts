@@ -50,13 +50,10 @@ export interface TimeLeft {
 /** The first run is short, because it finds the easy bugs and the I/O sites. Later runs are long enough to pay for their start. */
 const RUN_MS = {
   least: 3_000,
-  first: 24_000,
   usual: 40_000,
   most: 110_000,
-  perOverhead: 10,
+  perOverhead: 5,
 } as const;
-/** These take about a minute. */
-const BASIC_RUNS = 2;
 const RECOVERY_MS = 1_000;
 
 export class Search {
@@ -102,7 +99,7 @@ export class Search {
     const seed = this.#firstSeed + this.#count++;
     this.#knowledge.nextSeed = Math.max(this.#knowledge.nextSeed, seed + 1);
     const choices = this.#choices(seed, "run");
-    const cluster = chooseCluster(hunt, choices, this.#knowledge.runs < BASIC_RUNS);
+    const cluster = chooseCluster(hunt, choices, this.#knowledge.runs === 0);
     const sized = usualPlan(hunt, this.#capabilities, cluster);
     const loads: LoadSituation = {
       ...workloadsOf(hunt, sized),
@@ -130,7 +127,14 @@ export class Search {
     const { faulty, phases } = this.#faultsOf(base, this.#runMsOf(time, base), time);
     const whole = { fromMs: 0, untilMs: faulty.timeLimitMs };
     const steady = isAlone ? [loneLoad(loads, main, base)] : steadyLoads(loads, main);
-    const added = phases.map((it) => (isAlone ? null : phaseLoad(loads, it.theme, it.needsBurst)));
+    const added = phases.map(
+      (
+        it, // An overloaded cluster fails over slowly.
+      ) =>
+        isAlone || (it.theme === "generated" && choices.share("steady load only", 0.5))
+          ? null
+          : phaseLoad(loads, it.theme, it.needsBurst),
+    );
     const timed = [
       ...steady.map((load) => ({ ...load, ...whole })),
       ...phases.flatMap(({ fromMs, untilMs }, at) =>
@@ -173,11 +177,14 @@ export class Search {
     return new Choices(this.#knowledge.choices, random(seed, "search", purpose));
   }
 
-  #runMsOf({ leftMs, overheadMs }: TimeLeft, { nodes }: Plan): number {
+  #runMsOf({ leftMs, overheadMs }: TimeLeft, plan: Plan): number {
     const paying = Math.min(RUN_MS.most, Math.max(RUN_MS.usual, RUN_MS.perOverhead * overheadMs));
-    // One node of a replicated system starts quickly, and can show only a few of the system's bugs.
-    const isReduced = nodes.length === 1 && this.#hunt.subject.system.nodeCount !== 1;
-    const wanted = this.#knowledge.runs === 0 ? RUN_MS.first : isReduced ? RUN_MS.usual : paying;
+    const { nodeCount, settings } = this.#hunt.subject.system;
+    // A single node of a replicated system, or one without its stress values, reaches fewer states.
+    const isReduced =
+      (plan.nodes.length === 1 && nodeCount !== 1) ||
+      settings.some((it) => it.stress?.length && !(it.name in plan.settings));
+    const wanted = this.#knowledge.runs === 0 || isReduced ? RUN_MS.usual : paying;
     // The last run takes the rest of the budget.
     const fitting = leftMs < 1.5 * wanted ? Math.max(RUN_MS.least, leftMs - RECOVERY_MS) : wanted;
     return Math.round(this.#hunt.runTimeMs ?? fitting);

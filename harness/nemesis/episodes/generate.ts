@@ -6,9 +6,7 @@ import { type Chooser, drawStep, isPossible, type Setting, type StepTemplate } f
 
 export const GENERATED = "one failure after another";
 
-// In each list, an entry that appears twice is twice as likely.
-
-/** A partition has many shapes, and a restart takes as long as several failovers. */
+/** A partition has many shapes, and a restart takes as long as several failovers. Repeated entries are more likely. */
 const FAULTS = [
   ["partition"],
   ["partition"],
@@ -18,16 +16,15 @@ const FAULTS = [
   PAUSE,
   ANY_CRASH,
 ] as const;
-const AT_LEADER = { targets: [["leader", "leader-minority"], "one"] };
-/** Only a fault on the leader forces the other nodes to act. */
-const TARGETS = [...Array(6).fill(AT_LEADER), { targets: [PREVIOUS_NODE] }, {}];
+const LEADER = [["leader", "leader-minority"], "one"];
 /** Just after an election or the first write that follows it, few nodes know of either. */
-const ENDS: readonly Partial<StepTemplate>[] = [
-  { until: "failover", duration: [0.005, 1] },
-  { until: [1, 1], duration: [0.005, 1] },
-  { duration: ANY_TIME },
+const FAILOVERS: readonly Partial<StepTemplate>[] = [
+  { targets: LEADER, until: "failover", duration: [0.005, 1] },
+  { targets: LEADER, until: [1, 1], duration: [0.005, 1] },
 ];
-const MOST_STEPS = 8;
+/** Only a lasting fault on the leader forces the other nodes to act, so one step in four is of another kind. */
+const OTHERS: typeof FAILOVERS = [{ targets: LEADER }, { targets: [PREVIOUS_NODE] }, {}];
+const MOST_STEPS = 10;
 
 export function canGenerate(setting: Setting): boolean {
   return faultsOf(setting).length > 0;
@@ -36,14 +33,18 @@ export function canGenerate(setting: Setting): boolean {
 export function generate(setting: Setting, chooser: Chooser): Episode {
   const { stream } = chooser;
   const length = stream.between(2, MOST_STEPS);
+  let previous: (typeof FAULTS)[number] | undefined;
   const failures = Array.from({ length }).flatMap((_, at) => {
-    const faults = stream.pick(faultsOf(setting));
-    const anywhere = {
-      faults,
-      start: at === 0 ? "during" : "instead",
-      ...stream.pick(ENDS),
-    } as const;
-    const aimed = { ...anywhere, ...(at === 0 ? AT_LEADER : stream.pick(TARGETS)) };
+    // Only a partition can replace its own type without a gap.
+    const others = faultsOf(setting).filter((it) => it !== previous || it[0] === "partition");
+    const faults = stream.pick(others.length > 0 ? others : faultsOf(setting));
+    previous = faults;
+    const common = { faults, start: at === 0 ? "during" : "instead" } as const;
+    const anywhere = { ...common, duration: ANY_TIME };
+    const aimed = {
+      ...anywhere,
+      ...stream.pick(at > 0 && stream.chance(1, 4) ? OTHERS : FAILOVERS),
+    };
     return drawStep(
       GENERATED,
       isPossible({ steps: [aimed] }, setting) ? aimed : anywhere,

@@ -47,6 +47,6 @@ test("ignores the claim of a deposed leader until it has had time to step down",
 });
 
 test("calls a costly probe less often", async () => {
-  expect((await watching(() => {})).probes).toBeGreaterThan(150);
+  expect((await watching(() => {})).probes).toBeGreaterThan(100);
   expect((await watching(() => {}, 200)).probes).toBe(9);
 });

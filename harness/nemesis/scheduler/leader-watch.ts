@@ -70,7 +70,9 @@ export class LeaderWatch {
     const { signal } = this.#stopped;
     let [askedNs, fastestMs] = [-Infinity, POLL_MS.calm as number];
     for (; !signal.aborted; await sleep(this.#clock, POLL_MS.urgent, signal)) {
-      const isCalm = this.#terms.size > 0 && this.#deposed.size === 0 && !this.isUrgent();
+      // A leader that is still cut off from its successor has no news.
+      const isAway = (this.#deposed.get(node) ?? Infinity) === Infinity;
+      const isCalm = this.#terms.has(node) ? isAway : this.#terms.size > 0 && !this.isUrgent();
       const restMs = Math.max(isCalm || !this.#hadLeader ? POLL_MS.calm : 0, REST * fastestMs);
       const isDown = this.#asked.processes.state(node) === "down";
       if (!isDown && this.#clock.now() < askedNs + restMs * NS_PER_MS) continue;

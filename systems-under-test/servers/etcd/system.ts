@@ -44,7 +44,7 @@ const SETTINGS = defineServerSettings("etcd", {
     "milliseconds without a leader before an election; the heartbeat interval is a tenth",
     { least: 10, most: 50_000 },
     "100",
-    "200",
+    "150",
   ),
   ...TUNING,
   ...ONCE_EXPERIMENTAL,

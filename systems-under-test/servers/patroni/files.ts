@@ -48,7 +48,7 @@ function configurationOf({ dataFolder, host, name, nodes, ports, settings }: Ser
         synchronous_mode: isSynchronous,
         // Without strict mode, a primary with no replicas keeps acknowledging writes, which can then be lost.
         synchronous_mode_strict: isSynchronous,
-        postgresql: { use_pg_rewind: true },
+        postgresql: { use_pg_rewind: true, parameters: { max_connections: 200 } },
       },
       initdb: [{ encoding: "UTF8" }, { locale: "C" }, { auth: "trust" }],
     },

@@ -2,9 +2,10 @@ import { lstatSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { buffer, text } from "node:stream/consumers";
 import { versionIn } from "../../../core/values/version-order.ts";
+import { trialCache } from "../../common/trial-cache.ts";
 import { startAttached } from "../helper-container.ts";
 import { labelsOf } from "../labels.ts";
-import { inTrialRun, trialCache } from "../trial-run.ts";
+import { inTrialRun } from "../trial-run.ts";
 import { hashOf } from "./build-context.ts";
 import { buildImage, type ImageOptions, imageId } from "./build-image.ts";
 
@@ -12,7 +13,7 @@ const SERVER = "faultline-server";
 const VERSION_TIMEOUT_MS = 30_000;
 const LABEL = "LABEL faultline.image=server";
 
-const askedOnce = trialCache<string | undefined>((version) => version !== undefined);
+const askedOnce = trialCache<string | undefined>("version", (version) => version !== undefined);
 
 /**
  * Returns an image with these Debian packages. It is built if missing and kept for later runs.
