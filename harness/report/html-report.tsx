@@ -47,7 +47,9 @@ export function renderHtmlReport(data: RunData, options: PageOptions = {}): stri
   const findings = reportFindingsOf(data).toSorted((a, b) => isTold(b) - isTold(a));
   const isFirst = story !== undefined && isStoryFirst(data, story, findings[0]);
   const bands = [...leaderTerms(history), ...windows];
-  const body = renderToString(<Report {...{ data, findings, isFirst, stories }} windows={bands} />);
+  const body = renderToString(
+    <Report data={data} findings={findings} isFirst={isFirst} stories={stories} windows={bands} />,
+  );
   const opening = isFirst ? story.spanNs : undefined;
   const blocks = history.columns.count === 0 ? "" : pageBlocks(data, findings, windows, opening);
   const titleElement = renderToString(<title>{oneLine(title, 200)}</title>);
@@ -90,7 +92,7 @@ function Report({ data, findings, isFirst, stories, windows }: ReportProps) {
   return (
     <main>
       <HeadlineSection data={data} findings={findings} />
-      <Contents {...{ data, findings, isFirst, stories }} />
+      <Contents data={data} findings={findings} isFirst={isFirst} stories={stories} />
       {isFirst && storySection}
       {isCoverageLast ? null : coverage}
       <CounterexampleSection findings={findings} windows={windows} invalid={isInvalid} />

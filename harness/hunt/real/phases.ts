@@ -104,14 +104,16 @@ export function choosePhase(
   return phase;
 }
 
-/** The faults that the hunt has yet to try. Each shape of partition counts. */
+/** The faults that the hunt has yet to try. After them come the shapes of partition. */
 function untriedIn({ faults }: Situation, choices: Choices): Situation["faults"] {
   const isNew = (name: string): boolean => choices.countOf(TRIED, name) < 1;
+  const untried = faults.filter(({ name }) => isNew(name));
+  if (untried.length > 0) return untried;
   return faults.flatMap((fault) => {
     const targets = fault.targets.filter(
       (it) => fault.name === "partition" && isNew(`partition ${it}`),
     );
-    return targets.length > 0 ? { ...fault, targets } : isNew(fault.name) ? fault : [];
+    return targets.length > 0 ? { ...fault, targets } : [];
   });
 }
 

@@ -6,13 +6,10 @@ import type { FaultName } from "../../core/faults/faults.ts";
 import { KEYS_PER_GROUP, suitsSpares, withGroups } from "../../core/plans/client-groups.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { random } from "../../core/random.ts";
-import { median } from "../../core/values/statistics.ts";
-import { assumedFailoverMs } from "../../nemesis/episodes/timing.ts";
-import { replicasOf } from "../../run/system-shape.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import { commandToReplay } from "../replay/command-to-replay.ts";
 import { Choices } from "./choices.ts";
-import { learnFrom, variation } from "./feedback.ts";
+import { learnFrom } from "./feedback.ts";
 import {
   type GroupLoad,
   type LoadSituation,
@@ -22,17 +19,11 @@ import {
   steadyLoads,
 } from "./loads.ts";
 import type { Observation } from "./observe.ts";
-import {
-  choosePhase,
-  PHASE_MS,
-  type PlannedPhase,
-  SHARES,
-  type Situation,
-  TRIED,
-} from "./phases.ts";
+import { type PlannedPhase, SHARES, TRIED } from "./phases.ts";
 import type { RealHunt } from "./real-request.ts";
-import { chooseCluster, faultsFor, usualPlan, withGivenLoad, workloadsOf } from "./search-space.ts";
+import { chooseCluster, usualPlan, withGivenLoad, workloadsOf } from "./search-space.ts";
 import type { Knowledge } from "./store.ts";
+import { type TimeLeft, Timetable } from "./timetable.ts";
 
 export interface PlannedRun {
   readonly plan: Plan;
@@ -40,21 +31,6 @@ export interface PlannedRun {
   /** Whether it is the first of this hunt. */
   readonly isFirst: boolean;
 }
-
-export interface TimeLeft {
-  readonly leftMs: number;
-  /** The time that a run takes besides its workloads. 0 before the first run. */
-  readonly overheadMs: number;
-}
-
-/** The first run is short, because it finds the easy bugs and the I/O sites. Later runs are long enough to pay for their start. */
-const RUN_MS = {
-  least: 3_000,
-  usual: 40_000,
-  most: 110_000,
-  perOverhead: 5,
-} as const;
-const RECOVERY_MS = 1_000;
 
 export class Search {
   readonly workloads: readonly string[];
@@ -66,18 +42,12 @@ export class Search {
   readonly #hunt: RealHunt;
   readonly #capabilities: Capabilities;
   readonly #knowledge: Knowledge;
-  readonly #shares: typeof SHARES;
+  readonly #timetable: Timetable;
   readonly #firstSeed: number;
-  readonly #restartsMs: number[] = [];
-  /** For runs with and without stress values, which can shorten timeouts. */
-  readonly #failoversMs: readonly [number[], number[]] = [[], []];
-  readonly #leaderHits: boolean[] = [];
-  /** A fault that has left a node down ends its run, so it comes only in a last phase from then on. */
-  readonly #fatal = new Set<string>();
   #count = 0;
 
   constructor(hunt: RealHunt, capabilities: Capabilities, knowledge: Knowledge, shares = SHARES) {
-    this.#shares = shares;
+    this.#timetable = new Timetable(hunt, knowledge, shares);
     this.#hunt = hunt;
     this.#capabilities = capabilities;
     this.#knowledge = knowledge;
@@ -98,7 +68,7 @@ export class Search {
     const isFirst = this.#count === 0;
     const seed = this.#firstSeed + this.#count++;
     this.#knowledge.nextSeed = Math.max(this.#knowledge.nextSeed, seed + 1);
-    const choices = this.#choices(seed, "run");
+    const choices = new Choices(this.#knowledge.choices, random(seed, "search", "run"));
     const cluster = chooseCluster(hunt, choices, this.#knowledge.runs === 0);
     const sized = usualPlan(hunt, this.#capabilities, cluster);
     const loads: LoadSituation = {
@@ -124,16 +94,14 @@ export class Search {
     };
     const base = usualPlan(hunt, this.#capabilities, flags);
     for (const fault of base.faults) this.faults.add(fault);
-    const { faulty, phases } = this.#faultsOf(base, this.#runMsOf(time, base), time);
+    const { faulty, phases } = this.#timetable.fill(base, time, isFirst);
     const whole = { fromMs: 0, untilMs: faulty.timeLimitMs };
     const steady = isAlone ? [loneLoad(loads, main, base)] : steadyLoads(loads, main);
-    const added = phases.map(
-      (
-        it, // An overloaded cluster fails over slowly.
-      ) =>
-        isAlone || (it.theme === "generated" && choices.share("steady load only", 0.5))
-          ? null
-          : phaseLoad(loads, it.theme, it.needsBurst),
+    // An overloaded cluster fails over slowly.
+    const added = phases.map((it) =>
+      isAlone || (it.theme === "generated" && choices.share("steady load only", 0.5))
+        ? null
+        : phaseLoad(loads, it.theme, it.needsBurst),
     );
     const timed = [
       ...steady.map((load) => ({ ...load, ...whole })),
@@ -158,11 +126,7 @@ export class Search {
 
   /** @param nowMs the time since the start of the hunt. */
   learn(run: PlannedRun, observation: Observation, nowMs: number): void {
-    for (const fault of observation.unhealed)
-      this.#fatal.add(fault === "crash-point" ? "power-loss" : fault);
-    this.#failoversOf(run.plan).push(...observation.failoversMs);
-    this.#restartsMs.push(...observation.restartsMs);
-    this.#leaderHits.push(...observation.leaderHits);
+    this.#timetable.learn(run.plan, observation);
     for (const atMs of learnFrom(this.#knowledge, run, observation))
       this.curve.push({
         atMs: Math.max(
@@ -171,111 +135,6 @@ export class Search {
         ),
         total: this.curve.length + 1,
       });
-  }
-
-  #choices(seed: number, purpose: string | number): Choices {
-    return new Choices(this.#knowledge.choices, random(seed, "search", purpose));
-  }
-
-  #runMsOf({ leftMs, overheadMs }: TimeLeft, plan: Plan): number {
-    const paying = Math.min(RUN_MS.most, Math.max(RUN_MS.usual, RUN_MS.perOverhead * overheadMs));
-    const { nodeCount, settings } = this.#hunt.subject.system;
-    // A single node of a replicated system, or one without its stress values, reaches fewer states.
-    const isReduced =
-      (plan.nodes.length === 1 && nodeCount !== 1) ||
-      settings.some((it) => it.stress?.length && !(it.name in plan.settings));
-    const wanted = this.#knowledge.runs === 0 || isReduced ? RUN_MS.usual : paying;
-    // The last run takes the rest of the budget.
-    const fitting = leftMs < 1.5 * wanted ? Math.max(RUN_MS.least, leftMs - RECOVERY_MS) : wanted;
-    return Math.round(this.#hunt.runTimeMs ?? fitting);
-  }
-
-  #faultsOf(
-    base: Plan,
-    runMs: number,
-    { leftMs }: TimeLeft,
-  ): { faulty: Plan; phases: readonly PlannedPhase[] } {
-    const { definedFaults = [] } = this.#hunt.subject;
-    const isTimedByUser =
-      base.aimedFaults || base.flipFlops || base.overload || definedFaults.length > 0;
-    const timeLimitMs = Math.max(
-      runMs + RECOVERY_MS,
-      isTimedByUser && this.#hunt.runTimeMs === null
-        ? Math.min(base.timeLimitMs, this.#count > 1 ? Math.round(leftMs) : Infinity)
-        : 0,
-    );
-    const timed = base.overload
-      ? base
-      : { ...base, timeLimitMs, recoveryMs: RECOVERY_MS, extendsForFailover: false };
-    if (isTimedByUser) {
-      const whole = {
-        fromMs: 0,
-        untilMs: timed.timeLimitMs,
-        episodes: [],
-        choices: [],
-        workloads: [],
-      };
-      return { faulty: timed, phases: [{ ...whole, theme: "given faults", needsBurst: false }] };
-    }
-    const phases: PlannedPhase[] = [];
-    for (let fromMs = 0; fromMs === 0 || fromMs + PHASE_MS / 2 < runMs; ) {
-      const choices = this.#choices(base.seed, phases.length);
-      const situation = this.#situationOf(base, choices, runMs - fromMs < 2 * PHASE_MS);
-      const phase = choosePhase(situation, phases.length, choices, this.#shares);
-      // A phase that is cut short is wasted, so the last one may overrun, within the user's time and budget.
-      const untilMs = Math.min(
-        fromMs + phase.lengthMs,
-        this.#hunt.runTimeMs ??
-          Math.round(Math.max(runMs, Math.min(1.25 * runMs, leftMs - RECOVERY_MS))),
-      );
-      phases.push({ ...phase, fromMs, untilMs, workloads: [] });
-      fromMs = untilMs;
-    }
-    const stored = phases.map(({ episodes, fromMs, untilMs }) => ({ fromMs, untilMs, episodes }));
-    const steps = phases.flatMap((it) => it.episodes).flatMap((it) => it.steps);
-    const faults = base.faults.filter((it) => steps.some(({ fault }) => fault === it));
-    const optionalFaults = base.optionalFaults ? faults : [];
-    const endMs = (phases.at(-1)?.untilMs ?? 0) + RECOVERY_MS;
-    return {
-      faulty: { ...timed, phases: stored, faults, optionalFaults, timeLimitMs: endMs },
-      phases,
-    };
-  }
-
-  #situationOf(plan: Plan, choices: Choices, isLast: boolean): Situation {
-    const {
-      feedback,
-      subject: { system },
-    } = this.#hunt;
-    const { length: nodeCount } = plan.nodes;
-    const known = this.#knowledge.sites;
-    // Some deployments of a system have no leader. A few phases still look for one.
-    const seemsLeaderless = this.#leaderHits.length > 1 && !this.#leaderHits.includes(true);
-    const hasLeaders =
-      system.hasLeaders !== false && (!seemsLeaderless || choices.share("leader", 0.1));
-    const faults = plan.faults.filter((it) => isLast || !this.#fatal.has(it));
-    const [replicas = []] = choices.stream.shuffle(Object.values(replicasOf(plan, system)));
-    const setting = {
-      ...faultsFor({ ...plan, faults }, { ...system, hasLeaders }),
-      replicas: choices.stream.shuffle(replicas),
-      sites: (feedback && (known[nodeCount] ?? Object.values(known)[0])) || [],
-      keepsPower: !isLast && this.#fatal.has("power-loss"),
-    };
-    const failoverMs = median(this.#failoversOf(plan)) ?? assumedFailoverMs(system);
-    return {
-      ...setting,
-      nodeCount,
-      failoverMs: Math.max(100, failoverMs),
-      restartMs: median(this.#restartsMs) ?? failoverMs,
-      rejoinMs: system.rejoinMs ?? 0,
-      vary: feedback ? variation(this.#knowledge, setting, nodeCount) : null,
-    };
-  }
-
-  #failoversOf({ settings }: Plan): number[] {
-    return this.#failoversMs[
-      Object.keys(settings).every((it) => it in this.#hunt.run.settings) ? 0 : 1
-    ];
   }
 
   /** `check` does not load a user's configuration, so each group stores its models. */

@@ -16,11 +16,10 @@ const step = (fault, target, more = {}) => ({
 const phasesOf = (chains) =>
   chains.map((it) => ({ ...it, episodes: [chainAsEpisode.parse(it.steps)] }));
 
-async function windowsOf(chains, setup = {}) {
+async function windowsOf(chains, more = {}) {
   const cluster = new FakeCluster(5);
   const { history } = await runFaults(cluster, "kill,pause,partition", {
-    ...setup,
-    more: { phases: phasesOf(chains) },
+    more: { ...more, phases: phasesOf(chains) },
   });
   return faultWindows(history).map((it) => ({
     ...it,
@@ -36,9 +35,9 @@ describe("the stored chains of 0.3.0", () => {
       { fromMs: 8_000, untilMs: 12_000, steps: [step("kill", "one")] },
     ]);
     const within = (from, to) => windows.filter((it) => it.fromMs >= from && it.toMs <= to);
-    expect(within(0, 4_100).map((it) => it.fault)).toEqual(Array(5).fill("pause"));
-    expect(within(8_000, 12_100).map((it) => it.fault)).toEqual(Array(5).fill("kill"));
-    expect(windows).toHaveLength(10);
+    expect(within(0, 4_100).map((it) => it.fault)).toEqual(Array(6).fill("pause"));
+    expect(within(8_000, 12_100).map((it) => it.fault)).toEqual(Array(6).fill("kill"));
+    expect(windows).toHaveLength(12);
   });
 
   it("hits the node of the first step again, after that step is healed", async () => {
@@ -57,13 +56,10 @@ describe("the stored chains of 0.3.0", () => {
     expect(partition.toMs).toBeGreaterThanOrEqual(kill.fromMs);
   });
 
-  it("waits until writes succeed again", async () => {
-    let nowMs = 0;
-    const onTick = (ms) => {
-      nowMs = ms;
-    };
+  it("waits until every node is back", async () => {
+    const gate = { heldUntilNs: (ns) => (ns > 4e8 && ns < 5e9 ? 5e9 : null) };
     const chains = [{ fromMs: 0, untilMs: 9_000, steps: [step("kill", "one")] }];
-    const windows = await windowsOf(chains, { onTick, serves: () => nowMs < 400 || nowMs > 5_000 });
+    const windows = await windowsOf(chains, { gate });
     expect(windows.slice(0, 2).map((it) => Math.floor(it.fromMs / 1_000))).toEqual([0, 5]);
   });
 

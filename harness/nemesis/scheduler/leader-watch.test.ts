@@ -30,7 +30,8 @@ test("notes each change of leader, but not the return of a paused one", async ()
   const { notes } = await watching(async (change) => {
     await change({ states: { n1: "paused" } });
     await change({ states: {} });
-    await change({ states: { n1: "down" }, leaders: ["n2"] });
+    await change({ states: { n1: "down" } });
+    await change({ leaders: ["n2"] });
   });
   expect(notes).toEqual(["leader n1 false", "not-leader n1", "leader n2 true"]);
 });

@@ -35,7 +35,9 @@ export function StorySection({ bands, data, id, story, title }: StoryProps) {
   const notes = [...(race ? [RACE_NOTE] : []), ...(data.messages?.frames ? [CODE_NOTE] : [])];
   return (
     <Section id={id} title={title}>
-      {bands && spanNs && <CounterexampleDrawing {...{ operations, spanNs, windows }} />}
+      {bands && spanNs && (
+        <CounterexampleDrawing operations={operations} spanNs={spanNs} windows={windows} />
+      )}
       <ol class="story">
         {steps.map((step, at) => (
           <li key={at} class={`story-${step.kind}`}>
