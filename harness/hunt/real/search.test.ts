@@ -174,9 +174,8 @@ describe("the search on real nodes", () => {
   );
 
   it("tries a fault again sooner if it did not take effect", async () => {
-    const observe = (_, faults) => ({ faults: faults.filter((it) => it.fault !== "disk-slow") });
-    const countIn = (runs) =>
-      stepsOf(runs.slice(0, 6)).filter((it) => it.fault === "disk-slow" && !it.options).length;
+    const observe = (_, faults) => ({ faults: faults.filter((it) => it.fault !== "clock") });
+    const countIn = (runs) => stepsOf(runs.slice(0, 6)).filter((it) => it.fault === "clock").length;
     expect(countIn(await runsOf(varied, {}, { observe }))).toBeGreaterThan(
       countIn(await runsOf(varied)),
     );
