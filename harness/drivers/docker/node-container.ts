@@ -126,7 +126,9 @@ export class NodeContainer {
   async kill(): Promise<Ended | null> {
     // A frozen container may die only when Docker thaws it.
     const isSent = !this.#wasFrozen && killFromHost(this.#container.id, await this.hostPid);
-    if (!isSent && !this.#isEnded) await this.signal("SIGKILL");
+    // If Docker does not report the exit, a request shows whether the daemon is gone.
+    if (isSent) await this.endWithin(KILL_TIMEOUT_MS / 5);
+    if (!this.#isEnded) await this.signal("SIGKILL");
     return this.endWithin(KILL_TIMEOUT_MS);
   }
 

@@ -18,6 +18,8 @@ export interface RunsOptions
 
 /** A shorter run would be mostly its start. */
 const SHORTEST_RUN_MS = 8_000;
+/** To exceed the budget by this share is better than to leave the time of a whole run unused. */
+const OVERRUN = 0.05;
 /** After this many clusters in a row have failed to start, something has changed on the machine. */
 const MAX_FAILED_STARTS = 3;
 
@@ -76,8 +78,9 @@ export async function huntRuns(options: RunsOptions): Promise<void> {
       const overheadMs = median(overheadsMs) ?? 0;
       // The next cluster may be larger than the usual one, and the last check overlaps with no run.
       const reserveMs = Math.min(Math.max(0, ...overheadsMs), 2 * overheadMs) + longestCheckMs;
-      const leftMs = (timeLimitMs ?? Infinity) - elapsedMs() - reserveMs;
-      if (startedCount > 0 && leftMs < SHORTEST_RUN_MS) break;
+      const fittingMs = (timeLimitMs ?? Infinity) - elapsedMs() - reserveMs;
+      if (startedCount > 0 && fittingMs + OVERRUN * (timeLimitMs ?? 0) < SHORTEST_RUN_MS) break;
+      const leftMs = startedCount > 0 ? Math.max(SHORTEST_RUN_MS, fittingMs) : fittingMs;
       startedCount++;
       const previous = checking;
       await new Promise<void>((onFree) => {

@@ -95,7 +95,7 @@ export function chooseCluster(
       choices.pick("nodes", isBasic && usual.length > 0 ? usual : nodeCounts, (it) =>
         it === system.nodeCount ? Math.max(1, nodeCounts.length - 1) : 1,
       ));
-  const isStressed = isBasic || choices.share("stress", 0.75);
+  const isStressed = isBasic || choices.share("stress", 5 / 6);
   const stressed = system.settings.flatMap(({ name, stress = [] }) =>
     stress.length > 0 && isStressed ? [[name, choices.pick(name, stress)]] : [],
   );

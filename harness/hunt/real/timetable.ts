@@ -48,8 +48,10 @@ export class Timetable {
   }
 
   #runMsOf({ leftMs, overheadMs }: TimeLeft, plan: Plan): number {
-    const paying = Math.min(RUN_MS.most, Math.max(RUN_MS.usual, RUN_MS.perOverhead * overheadMs));
-    const { nodeCount, settings } = this.#hunt.subject.system;
+    const { nodeCount, nodeCounts, settings } = this.#hunt.subject.system;
+    // A new cluster is worth less if it cannot have another size.
+    const factor = (nodeCounts && !this.#hunt.run.nodeCount ? 1 : 2) * RUN_MS.perOverhead;
+    const paying = Math.min(RUN_MS.most, Math.max(RUN_MS.usual, factor * overheadMs));
     // A single node of a replicated system, or one without its stress values, reaches fewer states.
     const isReduced =
       (plan.nodes.length === 1 && nodeCount !== 1) ||

@@ -22,7 +22,7 @@ const FAILOVERS: readonly Partial<StepTemplate>[] = [
   { targets: LEADER, until: "failover", duration: [0.005, 1] },
   { targets: LEADER, until: [1, 1], duration: [0.005, 1] },
 ];
-/** Only a lasting fault on the leader forces the other nodes to act, so one step in four is of another kind. */
+/** Only a lasting fault on the leader forces the other nodes to act, so one step in five is of another kind. */
 const OTHERS: typeof FAILOVERS = [{ targets: LEADER }, { targets: [PREVIOUS_NODE] }, {}];
 const MOST_STEPS = 10;
 
@@ -43,7 +43,7 @@ export function generate(setting: Setting, chooser: Chooser): Episode {
     const anywhere = { ...common, duration: ANY_TIME };
     const aimed = {
       ...anywhere,
-      ...stream.pick(at > 0 && stream.chance(1, 4) ? OTHERS : FAILOVERS),
+      ...stream.pick(at > 0 && stream.chance(1, 5) ? OTHERS : FAILOVERS),
     };
     return drawStep(
       GENERATED,
