@@ -7,6 +7,7 @@ test("only a silent node uses its spare clients, in order, while the other nodes
   const table = new ThreadTable([...Array(12).keys()]);
   const reads = sparingClients(
     3,
+    1_000,
     emitEach(() => ({ f: "read" })),
   );
   const isSilent = (thread) => thread % 3 === 1;
@@ -24,6 +25,25 @@ test("the spare clients of a node that rejects requests back off too", () => {
   const at = (ms) => new ThreadTable([0, 1]).context(ms * 1e6);
   const rejection = { thread: 0, type: "fail", time: 0, error: "temporarily-unavailable" };
   const reads = emitEach(() => ({ f: "read" }));
-  const rejected = sparingClients(1, reads).update(at(0), rejection);
+  const rejected = sparingClients(1, 1_000, reads).update(at(0), rejection);
   expect([1, 100].map((ms) => rejected.next(at(ms)).kind)).toEqual(["pending", "op"]);
+});
+
+test("requests keep arriving at a silent node for most of a timeout", () => {
+  const table = new ThreadTable([...Array(16).keys()]);
+  let reads = sparingClients(
+    1,
+    2_000,
+    emitEach(() => ({ f: "read" })),
+  );
+  const sentMs = [];
+  for (let ms = 0; ms < 2_000; ms += 5) {
+    const { op } = reads.next(table.context(ms * 1e6));
+    if (op === undefined) continue;
+    table.occupy(op.thread);
+    reads = reads.update(table.context(ms * 1e6), { ...op, type: "invoke", time: ms * 1e6 });
+    sentMs.push(ms);
+  }
+  expect(sentMs.slice(0, 4)).toEqual([0, 5, 10, 15]);
+  expect(sentMs.at(-1)).toBeGreaterThan(1_300);
 });
