@@ -41,9 +41,11 @@ export function generate(setting: Setting, chooser: Chooser): Episode {
     previous = faults;
     const common = { faults, start: at === 0 ? "during" : "instead" } as const;
     const anywhere = { ...common, duration: ANY_TIME };
+    // The first failover of a run sets the pace of all later steps.
+    const kinds = at === 0 ? FAILOVERS.slice(0, 1) : stream.chance(1, 5) ? OTHERS : FAILOVERS;
     const aimed = {
       ...anywhere,
-      ...stream.pick(at > 0 && stream.chance(1, 5) ? OTHERS : FAILOVERS),
+      ...stream.pick(kinds),
     };
     return drawStep(
       GENERATED,

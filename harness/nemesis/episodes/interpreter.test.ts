@@ -182,6 +182,31 @@ describe("episodes", () => {
     expect(dead.ms).toBe(4_000);
   });
 
+  it.each([
+    [300, ["partition", "pause", "kill"]],
+    [Infinity, ["partition", "partition", "partition"]],
+  ])("continues a chain only if writes resume (failover of %d ms)", async (failoverMs, faults) => {
+    const chain = [of("partition", "n1", { until: 1 }), of("pause", "n3"), of("kill", "n3")];
+    const { windows } = await play([chain], { failoverMs });
+    expect(new Set(windows.map((it) => it.fault))).toEqual(new Set(faults));
+  });
+
+  it("cuts a chain short when the next phase is due", async () => {
+    const steps = Array(9).fill(of("partition", "one", { duration: 1 }));
+    const phases = [
+      { fromMs: 0, untilMs: 4_000, episodes: [{ name: "long", steps }] },
+      {
+        fromMs: 4_000,
+        untilMs: 7_000,
+        episodes: [{ name: "next", steps: [of("pause", "n3", { duration: 1 })] }],
+      },
+    ];
+    const { history } = await runFaults(new FakeCluster(3), "pause,partition", {
+      more: { phases },
+    });
+    expect(faultWindows(history).findIndex((it) => it.fault === "pause")).toBe(5);
+  });
+
   it("ends a step within the outage that the system tolerates", async () => {
     const { windows } = await play([[of("pause", "n3", { until: 5_000 })]], {
       more: { toleratedOutageMs: 700 },

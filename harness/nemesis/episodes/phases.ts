@@ -6,6 +6,9 @@ import type { EpisodeSource } from "./interpreter.ts";
 /** The first episode waits for this many writes, but not for long, because a workload may have few. */
 const FIRST_WRITES = 5;
 const START_NS = 8_000 * NS_PER_MS;
+/** A chain that is cut short still has a second and a third failure. */
+const LEAST_STEPS = 3;
+const OVERRUN_MS = 500;
 
 /** The episodes of a plan, each within the window of its phase. The phases must be in time order. */
 export function inPhases(phases: readonly Phase[]): EpisodeSource {
@@ -33,6 +36,14 @@ export function inPhases(phases: readonly Phase[]): EpisodeSource {
       if (nowNs < untilNs) return { kind: "wait", untilNs };
       const [rest, spareMs] = [from(at, turn + 1, nowNs, writes), untilMs - fromMs];
       return { kind: "episode", episode, planned: [at, turn % episodes.length], spareMs, rest };
+    },
+    // A chain can end after any step, so it leaves the next phase its time.
+    adjust(dueNs, steps, at, nowNs) {
+      const { episodes = [] } = phases[current] ?? {};
+      const isChained = episodes[(count - 1) % episodes.length]?.steps[at]?.start === "instead";
+      const next = phases[current + 1];
+      const isLate = next !== undefined && nowNs > (next.fromMs + OVERRUN_MS) * NS_PER_MS;
+      return isChained && isLate && at >= LEAST_STEPS && steps[at]?.status === "due" ? null : dueNs;
     },
     observe(event) {
       const counts = writes < FIRST_WRITES && event.type === "ok" && isWrite(event);

@@ -53,9 +53,10 @@ export class Timing {
     this.#options = options;
   }
 
-  /** Null if the step's trigger has not fired in time. */
+  /** Null if the step's trigger has not fired in time, or if the chain ends before this step. */
   startNs(at: number): TimeNs | null {
     const { attempts, awaits, delay, dueNs, writtenNs } = this.#at(at);
+    if (this.#planned[at]?.start === "instead" && this.#isStalled()) return null;
     const readyNs = this.#readyNs(at);
     if (readyNs === NOT_YET || attempts > 0) return Math.max(readyNs, dueNs);
     if (awaits === "write") return (writtenNs ?? readyNs + this.#writeWaitNs(1)) + this.#ns(delay);
@@ -80,7 +81,7 @@ export class Timing {
     const mayOverlap = this.#planned[at + 1]?.fault !== fault || this.#steps[at + 1]?.replaces;
     const waitNs = isReplaced && mayOverlap ? REPLACEMENT_WAIT_NS : 0;
     // A restarted node may not become ready until this fault ends.
-    const restart = this.#steps.find((it) => it.status === "healing" && it.fault.isCrash);
+    const restart = this.#restart();
     const restartWaitNs = Math.round(Math.max(PATIENCE_MS, RESTART_WAIT * startMs)) * NS_PER_MS;
     return Math.min(
       this.#isHeld(at) ? NOT_YET : this.#endNs(at) + waitNs,
@@ -139,12 +140,29 @@ export class Timing {
     // Where no leader is known, a new write shows the failover.
     if (until === "failover" || typeof until === "number") {
       const waitNs = this.#writeWaitNs(until === "failover" ? 1 : until);
+      if (writtenNs === undefined && this.#planned[at]?.start === "instead" && this.#restart())
+        return NOT_YET;
       return (writtenNs ?? this.#progress.changedNs + waitNs) + this.#ns(duration);
     }
     const latestNs = Math.min(this.#nowNs + TRIGGER_POLL_NS, activeNs + this.#ns(EVENT_WAIT));
     return (
       (triggers?.firstSince(until, activeNs, this.#nowNs)?.atNs ?? latestNs) + this.#ns(duration)
     );
+  }
+
+  /** Whether a step has waited in vain for the system to go on. It may be stuck, and another fault could revive it. */
+  #isStalled(): boolean {
+    return this.#steps.some(({ status }, at) => {
+      const { activeNs = 0, until, writtenNs } = this.#at(at);
+      if (until === undefined || writtenNs !== undefined) return false;
+      if (activeNs > 0 && this.#steps[at + 1]?.status === "skipped") return true;
+      if (status !== "active" || this.#restart()) return false;
+      return this.#nowNs >= Math.max(activeNs + this.#writeWaitNs(1), this.#endNs(at));
+    });
+  }
+
+  #restart(): Step | undefined {
+    return this.#steps.find((it) => it.status === "healing" && it.fault.isCrash);
   }
 
   #writeWaitNs(count: number): TimeNs {
