@@ -84,7 +84,7 @@ function operationsOf(options: WorkloadOptions) {
   const style = random(seed, "watch-streams");
   const deletePercent = style.pick([20, 35, 50]);
   const pauseMs = style.pick([1_000, 2_000, 3_000]);
-  // Compaction ends the watches of a lagging node, so it advances only at the start of each cycle, and is otherwise repeated.
+  // Compaction ends the watches of a lagging node, so it advances only at the start of each cycle.
   const cycleMs = style.pick([35_000, 50_000]);
   const compactingMs = style.pick([3_000, 4_000, 6_000]);
   return (n: number, thread: ThreadId, known: Known): OpTemplate => {
@@ -102,7 +102,8 @@ function operationsOf(options: WorkloadOptions) {
     const retained = known.recent.filter((revision) => revision > known.compacted);
     if (retained.length > 0 && choice.chance(1, 20)) {
       const advances = known.compacted === 0 || known.timeMs % cycleMs < compactingMs;
-      return { f: "compact", key, value: advances ? choice.pick(retained) : known.compacted };
+      // Revision 1 discards nothing. A repeat of the last compaction would repair a node that has missed it.
+      return { f: "compact", key, value: advances ? choice.pick(retained) : 1 };
     }
     if (choice.chance(1, 120)) return { f: "write", key, value: [[QUIET_KEY, String(n)]] };
     const names = choice.shuffle(keys).slice(0, choice.pick([1, 1, 2, 3]));

@@ -61,7 +61,8 @@ export async function textAt(
 
 /** Discards the revisions before `revision`. Also succeeds if another client has already done so. */
 export async function compact(url: string, revision: number): Promise<void> {
-  await call(url, "kv/compaction", { revision, physical: true }).catch((error: Error) => {
+  // A physical compaction waits for all earlier ones, even if it has nothing to discard.
+  await call(url, "kv/compaction", { revision, physical: revision > 1 }).catch((error: Error) => {
     if (!error.message.endsWith("required revision has been compacted")) throw error;
   });
 }
