@@ -11,8 +11,9 @@ import type { Plan } from "../../core/plans/plan.ts";
 import { ANY_CRASH } from "../../nemesis/episodes/catalog.ts";
 import { drawStep, type Setting } from "../../nemesis/episodes/draw.ts";
 import type { Observation } from "./observe.ts";
-import { type PlannedPhase, type Situation, TRIED } from "./phases.ts";
+import type { PlannedPhase, Situation } from "./phases.ts";
 import type { KeptEpisode, Knowledge } from "./store.ts";
+import { itemsOf, TRIED } from "./untried.ts";
 
 /** These keep the store small, however many nights it lasts. */
 const MOST = { behaviors: 20_000, kept: 100, reached: 20, sites: 200, steps: 8 } as const;
@@ -57,8 +58,8 @@ export function learnFrom(
       const untilMs = observation.episodes[at + 1]?.atMs ?? observation.workMs;
       const effective = faultsIn({ fromMs, untilMs }, observation);
       // A failed try still counts a little, or a fault that never works would take every turn.
-      for (const fault of new Set(episode.steps.map((it) => it.fault)))
-        if (!effective.includes(fault)) choices[position]?.add(TRIED, fault, -0.75);
+      for (const [item, fault] of itemsOf(episode, nodeCount))
+        if (!effective.includes(fault)) choices[position]?.add(TRIED, item, -0.75);
       const reached = fresh.flatMap(({ atMs, name }) =>
         fromMs <= atMs && atMs < untilMs ? name : [],
       );

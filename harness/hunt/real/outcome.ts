@@ -84,6 +84,8 @@ export function notTestedOf({ runs, tally }: RealOutcome) {
   for (const { planned, summary } of runs)
     for (const { kind, message, subject } of summary.evidence?.notTested ?? []) {
       if (subject !== undefined && told.has(subject)) continue;
+      // The summary has one line for all faults that never took effect.
+      if (kind === "fault-not-injected" && message.endsWith("never started.")) continue;
       // Counts and times vary between runs, but the names of assertions and programs have numbers too.
       const key =
         subject ?? (kind === "assertion" ? message : message.replaceAll(/\b\d+| \(.*|\. .*/gs, ""));

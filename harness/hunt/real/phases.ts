@@ -1,4 +1,4 @@
-// Chooses the faults of each phase: the basics first, then each fault, and then the themes by their shares of the time.
+// Chooses the faults of each phase: the basics first, and then the themes by their shares of the time.
 
 import type { Episode, EpisodeStep, Phase } from "../../core/faults/episodes.ts";
 import { isClientFault } from "../../core/faults/fault-types.ts";
@@ -13,6 +13,7 @@ import { canGenerate, generate } from "../../nemesis/episodes/generate.ts";
 import { MS_PER_WRITE, USUAL_FAILOVER_MS } from "../../nemesis/episodes/timing.ts";
 import { hasTrait } from "../../nemesis/faults/registry.ts";
 import type { Choices } from "./choices.ts";
+import { itemsOf, TRIED, untriedIn } from "./untried.ts";
 
 /** The cluster of a run, and what the hunt has learned about the system. */
 export interface Situation extends Setting {
@@ -41,15 +42,15 @@ export interface PlannedPhase extends Phase {
 export const PHASE_MS = 5_000;
 /** Estimates are rough, so this many generated episodes wait for any time that a phase has left. */
 const SPARE_EPISODES = 4;
-/** The topic that counts how often each fault has been tried. */
-export const TRIED = "tried";
 
-type Kind = Exclude<Theme, "basics"> | "generated" | "no fault" | "variations";
+type Kind = Exclude<Theme, "basics"> | "generated" | "no fault" | "untried" | "variations";
 
 /** A theme's share follows the number of different states that it can reach. */
 export const SHARES: Readonly<Record<Kind, number>> = {
+  // Until everything has been tried once. The first try of anything is the most likely to find a bug.
+  untried: 12,
   // Sequences of failures outnumber all named episodes together.
-  generated: 6,
+  generated: 10,
   // These multiply with the operations and the I/O sites of a system.
   "admin operations": 2,
   disks: 2,
@@ -66,13 +67,7 @@ export const SHARES: Readonly<Record<Kind, number>> = {
   variations: 0.5,
 };
 
-/** @param position the number of earlier phases in the run. */
-export function choosePhase(
-  at: Situation,
-  position: number,
-  choices: Choices,
-  shares: typeof SHARES,
-) {
+export function choosePhase(at: Situation, choices: Choices, shares: typeof SHARES) {
   const basics = possibleIn("basics", at).filter(
     ({ name }) => choices.countOf("basics", name) <= 0,
   );
@@ -81,15 +76,11 @@ export function choosePhase(
       const basic = basics[n];
       return basic && drawn(own.pick("basics", [basic.name]), basic.template, at, own);
     });
-  if (position % 2 === 1 && untriedIn(at, choices).length > 0)
-    return filled("single faults", at, choices, PHASE_MS, (own) => {
-      const [fault] = own.stream.shuffle(untriedIn(at, own));
-      const name = fault?.name === "partition" ? "one partition" : "one fault";
-      return fault && drawn(name, TEMPLATES[name], { ...at, faults: [fault] }, own);
-    });
   const topic = `theme with ${at.nodeCount}`;
-  const kinds = (Object.keys(SHARES) as Kind[]).filter((it) => canUse(it, at));
-  const unused = Object.entries(shares).filter(([name]) => kinds.every((it) => it !== name));
+  const kinds = (Object.keys(SHARES) as Kind[]).filter((it) => canUse(it, at, choices));
+  const unused = Object.entries(shares).filter(
+    ([name]) => name !== "untried" && kinds.every((it) => it !== name),
+  );
   // Generated episodes never run out of new states, so they get the time of the themes that the run cannot have.
   const generated = unused.reduce((sum, [, share]) => sum + share, shares.generated);
   // A single node fails mostly by its disk and by its races.
@@ -104,20 +95,8 @@ export function choosePhase(
   return phase;
 }
 
-/** The faults that the hunt has yet to try. After them come the shapes of partition. */
-function untriedIn({ faults }: Situation, choices: Choices): Situation["faults"] {
-  const isNew = (name: string): boolean => choices.countOf(TRIED, name) < 1;
-  const untried = faults.filter(({ name }) => isNew(name));
-  if (untried.length > 0) return untried;
-  return faults.flatMap((fault) => {
-    const targets = fault.targets.filter(
-      (it) => fault.name === "partition" && isNew(`partition ${it}`),
-    );
-    return targets.length > 0 ? { ...fault, targets } : [];
-  });
-}
-
-function canUse(kind: Kind, at: Situation): boolean {
+function canUse(kind: Kind, at: Situation, choices: Choices): boolean {
+  if (kind === "untried") return untriedIn(at, at.nodeCount, choices).length > 0;
   if (kind === "no fault") return true;
   if (kind === "variations") return at.vary !== null;
   if (kind === "generated") return at.nodeCount > 1 && canGenerate(at);
@@ -126,6 +105,12 @@ function canUse(kind: Kind, at: Situation): boolean {
 
 function episodeOf(kind: Kind, n: number, at: Situation, choices: Choices): Drawn | undefined {
   if (kind === "no fault") return undefined;
+  if (kind === "untried") {
+    const [trial] = choices.stream.shuffle(untriedIn(at, at.nodeCount, choices));
+    return (
+      trial && drawn(trial.name, TEMPLATES[trial.name], { ...at, faults: trial.faults }, choices)
+    );
+  }
   if (kind === "variations") return n === 0 ? at.vary?.(choices) : undefined;
   if (kind === "generated") return { episode: generate(at, choices), needsBurst: false };
   const { name, template } = choices.pickNamed(
@@ -160,17 +145,13 @@ function filled(
     const choices = parent.fork();
     const one = next(choices, all.length);
     if (one === undefined) break;
-    const { steps } = one.episode;
-    const shapes = steps.flatMap((it) =>
-      it.fault === "partition" ? `partition ${it.target}` : [],
-    );
-    for (const name of new Set([...steps.map((it) => it.fault), ...shapes]))
-      choices.pick(TRIED, [name]);
+    for (const item of itemsOf(one.episode, at.nodeCount).keys()) choices.pick(TRIED, [item]);
     all.push({ ...one, choices });
     totalMs += estimatedMs(one.episode, at);
   }
   // With slow failovers, a spare episode would take the whole next phase.
-  const hasSpares = all.length > 0 && at.failoverMs <= USUAL_FAILOVER_MS && canUse("generated", at);
+  const hasSpares =
+    all.length > 0 && at.failoverMs <= USUAL_FAILOVER_MS && canUse("generated", at, parent);
   for (let n = 0; hasSpares && n < SPARE_EPISODES; n++) {
     const choices = parent.fork();
     all.push({ episode: generate(at, choices), needsBurst: false, choices });

@@ -78,7 +78,7 @@ export function faultsFor(plan: Plan, system: System): Setting {
 /**
  * Most runs have all stress values, which bring a system to its rare paths sooner. Some keep the defaults, because
  * frequent snapshots and the like also repair damage.
- * @param isBasic whether to use the default size and the stress values.
+ * @param isBasic whether the stress values must be used.
  */
 export function chooseCluster(
   { run, subject: { system } }: RealHunt,
@@ -87,14 +87,8 @@ export function chooseCluster(
 ): Partial<RunFlags> {
   if (traitsOf(system).server?.existing) return {};
   const nodeCounts = system.nodeCounts?.(run.settings);
-  const usual = nodeCounts?.filter((it) => it === system.nodeCount) ?? [];
   const nodeCount =
-    run.nodeCount ??
-    // The default size is the one that most users run, so it gets half of the runs.
-    (nodeCounts &&
-      choices.pick("nodes", isBasic && usual.length > 0 ? usual : nodeCounts, (it) =>
-        it === system.nodeCount ? Math.max(1, nodeCounts.length - 1) : 1,
-      ));
+    run.nodeCount ?? (nodeCounts && nextSize(nodeCounts, system.nodeCount, choices));
   const isStressed = isBasic || choices.share("stress", 5 / 6);
   const stressed = system.settings.flatMap(({ name, stress = [] }) =>
     stress.length > 0 && isStressed ? [[name, choices.pick(name, stress)]] : [],
@@ -107,6 +101,19 @@ export function chooseCluster(
     if (thrown instanceof UsageError) return { nodeCount };
     throw thrown;
   }
+}
+
+/** Most users run the default size, so every second run has it. An even size is next, because its quorums differ most. */
+function nextSize(sizes: readonly number[], usual: number | undefined, choices: Choices): number {
+  const runsOf = (some: readonly number[]) =>
+    some.reduce((sum, it) => sum + choices.countOf("nodes", `${it}`), 0);
+  const others = sizes.filter((it) => it !== usual);
+  const candidates = [
+    sizes.filter((it) => it === usual && runsOf([it]) <= runsOf(others)),
+    others.filter((it) => it % 2 === 0 && runsOf(others) === 0),
+    others,
+  ];
+  return choices.pick("nodes", candidates.find(({ length }) => length > 0) ?? sizes);
 }
 
 /** @throws UsageError if `--audit-timeout` would have no effect. */

@@ -167,11 +167,35 @@ describe("the search on real nodes", () => {
       const observe = ({ plan }, [first]) => ({
         behaviors: plan.seed === 1 ? [{ ...line, ...first }] : [],
       });
-      const steps = stepsOf(await runsOf(varied, { feedback }, { observe }));
+      const steps = stepsOf(await runsOf(varied, { feedback }, { observe, count: 40 }));
       expect(steps.some((it) => it.options?.file === "state")).toBe(feedback);
       expect(steps.some((it) => it.awaits === "/sending a snapshot to/")).toBe(feedback);
     },
   );
+
+  it("varies an episode that reached an assertion before one that reached a log line", async () => {
+    const knowledge = noKnowledge();
+    const behaviors = ["log", "assertion", "log"].map((kind, atMs) => ({
+      kind,
+      text: `${atMs}`,
+      atMs,
+    }));
+    await runsOf(varied, {}, { knowledge, count: 1, observe: () => ({ behaviors }) });
+    expect(knowledge.kept[0].episode.name).toBe("the leader is paused");
+  });
+
+  it("restarts etcd after each kind of admin operation, and reaches an even size, within three runs", async () => {
+    const runs = await runsOf(
+      SYSTEMS.find((it) => it.name === "etcd"),
+      { timeLimit: 70 },
+      { count: 3 },
+    );
+    const episodes = runs.flatMap(({ phases }) => phases.flatMap((it) => it.episodes));
+    const restarts = episodes.filter((it) => it.name === "a restart after an admin operation");
+    expect(new Set(restarts.map((it) => it.steps[0].fault)).size).toBe(4);
+    expect(episodes.map((it) => it.name)).toContain("a node needs a snapshot");
+    expect(runs.map(({ plan }) => plan.nodes.length)).toEqual([3, 4, 3]);
+  });
 
   it("tries a fault again sooner if it did not take effect", async () => {
     const observe = (_, faults) => ({ faults: faults.filter((it) => it.fault !== "clock") });

@@ -19,11 +19,12 @@ import {
   steadyLoads,
 } from "./loads.ts";
 import type { Observation } from "./observe.ts";
-import { type PlannedPhase, SHARES, TRIED } from "./phases.ts";
+import { type PlannedPhase, SHARES } from "./phases.ts";
 import type { RealHunt } from "./real-request.ts";
 import { chooseCluster, usualPlan, withGivenLoad, workloadsOf } from "./search-space.ts";
 import type { Knowledge } from "./store.ts";
 import { type TimeLeft, Timetable } from "./timetable.ts";
+import { TRIED } from "./untried.ts";
 
 export interface PlannedRun {
   readonly plan: Plan;

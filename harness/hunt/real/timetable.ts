@@ -50,11 +50,12 @@ export class Timetable {
   #runMsOf({ leftMs, overheadMs }: TimeLeft, plan: Plan): number {
     const { nodeCount, nodeCounts, settings } = this.#hunt.subject.system;
     // A new cluster is worth less if it cannot have another size.
-    const factor = (nodeCounts && !this.#hunt.run.nodeCount ? 1 : 2) * RUN_MS.perOverhead;
+    const variesSize = nodeCounts !== undefined && !this.#hunt.run.nodeCount;
+    const factor = (variesSize ? 1 : 2) * RUN_MS.perOverhead;
     const paying = Math.min(RUN_MS.most, Math.max(RUN_MS.usual, factor * overheadMs));
-    // A single node of a replicated system, or one without its stress values, reaches fewer states.
+    // A single node reaches fewer states, a large cluster fails over less often, and so does one without stress values.
     const isReduced =
-      (plan.nodes.length === 1 && nodeCount !== 1) ||
+      (variesSize && plan.nodes.length !== nodeCount) ||
       settings.some((it) => it.stress?.length && !(it.name in plan.settings));
     const wanted = this.#knowledge.runs === 0 || isReduced ? RUN_MS.usual : paying;
     // The last run takes the rest of the budget.
@@ -92,7 +93,7 @@ export class Timetable {
         random(base.seed, "search", phases.length),
       );
       const situation = this.#situationOf(base, choices, runMs - fromMs < 2 * PHASE_MS);
-      const phase = choosePhase(situation, phases.length, choices, this.#shares);
+      const phase = choosePhase(situation, choices, this.#shares);
       // A phase that is cut short is wasted, so the last one may overrun, within the user's time and budget.
       const untilMs = Math.min(
         fromMs + phase.lengthMs,

@@ -43,11 +43,13 @@ const THEN = {
   use: "half of the time",
 } as const;
 /** What a node did wrong while it caught up may show only when it leads, or when it starts from its own disk. */
-const CATCHING_UP: readonly StepTemplate[] = [
-  { ...THEN, faults: ANY_OUTAGE, duration: ANY_TIME },
+const CAUGHT_UP: readonly StepTemplate[] = [
   { ...THEN, faults: ["hand-over"], delay: ANY_TIME },
   { ...THEN, faults: KILL, delay: ANY_TIME },
 ];
+const CATCHING_UP = { ...THEN, faults: ANY_OUTAGE, duration: ANY_TIME };
+/** Logs are commonly cut after some thousands of entries. */
+const LONG_LAG = { ...LAG, until: [3_000, 15_000] } as const;
 const UNTIL_WRITE = { faults: PAUSE, start: "after", until: [1, 1] } as const;
 const AFTER_WRITE = { faults: [KILL], start: "during", awaits: "write", use: "required" } as const;
 /** A kill keeps what was written but not synced. Nodes that stay up would usually repair the damage. */
@@ -172,9 +174,16 @@ export const CATALOG = {
     },
   },
   "lagging nodes": {
-    "a node catches up from the log": underBurst({ ...LAG, until: [100, 3_000] }, ...CATCHING_UP),
-    // Logs are commonly cut after some thousands of entries.
-    "a node needs a snapshot": underBurst({ ...LAG, until: [3_000, 15_000] }, ...CATCHING_UP),
+    "a node catches up from the log": underBurst(
+      { ...LAG, until: [100, 3_000] },
+      CATCHING_UP,
+      ...CAUGHT_UP,
+    ),
+    "a node needs a snapshot": underBurst(LONG_LAG, ...CAUGHT_UP),
+    "a node fails while it gets a snapshot": underBurst(LONG_LAG, {
+      ...CATCHING_UP,
+      use: "required",
+    }),
   },
   "admin operations": {
     "a fault during an admin operation": of(
@@ -187,13 +196,26 @@ export const CATALOG = {
         duration: ANY_TIME,
       },
     ),
+    // Slow links stretch the exchange with the node that the operation is about.
+    "a node fails during its admin operation": of(
+      { faults: ["packet"], targets: FOLLOWERS, duration: [1, 2] },
+      { faults: ANY_ADMIN_OPERATION, targets: [SAME_NODE], start: "during", use: "required" },
+      {
+        faults: ANY_OUTAGE,
+        targets: [SAME_NODE],
+        start: "during",
+        delay: [0.05, 1],
+        duration: ANY_TIME,
+      },
+    ),
     "an admin operation during a fault": of(
       { ...LAG, duration: ANY_TIME },
       { faults: ANY_ADMIN_OPERATION, targets: [PREVIOUS_NODE], start: "during", use: "required" },
     ),
+    // Each node must recover the operation from its own disk, before a snapshot or another node covers a mistake.
     "a restart after an admin operation": of(
       { faults: ANY_ADMIN_OPERATION },
-      { faults: KILL, targets: [["all", "one"]], start: "after", delay: ANY_TIME },
+      { faults: KILL, targets: ALL, start: "after", delay: SOON },
     ),
   },
   disks: {

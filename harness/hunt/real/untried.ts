@@ -1,0 +1,91 @@
+// What a hunt has yet to try once: the hard moments of a replicated system, each fault, and each shape of partition.
+
+import type { Episode } from "../../core/faults/episodes.ts";
+import { type EpisodeName, TEMPLATES } from "../../nemesis/episodes/catalog.ts";
+import { isPossible, type Setting } from "../../nemesis/episodes/draw.ts";
+import type { Fault } from "../../nemesis/fault.ts";
+import { faultNamed } from "../../nemesis/faults/registry.ts";
+import type { Choices } from "./choices.ts";
+
+/** The topic that counts how often each item has been tried. */
+export const TRIED = "tried";
+
+/** An episode that tries an item if it is drawn from these faults. */
+interface Trial extends Pick<Setting, "faults"> {
+  readonly item: string;
+  readonly name: EpisodeName;
+}
+
+/** Chance rarely reaches these. Each is the only test of some code that every replicated system has. */
+const HARD_MOMENTS: readonly EpisodeName[] = [
+  "a node needs a snapshot",
+  "a power loss on a slow disk",
+  "a restart after an admin operation",
+];
+/** Each of these adds a second problem to a moment that other episodes reach. */
+const HARDER_MOMENTS: readonly EpisodeName[] = [
+  "a node fails while it gets a snapshot",
+  "a fault during an admin operation",
+  "a partition on slow links",
+];
+
+/** The most urgent trials. Empty once all are done. */
+export function untriedIn(setting: Setting, nodeCount: number, choices: Choices): readonly Trial[] {
+  const { faults } = setting;
+  const alone = faults.map((it): Trial => ({ item: it.name, name: "one fault", faults: [it] }));
+  const shapes = faults
+    .filter((it) => it.name === "partition")
+    .flatMap((it) =>
+      it.targets.map(
+        (shape): Trial => ({
+          item: `partition ${shape}`,
+          name: "one partition",
+          faults: [{ ...it, targets: [shape] }],
+        }),
+      ),
+    );
+  const rounds = [
+    trialsOf(HARD_MOMENTS, setting, nodeCount),
+    [...trialsOf(nodeCount > 1 ? HARDER_MOMENTS : [], setting, nodeCount), ...alone],
+    shapes,
+  ];
+  const isDue = ({ faults, item, name }: Trial): boolean =>
+    choices.countOf(TRIED, item) < 1 && isPossible(TEMPLATES[name], { ...setting, faults });
+  return rounds.map((it) => it.filter(isDue)).find(({ length }) => length > 0) ?? [];
+}
+
+/** The items that an episode tries, each with the fault that must take effect for that. */
+export function itemsOf({ name, steps }: Episode, nodeCount: number): ReadonlyMap<string, string> {
+  const first = steps[0]?.fault;
+  const items = new Map<string, string>();
+  for (const { fault, target } of steps) {
+    items.set(fault, fault);
+    if (fault === "partition") items.set(`partition ${target}`, fault);
+  }
+  if (first) items.set(momentOf(name, nodeCount, faultNamed(first)), first);
+  return items;
+}
+
+/** An episode that starts with an admin operation is tried with each kind. */
+function trialsOf(
+  names: readonly EpisodeName[],
+  { faults }: Setting,
+  nodeCount: number,
+): readonly Trial[] {
+  const others = faults.filter((it) => !it.isAdminOperation);
+  return names.flatMap((name): Trial | Trial[] => {
+    const firsts: readonly string[] = TEMPLATES[name].steps[0]?.faults.flat() ?? [];
+    const operations = faults.filter((it) => it.isAdminOperation && firsts.includes(it.name));
+    if (operations.length === 0) return { item: momentOf(name, nodeCount), name, faults };
+    return operations.map((it) => ({
+      item: momentOf(name, nodeCount, it),
+      name,
+      faults: [it, ...others],
+    }));
+  });
+}
+
+/** What a single node has been through says little about a cluster. */
+function momentOf(name: string, nodeCount: number, first?: Fault<string>): string {
+  return `${name}${first?.isAdminOperation ? `: ${first.name}` : ""}${nodeCount === 1 ? ", alone" : ""}`;
+}
