@@ -180,10 +180,24 @@ export const CATALOG = {
       ...CAUGHT_UP,
     ),
     "a node needs a snapshot": underBurst(LONG_LAG, ...CAUGHT_UP),
-    "a node fails while it gets a snapshot": underBurst(LONG_LAG, {
-      ...CATCHING_UP,
-      use: "required",
-    }),
+    // A narrow link makes the transfer last for seconds. Only a crash or a reset is sure to break its connection.
+    "a node fails while it gets a snapshot": underBurst(
+      { ...LONG_LAG, faults: ["partition", "pause"] },
+      {
+        faults: ["bandwidth", "packet"],
+        targets: [SAME_NODE],
+        start: "during",
+        until: "first-step",
+        duration: [1, 4],
+      },
+      {
+        faults: [...KILL, "reset"],
+        targets: [SAME_NODE],
+        start: "instead",
+        delay: [0.005, 0.1],
+        use: "required",
+      },
+    ),
   },
   "admin operations": {
     "a fault during an admin operation": of(

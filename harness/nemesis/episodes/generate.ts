@@ -1,7 +1,7 @@
 // The grammar of generated episodes: each failure replaces the one before it, so the system has no time to repair any.
 
 import { type Episode, PREVIOUS_NODE } from "../../core/faults/episodes.ts";
-import { ANY_CRASH, ANY_TIME, PAUSE } from "./catalog.ts";
+import { ANY_TIME, PAUSE } from "./catalog.ts";
 import { type Chooser, drawStep, isPossible, type Setting, type StepTemplate } from "./draw.ts";
 
 export const GENERATED = "one failure after another";
@@ -14,7 +14,8 @@ const FAULTS = [
   ["partition"],
   PAUSE,
   PAUSE,
-  ANY_CRASH,
+  // A graceful stop gives the system time for its repairs.
+  [["kill", "power-loss"], "terminate"],
 ] as const;
 const LEADER = [["leader", "leader-minority"], "one"];
 /** Just after an election or the first write that follows it, few nodes know of either. */

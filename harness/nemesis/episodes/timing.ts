@@ -154,7 +154,7 @@ export class Timing {
   #isStalled(): boolean {
     return this.#steps.some(({ status }, at) => {
       const { activeNs = 0, until, writtenNs } = this.#at(at);
-      if (until === undefined || writtenNs !== undefined) return false;
+      if ((until !== "failover" && until !== 1) || writtenNs !== undefined) return false;
       if (activeNs > 0 && this.#steps[at + 1]?.status === "skipped") return true;
       if (status !== "active" || this.#restart()) return false;
       return this.#nowNs >= Math.max(activeNs + this.#writeWaitNs(1), this.#endNs(at));
