@@ -62,6 +62,33 @@ test("a story has the named failure's operations, its fault, and only the rare l
   expect(renderRun(DATA, "html")).toContain("Story of set/lost-write");
 });
 
+test("the story of a cycle ends before the read that only shows its order", () => {
+  const node = (name, index) => ({
+    name,
+    index,
+    completedIndex: index + 1,
+    process: 0,
+    outcome: "ok",
+    ops: [],
+  });
+  const edges = [{ from: "T1", to: "T1", kind: "rw", key: 0, value: 1, reason: "" }];
+  const proof = {
+    anomaly: "G2",
+    nodes: [node("T1", 0), node("T2", 4)],
+    edges,
+    contradiction: "",
+    dot: "",
+  };
+  const kindsWith = (proofs) => {
+    const checkers = { txn: { ...invalid("G2", [0, 1, 4, 5]), details: { proofs } } };
+    return serverStoryOf(runData(HISTORY, { valid: false, checkers }), "txn/G2").steps.map(
+      (it) => it.kind,
+    );
+  };
+  expect(kindsWith([proof])).toEqual(["operation"]);
+  expect(kindsWith([])).toEqual(["operation", "fault", "operation"]);
+});
+
 test("a failure to recover ends with the log of the node that fails", () => {
   const { steps } = serverStoryOf(DATA, "availability/no-recovery");
   expect(steps).toMatchObject([

@@ -2,6 +2,7 @@ import { type FaultWindow, faultRecords } from "../../core/faults/faults.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
 import { messageIn, templateOf } from "../../core/history/log-lines.ts";
 import { harnessNotes, notedLines } from "../../core/history/notes.ts";
+import { isWrite } from "../../core/history/operation-types.ts";
 import { groupName } from "../../core/verdicts/failure-groups.ts";
 import { failuresIn, resultsNamed } from "../../core/verdicts/named-failure.ts";
 import type { Finding } from "../../core/verdicts/verdict.ts";
@@ -37,8 +38,11 @@ export function serverStoryOf(data: RunData, failure: string, maxRows = MAX_ROWS
   const { anomaly, blame } = first;
   const node = result?.doubts?.find(({ name }) => name === first.name)?.node;
   const ops = linesOf(first, data, node);
-  const checkers = { [checker]: { valid: false, findings: [{ ...first, ops }] } };
-  const [finding] = reportFindingsOf({ ...data, verdict: { ...data.verdict, checkers } });
+  const details = result?.details ?? {};
+  const checkers = { [checker]: { valid: false, details, findings: [{ ...first, ops }] } };
+  const [finding] = reportFindingsOf({ ...data, verdict: { ...data.verdict, checkers } }).map(
+    withoutWitnesses,
+  );
   if (finding === undefined) return null;
   const isUnrecovered = anomaly === "no-recovery" || result?.valid === "unknown";
   const { goodNs, wrongNs } = momentsOf(finding, first, data);
@@ -102,6 +106,16 @@ function linesOf({ anomaly, blame, ops }: Finding, { history }: RunData, node?: 
   return anomaly === "exit" && exit ? [exit.op.index] : ops;
 }
 
+/** The reads that only show the order of a cycle's writes may come much later than the cycle. */
+function withoutWitnesses(finding: ReportFinding): ReportFinding {
+  const { edges = [], nodes = [] } = finding.graph ?? {};
+  const members = nodes.filter(({ name }) => edges.some((it) => it.from === name));
+  const operations = finding.operations.filter(({ invoke }) =>
+    members.some((it) => it.index === invoke.index),
+  );
+  return operations.length > 0 ? { ...finding, operations } : finding;
+}
+
 function byTime(a: Step, b: Step): number {
   return a.atUs - b.atUs;
 }
@@ -116,10 +130,12 @@ function momentsOf(finding: ReportFinding, { blame }: Finding, { history }: RunD
     completion?.type === "ok" ? completion : invoke,
   );
   const [wrong] = [...results, ...nemesisOps].sort((a, b) => b.index - a.index);
+  // A watch or a session may have begun long before the write that it got wrong.
+  const first = ordinary.find(({ invoke }) => isWrite(invoke)) ?? ordinary[0];
   const good =
     (blame && history.opWithIndex(blame.lastSeen ?? blame.acknowledged)) ??
     nemesisOps[0] ??
-    (ordinary[0] ?? history.operations.findLast((it) => it.completion?.type === "ok"))?.invoke;
+    (first ?? history.operations.findLast((it) => it.completion?.type === "ok"))?.invoke;
   const isRevealed = checker === "audit" || (wrong?.index ?? 0) > finalPhaseIndex(history);
   const wrongNs = isRevealed && ordinary.length > 0 ? null : (wrong?.time ?? history.endNs);
   return { goodNs: good?.time ?? 0, wrongNs };
