@@ -1,11 +1,16 @@
 import { parseArgs } from "node:util";
+import { episodesIn } from "../harness/core/faults/episodes.ts";
+import { groupBy } from "../harness/core/history/history.ts";
+import { NS_PER_MS } from "../harness/core/ids.ts";
 import { median } from "../harness/core/values/statistics.ts";
 import { observe } from "../harness/hunt/real/observe.ts";
 import { SHARES } from "../harness/hunt/real/phases.ts";
 import { type RealHunt, realHuntOf } from "../harness/hunt/real/real-request.ts";
 import { Search } from "../harness/hunt/real/search.ts";
+import { firstMomentMs } from "../harness/hunt/real/shrink/timeline.ts";
 import { noKnowledge } from "../harness/hunt/real/store.ts";
 import { simulate } from "../harness/hunt/simulate.ts";
+import { CATALOG } from "../harness/nemesis/episodes/catalog.ts";
 import { HUNT_OPTIONS } from "../harness/options/hunt-options.ts";
 import { parseOptions } from "../harness/options/parse-options.ts";
 import { simCapabilities } from "../harness/simulator/simulator.ts";
@@ -19,6 +24,7 @@ const { positionals, values } = parseArgs({
   options: {
     seeds: { type: "string", default: "3" },
     budget: { type: "string", default: "300" },
+    rate: { type: "string", default: "50" },
     flat: { type: "boolean" },
     without: { type: "string" },
     correct: { type: "boolean" },
@@ -29,47 +35,66 @@ const shares = { ...SHARES };
 for (const theme of Object.keys(shares) as (keyof typeof SHARES)[])
   shares[theme] = theme === values.without ? 0 : values.flat ? 1 : SHARES[theme];
 
+interface Found {
+  /** The virtual time of the first wrong result, or else of the end of its run. */
+  readonly atMs: number;
+  /** The theme of the last episode before that. */
+  readonly theme: string;
+}
+
 const builtIn = SYSTEMS.filter((it) => traitsOf(it).entry !== null && it.bugs.length > 0);
 for (const [remainder, half] of ["tuning", "held-out"].entries()) {
   const isWanted = ({ name }: System) =>
     positionals.length === 0 || positionals.includes(half) || positionals.includes(name);
-  const all: number[] = [];
+  const all: (Found | null)[] = [];
   for (const system of builtIn.filter((it, at) => at % 2 === remainder && isWanted(it)))
     for (const bug of values.correct ? [null] : system.bugs) {
-      const timesMs = [];
+      const finds = [];
       for (let seed = 1; seed <= Number(values.seeds); seed++)
-        timesMs.push(await timeToFind(system, bug, 1_000 * seed));
-      console.log(`${system.name} ${bug?.name ?? "without a bug"}: ${summaryOf(timesMs)}`);
-      all.push(...timesMs);
+        finds.push(await find(system, bug, 1_000 * seed));
+      console.log(`${system.name} ${bug?.name ?? "without a bug"}: ${summaryOf(finds)}`);
+      all.push(...finds);
     }
   if (all.length > 0) console.log(`The ${half} half: ${summaryOf(all)}`);
 }
 
-/** The virtual time until the end of the first run with a violation or a named failure. Infinite for a miss. */
-async function timeToFind(system: System, bug: PlantedBug | null, seed: number): Promise<number> {
+/** Hunts until a run has a violation or a named failure. Null for a miss. */
+async function find(system: System, bug: PlantedBug | null, seed: number): Promise<Found | null> {
   // The settings select the variant of the system that has the bug's code. The search learns nothing else of the bug.
   const options = parseOptions(HUNT_OPTIONS, { on: "local", seed, settings: bug?.settings ?? {} });
   const hunt = (await realHuntOf(options, { system }, () => {})) as RealHunt;
-  const search = new Search(hunt, simCapabilities(system), noKnowledge(), shares);
+  const lighter = {
+    ...hunt,
+    run: { ...hunt.run, rate: Math.min(hunt.run.rate, Number(values.rate)) },
+  };
+  const search = new Search(lighter, simCapabilities(system), noKnowledge(), shares);
   for (let nowMs = 0; nowMs < BUDGET_MS; ) {
     const run = search.next({ leftMs: BUDGET_MS - nowMs, overheadMs: 0 });
     const plan = { ...run.plan, bugs: bug ? [bug.name] : [], ignoresInvariants: true };
     const { history, verdict, virtualMs } = await simulate(plan, {
       subject: { system },
     });
-    nowMs += virtualMs;
     if (verdict.valid === false || verdict.doubts?.some((it) => it.name)) {
       if (bug === null) console.log(`  seed ${plan.seed}: ${verdict.reason}`);
-      return nowMs;
+      const findings = Object.values(verdict.checkers).flatMap((it) => it.findings ?? []);
+      const atMs = firstMomentMs(findings, history) ?? virtualMs;
+      const last = episodesIn(history).findLast(({ op }) => op.time <= atMs * NS_PER_MS);
+      const [theme] = Object.entries(CATALOG).find(([, it]) => (last?.name ?? "") in it) ?? [];
+      return { atMs: nowMs + atMs, theme: theme ?? (last ? "generated" : "no fault") };
     }
+    nowMs += virtualMs;
     search.learn(run, observe(history, null, plan), nowMs);
   }
-  return Infinity;
+  return null;
 }
 
-function summaryOf(timesMs: readonly number[]): string {
-  const found = timesMs.filter(Number.isFinite);
-  const time =
-    found.length > 0 ? `, after a median of ${Math.round((median(found) ?? 0) / 1_000)} s` : "";
-  return `found in ${found.length} of ${timesMs.length} hunts${time}`;
+function summaryOf(finds: readonly (Found | null)[]): string {
+  const found = finds.filter((it) => it !== null);
+  const count = `found in ${found.length} of ${finds.length} hunts`;
+  if (found.length === 0) return count;
+  const seconds = Math.round((median(found.map((it) => it.atMs)) ?? 0) / 1_000);
+  const themes = [...groupBy(found, (it) => it.theme)].map(
+    ([theme, own]) => `${theme} ${own.length}`,
+  );
+  return `${count}, after a median of ${seconds} s (${themes.join(", ")})`;
 }
