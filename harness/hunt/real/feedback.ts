@@ -45,13 +45,17 @@ export function learnFrom(
   const fresh = seen.filter(({ name }) => !(name in behaviors)).slice(0, room);
   for (const { name } of seen) if (name in behaviors) behaviors[name] = 1 + (behaviors[name] ?? 0);
   for (const { name } of fresh) behaviors[name] = 1;
-  for (const [phase, { choices, episodes, needsBurst }] of phases.entries())
+  for (const [phase, { choices, episodes, needsBurst, ...window }] of phases.entries())
     for (const [position, episode] of episodes.entries()) {
       const at = observation.episodes.findIndex(
         (it) => it.phase === phase && it.position === position,
       );
       const fromMs = observation.episodes[at]?.atMs;
-      if (fromMs === undefined) {
+      // The end of the run has cut off an episode that began late in its phase.
+      const isCutOff =
+        at === observation.episodes.length - 1 &&
+        2 * (fromMs ?? 0) > window.fromMs + window.untilMs;
+      if (fromMs === undefined || isCutOff) {
         choices[position]?.retry(1);
         continue;
       }

@@ -18,10 +18,13 @@ interface Trial extends Pick<Setting, "faults"> {
 
 /** Chance rarely reaches these. Each is the only test of some code that every replicated system has. */
 const HARD_MOMENTS: readonly EpisodeName[] = [
-  "a node needs a snapshot",
+  "all nodes lose power briefly",
+  "one node loses power on a slow disk",
   "a power loss on a slow disk",
   "a restart after an admin operation",
 ];
+/** Likewise, but this takes as long as all of those together. */
+const LONG_MOMENTS: readonly EpisodeName[] = ["a node needs a snapshot"];
 /** Each of these adds a second problem to a moment that other episodes reach. */
 const HARDER_MOMENTS: readonly EpisodeName[] = [
   "a node fails while it gets a snapshot",
@@ -46,6 +49,7 @@ export function untriedIn(setting: Setting, nodeCount: number, choices: Choices)
     );
   const rounds = [
     trialsOf(HARD_MOMENTS, setting, nodeCount),
+    trialsOf(LONG_MOMENTS, setting, nodeCount),
     [...trialsOf(nodeCount > 1 ? HARDER_MOMENTS : [], setting, nodeCount), ...alone],
     shapes,
   ];

@@ -233,15 +233,9 @@ export const CATALOG = {
     ),
   },
   disks: {
-    // A slow disk widens the window between an acknowledgment and its sync.
-    "a power loss on a slow disk": underBurst(
-      { faults: ["disk-slow"], targets: ALL, options: { latency: ["100ms", "200ms", "400ms"] } },
-      {
-        ...step(["power-loss"], [["all", "one"]], [0.4, 1], [0, 0]),
-        start: "during",
-        use: "required",
-      },
-    ),
+    "a power loss on a slow disk": slowDiskLosesPower("all"),
+    // The other nodes remember what it acknowledged.
+    "one node loses power on a slow disk": slowDiskLosesPower("one"),
     "a crash at an I/O site": underBurst(crashAt("running", "one", { stall: ["100ms", "400ms"] })),
     "a crash during recovery": of(crashAt("restart", "one", { during: ["start"] })),
     "a crash during a failover": of(crashAt("restart", "followers", { during: ["failover"] })),
@@ -291,6 +285,18 @@ function failover(faults: StepTemplate["faults"]): StepTemplate {
 
 function powerLoss(target: string, delay: number): StepTemplate {
   return step(["power-loss"], [target], [delay, delay + 0.1], [0.02, 0.05]);
+}
+
+/** A slow disk widens the window between an acknowledgment and its sync. */
+function slowDiskLosesPower(target: string): EpisodeTemplate {
+  return underBurst(
+    { faults: ["disk-slow"], targets: [target], options: { latency: ["100ms", "200ms", "400ms"] } },
+    {
+      ...step(["power-loss"], [target === "one" ? SAME_NODE : target], [0.4, 1], [0, 0]),
+      start: "during",
+      use: "required",
+    },
+  );
 }
 
 function flap(delay: number, longest: number): StepTemplate {

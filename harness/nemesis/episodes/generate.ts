@@ -26,6 +26,9 @@ const FAILOVERS: readonly Partial<StepTemplate>[] = [
 /** Only a lasting fault on the leader forces the other nodes to act, so one step in five is of another kind. */
 const OTHERS: typeof FAILOVERS = [{ targets: LEADER }, { targets: [PREVIOUS_NODE] }, {}];
 const MOST_STEPS = 10;
+/** An isolated leader goes on taking requests, so each such step leaves one more node with a history of its own. */
+const DEPOSE_AT_ONCE = { faults: ["partition"], targets: LEADER, until: "failover" } as const;
+const MOST_AT_ONCE = 4;
 
 export function canGenerate(setting: Setting): boolean {
   return faultsOf(setting).length > 0;
@@ -33,14 +36,22 @@ export function canGenerate(setting: Setting): boolean {
 
 export function generate(setting: Setting, chooser: Chooser): Episode {
   const { stream } = chooser;
-  const length = stream.between(2, MOST_STEPS);
+  // With independent steps, one slow step in a chain usually lets the system repair all earlier ones.
+  const isHasty = isPossible({ steps: [DEPOSE_AT_ONCE] }, setting) && stream.chance(1, 2);
+  const length = stream.between(2, isHasty ? MOST_AT_ONCE : MOST_STEPS);
   let previous: (typeof FAULTS)[number] | undefined;
   const failures = Array.from({ length }).flatMap((_, at) => {
+    const start = at === 0 ? "during" : "instead";
+    if (isHasty) {
+      // The last leader gets the time to act on what it knows.
+      const end = at === length - 1 && FAILOVERS[1];
+      return drawStep(GENERATED, { ...DEPOSE_AT_ONCE, ...end, start }, setting, chooser);
+    }
     // Only a partition can replace its own type without a gap.
     const others = faultsOf(setting).filter((it) => it !== previous || it[0] === "partition");
     const faults = stream.pick(others.length > 0 ? others : faultsOf(setting));
     previous = faults;
-    const common = { faults, start: at === 0 ? "during" : "instead" } as const;
+    const common = { faults, start } as const;
     const anywhere = { ...common, duration: ANY_TIME };
     // The first failover of a run sets the pace of all later steps.
     const kinds = at === 0 ? FAILOVERS.slice(0, 1) : stream.chance(1, 5) ? OTHERS : FAILOVERS;
