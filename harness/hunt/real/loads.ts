@@ -50,8 +50,9 @@ export function steadyLoads(at: LoadSituation, main: Workload): readonly GroupLo
     const load = { workload: workload.name, keyCount: 3, concurrency: Math.max(3, nodeCount) };
     if (workload === arriving) return withSpares(at, { ...load, rate });
     if (workload.keys !== "own") return { ...load, rate: rate / chosen.size };
-    // No phase can add load to a workload with its own keys.
-    return { ...load, concurrency: 4 * load.concurrency, rate: spread(at, rate, 4 * rate) };
+    // No phase can add load to a workload with its own keys. But a cluster that is always saturated hides brief states.
+    const own = shared.length > 0 ? rate / 2 : spread(at, rate, 4 * rate);
+    return { ...load, concurrency: 4 * load.concurrency, rate: own };
   });
 }
 

@@ -89,7 +89,7 @@ export function chooseCluster(
   const nodeCounts = system.nodeCounts?.(run.settings);
   const nodeCount =
     run.nodeCount ?? (nodeCounts && nextSize(nodeCounts, system.nodeCount, choices));
-  const isStressed = isBasic || choices.share("stress", 5 / 6);
+  const isStressed = isBasic || choices.share("stress", 7 / 8);
   const stressed = system.settings.flatMap(({ name, stress = [] }) =>
     stress.length > 0 && isStressed ? [[name, choices.pick(name, stress)]] : [],
   );

@@ -96,7 +96,7 @@ describe("the search on real nodes", () => {
 
   it("starts with the basics, at the default size and with the stress values", async () => {
     const [first, second] = await runsOf(varied, {}, { count: 2 });
-    expect(first.phases[0].episodes.slice(0, 5).map((it) => it.name)).toEqual(
+    expect(first.phases[0].episodes.slice(0, 6).map((it) => it.name)).toEqual(
       Object.keys(CATALOG.basics),
     );
     expect(second.phases.map((it) => it.theme)).not.toContain("basics");

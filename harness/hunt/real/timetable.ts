@@ -57,7 +57,8 @@ export class Timetable {
     const isReduced =
       (variesSize && plan.nodes.length !== nodeCount) ||
       settings.some((it) => it.stress?.length && !(it.name in plan.settings));
-    const wanted = this.#knowledge.runs === 0 || isReduced ? RUN_MS.usual : paying;
+    const short = isReduced && plan.nodes.length === 1 ? RUN_MS.usual / 2 : RUN_MS.usual;
+    const wanted = this.#knowledge.runs === 0 || isReduced ? short : paying;
     // The last run takes the rest of the budget.
     const fitting = leftMs < 1.5 * wanted ? Math.max(RUN_MS.least, leftMs - RECOVERY_MS) : wanted;
     return Math.round(this.#hunt.runTimeMs ?? fitting);

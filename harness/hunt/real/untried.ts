@@ -18,6 +18,7 @@ interface Trial extends Pick<Setting, "faults"> {
 
 /** Chance rarely reaches these. Each is the only test of some code that every replicated system has. */
 const HARD_MOMENTS: readonly EpisodeName[] = [
+  "a deposed leader hears nothing",
   "all nodes lose power briefly",
   "one node loses power on a slow disk",
   "a power loss on a slow disk",

@@ -33,6 +33,18 @@ const BEHIND_PARTITION = {
   ...step(PARTITION, FOLLOWERS, [0.05, 0.25], [0.3, 0.4]),
   until: "first-step",
 };
+/** Its timers stop and it hears of no successor, so it still leads afterward, however short its timeouts are. */
+const RESUMES_ALONE: readonly StepTemplate[] = [
+  { faults: PAUSE, targets: ["leader", "one"], until: [10, 30], duration: [1, 2] },
+  {
+    faults: PARTITION,
+    targets: [SAME_NODE],
+    start: "during",
+    until: "first-step",
+    duration: [1, 2],
+    use: "required",
+  },
+];
 const SLOW_PARTITION = [step(PARTITION, SIDES, [0.2, 0.3], [1.4, 1.6]), SLOW];
 const BRIEF_PAUSE = step(["pause"], ["one"], [0, 0], [0.2, 0.3]);
 const LAG = { faults: ANY_OUTAGE, targets: ["followers"] };
@@ -60,6 +72,7 @@ export const CATALOG = {
   basics: {
     "the leader is isolated": of(failover(PARTITION)),
     "the leader is paused": of(failover(PAUSE)),
+    "the leader resumes in isolation": of(...RESUMES_ALONE),
     "the leader is killed": of(failover(KILL)),
     "a follower lags": of({ ...LAG, duration: [2, 4] }),
     "all nodes restart": of(step(["kill"], ALL, [0, 0], BRIEF)),
@@ -82,6 +95,7 @@ export const CATALOG = {
     ),
   },
   "stale leaders": {
+    "a deposed leader hears nothing": of(...RESUMES_ALONE),
     // It has queued responses from its old followers, and may continue as if it still led.
     "a paused leader resumes behind a partition": of(
       step(PAUSE, LEADER, [0, 0], [1, 1.1]),

@@ -65,10 +65,12 @@ export class GroupClients {
   generator(): Generator {
     const all = [...this.#parts].map(([group, { firstKey, options, plan, workload }]) => {
       const ops = shiftKeys(firstKey, workload.generator(options));
-      const own = atRate(
-        plan,
-        group.hasSpares ? sparingClients(options.nodes.length, plan.callTimeoutMs, ops) : ops,
-      );
+      const spares = {
+        ...workload,
+        nodeCount: options.nodes.length,
+        timeoutMs: plan.callTimeoutMs,
+      };
+      const own = atRate(plan, group.hasSpares ? sparingClients(spares, ops) : ops);
       const started = notBefore(group.fromMs * NS_PER_MS, new TimerSlack(own));
       const ending = isLasting(group, this.#plan)
         ? started

@@ -6,8 +6,7 @@ import { sparingClients } from "./spare-clients.ts";
 test("only a silent node uses its spare clients, in order, while the other nodes keep working", () => {
   const table = new ThreadTable([...Array(12).keys()]);
   const reads = sparingClients(
-    3,
-    1_000,
+    { nodeCount: 3, timeoutMs: 1_000 },
     emitEach(() => ({ f: "read" })),
   );
   const isSilent = (thread) => thread % 3 === 1;
@@ -25,16 +24,18 @@ test("the spare clients of a node that rejects requests back off too", () => {
   const at = (ms) => new ThreadTable([0, 1]).context(ms * 1e6);
   const rejection = { thread: 0, type: "fail", time: 0, error: "temporarily-unavailable" };
   const reads = emitEach(() => ({ f: "read" }));
-  const rejected = sparingClients(1, 1_000, reads).update(at(0), rejection);
+  const rejected = sparingClients({ nodeCount: 1, timeoutMs: 1_000 }, reads).update(
+    at(0),
+    rejection,
+  );
   expect([1, 100].map((ms) => rejected.next(at(ms)).kind)).toEqual(["pending", "op"]);
 });
 
-test("requests keep arriving at a silent node for most of a timeout", () => {
+test("requests keep arriving at a silent node for most of a timeout, the later ones as reads", () => {
   const table = new ThreadTable([...Array(16).keys()]);
   let reads = sparingClients(
-    1,
-    2_000,
-    emitEach(() => ({ f: "read" })),
+    { nodeCount: 1, timeoutMs: 2_000, lookInstead: () => ({ f: "read" }) },
+    emitEach(() => ({ f: "write" })),
   );
   const sentMs = [];
   for (let ms = 0; ms < 2_000; ms += 5) {
@@ -42,6 +43,7 @@ test("requests keep arriving at a silent node for most of a timeout", () => {
     if (op === undefined) continue;
     table.occupy(op.thread);
     reads = reads.update(table.context(ms * 1e6), { ...op, type: "invoke", time: ms * 1e6 });
+    expect(op.f).toBe(sentMs.length > 8 ? "read" : "write");
     sentMs.push(ms);
   }
   expect(sentMs.slice(0, 4)).toEqual([0, 5, 10, 15]);
