@@ -118,10 +118,11 @@ function startRevision(choice: Random, { compacted, recent }: Known): number | n
   if (latest === undefined || choice.chance(1, 10)) return null;
   if (choice.chance(1, 2))
     return choice.pick([choice.pick(recent), latest + choice.pick([0, 1, 2, 20, 1_000])]);
+  // Other workloads may have used the last few revisions.
   const offsets =
     compacted === 0 || choice.chance(200, Math.max(200, latest - compacted))
-      ? [-5, -1, 0, 0, 0, 1]
-      : [-5, -1];
+      ? [-100, -5, -1, 0, 0, 0, 1]
+      : [-100, -5, -1];
   return Math.max(1, (compacted || latest) + choice.pick(offsets));
 }
 
