@@ -35,7 +35,7 @@ const BEHIND_PARTITION = {
 };
 /** Its timers stop and it hears of no successor, so it still leads afterward, however short its timeouts are. */
 const RESUMES_ALONE: readonly StepTemplate[] = [
-  { faults: PAUSE, targets: ["leader", "one"], until: [10, 30], duration: [1, 2] },
+  { faults: PAUSE, targets: ["leader", "one"], until: [20, 60], duration: [2, 4] },
   {
     faults: PARTITION,
     targets: [SAME_NODE],

@@ -4,6 +4,7 @@ import { episodesIn, PREVIOUS_NODE, SAME_NODE } from "../../core/faults/episodes
 import { faultWindows } from "../../core/faults/faults.ts";
 import { FakeCluster } from "../testing/fake-cluster.ts";
 import { runFaults } from "../testing/run-faults.ts";
+import { GENERATED } from "./generate.ts";
 
 const step = (fault, target, more = {}) => ({
   fault,
@@ -189,6 +190,23 @@ describe("episodes", () => {
     const chain = [of("partition", "n1", { until: 1 }), of("pause", "n3"), of("kill", "n3")];
     const { windows } = await play([chain], { failoverMs });
     expect(new Set(windows.map((it) => it.fault))).toEqual(new Set(faults));
+  });
+
+  it.each([
+    [GENERATED, ["slow", "owed", GENERATED]],
+    ["named", ["slow", "named", "named"]],
+  ])("lets a late episode take the time only of generated ones (%s)", async (next, names) => {
+    const episode = (name, duration = 1) => ({ name, steps: [of("pause", "n3", { duration })] });
+    const phases = [
+      { fromMs: 0, untilMs: 2_000, episodes: [episode("slow", 3), episode("owed")] },
+      { fromMs: 2_000, untilMs: 9_000, episodes: [episode(next)] },
+    ];
+    const { history } = await runFaults(new FakeCluster(3), "pause", { more: { phases } });
+    expect(
+      episodesIn(history)
+        .slice(0, 3)
+        .map((it) => it.name),
+    ).toEqual(names);
   });
 
   it("cuts a chain short when the next phase is due", async () => {

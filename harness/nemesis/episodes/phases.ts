@@ -1,6 +1,7 @@
 import type { Phase } from "../../core/faults/episodes.ts";
 import { isWrite } from "../../core/history/operation-types.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
+import { GENERATED } from "./generate.ts";
 import type { EpisodeSource } from "./interpreter.ts";
 
 /** The first episode waits for this many writes, but not for long, because a workload may have few. */
@@ -23,10 +24,13 @@ export function inPhases(phases: readonly Phase[]): EpisodeSource {
       const endedNs = Math.max(startNs, ...last.map(({ dueNs }) => dueNs));
       if (writes < FIRST_WRITES && nowNs < START_NS) return { kind: "wait", untilNs: START_NS };
       // A repeat that does not fit would take the time of the next phase.
-      const at = phases.findIndex(({ episodes: { length }, untilMs }, at) => {
+      const due = phases.findIndex(({ episodes: { length }, untilMs }, at) => {
         const neededNs = at === current && count >= length ? endedNs - startNs : 0;
         return at >= current && length > 0 && nowNs + neededNs < untilMs * NS_PER_MS;
       });
+      // A named episode may be the only try of its kind, so it can take the time of generated ones.
+      const isOwed = (phases[current]?.episodes[count]?.name ?? GENERATED) !== GENERATED;
+      const at = isOwed && phases[due]?.episodes[0]?.name === GENERATED ? current : due;
       const { episodes = [], fromMs = 0, untilMs = 0 } = phases[at] ?? {};
       const turn = at === current ? count : 0;
       const episode = episodes[turn % episodes.length];

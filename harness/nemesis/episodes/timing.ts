@@ -23,6 +23,8 @@ export const USUAL_FAILOVER_MS = 1_000;
 export const EVENT_WAIT = 4;
 /** A step that waits for many writes expects at least this pace. */
 export const MS_PER_WRITE = 1.5;
+/** It also allows for one slow failover: split votes and a busy machine add much more than a short timeout. */
+const SLOW_FAILOVER_MS = 3_000;
 /** How long a step waits for its trigger after the other steps have ended. */
 const TRIGGER_WAIT_NS = 1_500 * NS_PER_MS;
 /** A crash waits this long for an acknowledged write to lose. */
@@ -170,7 +172,10 @@ export class Timing {
     const waitMs = this.#progress.episode.needsProgress
       ? Math.max(PATIENCE_MS, failoverMs, 2 * (failovers?.longestMs ?? 0))
       : EVENT_WAIT * (failovers?.typicalMs ?? Math.max(failoverMs / 2, this.#progress.unitMs));
-    return Math.round(waitMs + MS_PER_WRITE * (count - 1)) * NS_PER_MS;
+    return (
+      Math.round(Math.max(waitMs, count > 1 ? SLOW_FAILOVER_MS : 0) + MS_PER_WRITE * (count - 1)) *
+      NS_PER_MS
+    );
   }
 
   /** Whether a later step has yet to start during this one. A lane cannot wait for a step of its own type. */
