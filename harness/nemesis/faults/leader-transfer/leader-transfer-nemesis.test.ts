@@ -70,3 +70,10 @@ test("a transfer in progress is reported", async () => {
   expect(begun).toMatchObject({ f: "hand-over", record: { outcome: "skipped", effect } });
   expect(nemesis.underWay()).toBeNull();
 });
+
+test("a transfer that is aimed at a paused node goes to that node", async () => {
+  const { cluster, invoke } = start();
+  await cluster.processes.pause("n3");
+  const { effect } = await invoke("hand-over", { target: "member", among: ["n3"] });
+  expect(effect.handOver.to).toBe("n3");
+});

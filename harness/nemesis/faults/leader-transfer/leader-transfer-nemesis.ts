@@ -66,7 +66,8 @@ export class LeaderTransferNemesis extends FaultNemesis<
     const members = (view && this.#administered.administration.membersIn(view)) ?? nodes;
     const others = members.filter((node) => node !== ask && processes.state(node) === "running");
     if (others.length === 0) return `${ask} is the only running member`;
-    const to = others.find((node) => preferred.includes(node));
+    // A transfer that is aimed at a node that is down tests whether the leader gives up on it.
+    const to = [...others, ...members].find((node) => node !== ask && preferred.includes(node));
     return { ask, to: to ?? random(this.seed, "hand-over", start).pick(others) };
   }
 
