@@ -51,8 +51,9 @@ export function learnFrom(
         (it) => it.phase === phase && it.position === position,
       );
       const fromMs = observation.episodes[at]?.atMs;
-      // The end of the run has cut off an episode that began late in its phase.
+      // The end of the run has cut off an episode that began late in its phase, unless a single step was all that it had to do.
       const isCutOff =
+        (needsBurst || episode.steps.length > 1) &&
         at === observation.episodes.length - 1 &&
         2 * (fromMs ?? 0) > window.fromMs + window.untilMs;
       if (fromMs === undefined || isCutOff) {

@@ -103,12 +103,16 @@ export function chooseCluster(
   }
 }
 
-/** Most users run the default size, so every second run has it. An even size is next, because its quorums differ most. */
+/**
+ * Most users run the default size, so half of the runs have it. Its first two runs come before and after an even size,
+ * whose quorums differ most. Each other size then gets a run.
+ */
 function nextSize(sizes: readonly number[], usual: number | undefined, choices: Choices): number {
   const runsOf = (some: readonly number[]) =>
     some.reduce((sum, it) => sum + choices.countOf("nodes", `${it}`), 0);
   const others = sizes.filter((it) => it !== usual);
   const candidates = [
+    others.filter((it) => runsOf([it]) === 0 && runsOf(sizes) >= 3),
     sizes.filter((it) => it === usual && runsOf([it]) <= runsOf(others)),
     others.filter((it) => it % 2 === 0 && runsOf(others) === 0),
     others,

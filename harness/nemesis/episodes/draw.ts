@@ -169,7 +169,9 @@ function nodesOf({ allButMinority, minority }: StepTemplate, { replicas = [] }: 
 
 /** A call that a running node made only a few times would probably not come within an episode. */
 function sitesFor({ site = "running" }: StepTemplate, { sites = [] }: Setting): readonly IoSite[] {
-  return sites.filter(({ calls }) => calls[site] >= (site === "running" ? 12 : 1));
+  const least = site === "running" ? 12 : 1;
+  // Linux adds this suffix to a file that was removed while it was open. A crash there loses nothing.
+  return sites.filter(({ calls, file }) => calls[site] >= least && !file.endsWith(" (deleted)"));
 }
 
 /** Data is at risk before its sync, and a rename commits whatever was written before it. */
