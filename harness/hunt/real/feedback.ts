@@ -51,7 +51,7 @@ export function learnFrom(
         (it) => it.phase === phase && it.position === position,
       );
       const fromMs = observation.episodes[at]?.atMs;
-      // The end of the run has cut off an episode that began late in its phase, unless a single step was all that it had to do.
+      // If the last episode is long and began late in its phase, the run probably ended before it did.
       const isCutOff =
         (needsBurst || episode.steps.length > 1) &&
         at === observation.episodes.length - 1 &&

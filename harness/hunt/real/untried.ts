@@ -24,7 +24,7 @@ const HARD_MOMENTS: readonly EpisodeName[] = [
   "a power loss on a slow disk",
   "a restart after an admin operation",
 ];
-/** Likewise, but this takes as long as all of those together. */
+/** These hard moments come second, because they need thousands of writes. */
 const LONG_MOMENTS: readonly EpisodeName[] = ["a node needs a snapshot"];
 /** Each of these adds a second problem to a moment that other episodes reach. */
 const HARDER_MOMENTS: readonly EpisodeName[] = [

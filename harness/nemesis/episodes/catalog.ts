@@ -33,7 +33,7 @@ const BEHIND_PARTITION = {
   ...step(PARTITION, FOLLOWERS, [0.05, 0.25], [0.3, 0.4]),
   until: "first-step",
 };
-/** Its timers stop and it hears of no successor, so it still leads afterward, however short its timeouts are. */
+/** A paused leader's timers stop. If no message reaches it, it still acts as the leader when it resumes. */
 const RESUMES_ALONE: readonly StepTemplate[] = [
   { faults: PAUSE, targets: ["leader", "one"], until: [20, 60], duration: [2, 4] },
   {
@@ -248,7 +248,7 @@ export const CATALOG = {
   },
   disks: {
     "a power loss on a slow disk": slowDiskLosesPower("all"),
-    // The other nodes remember what it acknowledged.
+    // The other nodes remember what this node acknowledged.
     "one node loses power on a slow disk": slowDiskLosesPower("one"),
     "a crash at an I/O site": underBurst(crashAt("running", "one", { stall: ["100ms", "400ms"] })),
     "a crash during recovery": of(crashAt("restart", "one", { during: ["start"] })),

@@ -23,7 +23,7 @@ export const USUAL_FAILOVER_MS = 1_000;
 export const EVENT_WAIT = 4;
 /** A step that waits for many writes expects at least this pace. */
 export const MS_PER_WRITE = 1.5;
-/** It also allows for one slow failover: split votes and a busy machine add much more than a short timeout. */
+/** The least wait for many writes. Split votes or a busy machine can make one failover much slower than usual. */
 const SLOW_FAILOVER_MS = 3_000;
 /** How long a step waits for its trigger after the other steps have ended. */
 const TRIGGER_WAIT_NS = 1_500 * NS_PER_MS;

@@ -14,10 +14,10 @@ interface SpareOptions {
   readonly lookInstead?: Workload["lookInstead"] | undefined;
 }
 
-/** How the clients of one node go on. */
+/** When one node gets its next request, and of which kind. */
 interface Pace {
   readonly readyNs: TimeNs;
-  /** Whether half of them wait, and none has had a response since the last request. */
+  /** Whether half of its clients wait, and none has had a response since the last request. */
   readonly isSilent: boolean;
 }
 
