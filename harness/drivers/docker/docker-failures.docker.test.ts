@@ -79,7 +79,9 @@ function describeStarts({ daemon }: DockerForTests): void {
     expect(error.exitCode).toBe(255);
     expect(error.message).toMatch(/n\d did not start: it exited with status 1\./);
     expect(error.message).toContain("Cannot find module");
-    const log = readFileSync(path.join(root, `${created}`, "n1", "stderr.log"), "utf8");
+    // The first node to exit stops the others, possibly before they print anything.
+    const [node] = error.message.match(/n\d(?= did not start)/);
+    const log = readFileSync(path.join(root, `${created}`, node, "stderr.log"), "utf8");
     expect(log).toContain("Cannot find module");
     await expectNothingLeft(daemon.docker);
   });
