@@ -6,7 +6,7 @@ import { compiledEntry, packageRoot } from "../node/compiled-entry.ts";
 
 const INTRODUCTION = `# Command line
 
-This page shows the \`--help\` of every command. In a project, start each command with \`npx\`. The flags that
+This page shows the \`--help-all\` of every command. In a project, start each command with \`npx\`. The flags that
 [Options](options.md) describes are left out.
 
 <!-- Generated. To update: npm run build && npx vitest run harness/cli/cli-page.live.test.ts --update -->
@@ -26,10 +26,14 @@ function withoutOptions([command, subcommand], help) {
 /** The help of a command, followed by the help of each subcommand that it lists. */
 async function sectionsOf(command) {
   // The help has a fixed width on a pipe. yargs translates its own labels, so fix the locale too.
-  const { stdout } = await execaNode(compiledEntry("harness/cli/main.js"), [...command, "--help"], {
-    nodeOptions: [],
-    env: { LC_ALL: "en_US.UTF-8" },
-  });
+  const { stdout } = await execaNode(
+    compiledEntry("harness/cli/main.js"),
+    [...command, "--help-all"],
+    {
+      nodeOptions: [],
+      env: { LC_ALL: "en_US.UTF-8" },
+    },
+  );
   const name = ["faultline", ...command].join(" ");
   const sections = [
     `## ${name}\n\n\`\`\`text\n${withoutOptions(command, stdout).replace(/ +$/gm, "")}\n\`\`\`\n`,

@@ -452,10 +452,11 @@ test("a closed stdout does not change the exit code", async () => {
   expect((await check).exitCode).toBe(0);
 });
 
-test("help has examples", async () => {
-  const { exitCode, stdout } = await faultline("run", "--help");
+test.each(["run", "hunt"])("%s --help fits a screen, and has examples", async (command) => {
+  const { exitCode, stdout } = await faultline(command, "raft-kv", "--rate", "5", "--help");
   expect(exitCode).toBe(0);
-  expect(stdout).toMatch(/Examples:\n.*faultline run raft-kv/);
+  expect(stdout.split("\n").length).toBeLessThanOrEqual(50);
+  expect(stdout).toMatch(/--faults .*--help-all .*Examples:\n +faultline /s);
 });
 
 test.each(["hunt raft-kv --version 3.5.0", "list --version"])("%s is refused", async (line) => {

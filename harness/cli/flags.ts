@@ -1,5 +1,5 @@
 import type { Argv } from "yargs";
-import { defaultTextOf, flagOf, GROUPS, type Table } from "../options/option.ts";
+import { defaultTextOf, flagOf, GROUPS, type Option, type Table } from "../options/option.ts";
 
 /** Declares the options of a table as flags, under their headings. `flagsOf` checks the values and adds the defaults. */
 export function declareFlags(yargs: Argv, table: Table): Argv {
@@ -30,4 +30,19 @@ export function declareFlags(yargs: Argv, table: Table): Argv {
     if (flags.length > 0) yargs.group(flags, `${title}:`);
   }
   return yargs;
+}
+
+/** Declares only the common flags of a table, for a short help. `changes` has a shorter text for those that need one. */
+export function declareCommonFlags<T extends Table>(
+  yargs: Argv,
+  table: T,
+  changes: { readonly [Name in keyof T]?: Partial<Pick<Option, "help" | "defaultText">> },
+): Argv {
+  const common = Object.entries(changes).map(([name, change]) => {
+    const { formerly: _name, group: _heading, ...option } = table[name] as Option;
+    return [name, { ...option, ...change }];
+  });
+  return declareFlags(yargs, Object.fromEntries(common)).option("help-all", {
+    describe: "show all flags, and more examples",
+  });
 }

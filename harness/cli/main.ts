@@ -115,11 +115,15 @@ try {
 allowExit();
 await exitSoon();
 
-async function main(args: readonly string[]): Promise<void> {
-  const cli: Argv = yargs([...args])
+async function main(given: readonly string[]): Promise<void> {
+  // The arguments after `--` belong to the user's program.
+  const own = given.includes("--") ? given.slice(0, given.indexOf("--")) : given;
+  const wantsShortHelp = own.includes("--help") && !own.includes("--help-all");
+  const args = given.map((it, at) => (own[at] === "--help-all" ? "--help" : it));
+  const cli: Argv = yargs(args)
     .scriptName("faultline")
     .parserConfiguration({ "populate--": true, "duplicate-arguments-array": true })
-    .command([...COMMANDS])
+    .command(COMMANDS.map((it) => it(wantsShortHelp)))
     .demandCommand(1, "No command given")
     .recommendCommands()
     .strict()
@@ -155,7 +159,7 @@ async function main(args: readonly string[]): Promise<void> {
 
 /** A usage hint for the named command, or a general hint if there is no such command. */
 function usageOf(name = ""): string {
-  const usages = COMMANDS.map(({ command }) => String(command));
+  const usages = COMMANDS.map((it) => String(it(false).command));
   const usage = usages.find((each) => each.split(" ")[0] === name);
   if (usage === undefined) return "Run faultline --help to see all commands.";
   return `Usage: faultline ${usage}. Run faultline ${name} --help for details.`;

@@ -10,7 +10,7 @@ export type Parse = <T extends Table>(table: T, given: Given, defaults?: Given) 
 
 /** Reads what yargs has parsed. The result throws a UsageError that names each bad flag, its value and what it must be. */
 export function flagsOf(command: string): Parse {
-  const hint = `Run faultline ${command} --help to see all flags.`;
+  const hint = `Run faultline ${command} --help-all to see all flags.`;
   return (table, given, defaults) =>
     parse(table, given, defaults, hint, (name, { flag = name }) => [flag, `--${flagOf(flag)}`]);
 }

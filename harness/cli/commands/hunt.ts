@@ -16,7 +16,7 @@ import { findSystem } from "../../system/find-system.ts";
 import type { Configuration } from "../../system/system.ts";
 import type { Command } from "../command.ts";
 import type { ExitCode } from "../exit-code.ts";
-import { declareFlags } from "../flags.ts";
+import { declareCommonFlags, declareFlags } from "../flags.ts";
 import { type BugRow, bugDocument, bugTable, isAsDeclared } from "../hunt/hunt-bugs.ts";
 import {
   type ConfigurationRow,
@@ -31,7 +31,8 @@ import { print, printStatus } from "../output.ts";
 import { VERSION_FLAG, withServerVersion } from "../server-version.ts";
 
 export const huntCommand: Command = {
-  builder: (yargs) => buildHunt(yargs),
+  builder: buildHunt,
+  shortHelp,
   handler: async (given) => {
     const args = [given["--"] ?? []].flat().map(String);
     const found = await findSystem({ ...flagsOf("hunt")(HUNT_FLAGS, given), args }, SYSTEMS);
@@ -46,6 +47,24 @@ export const huntCommand: Command = {
     process.exitCode = await withRedis(flags, modeOf(flags));
   },
 };
+
+function shortHelp(yargs: Argv): Argv {
+  return declareCommonFlags(yargs, HUNT_FLAGS, {
+    system: {},
+    budget: {},
+    on: { defaultText: "depends on the system" },
+    settings: {},
+    workload: {},
+    faults: { help: "a comma-separated list, all or none (see: faultline list faults)" },
+    keepGoing: {},
+    knownFailures: {},
+    json: {},
+  })
+    .example("$0 hunt my-db --on docker --budget 5m", "your own system, from faultline.config.ts")
+    .example("$0 hunt zookeeper --set version=3.8.0", "a shipped server, for ten minutes")
+    .example("$0 hunt raft-kv --bug stale-read", "a planted bug, in the simulator")
+    .example("$0 hunt my-service", "your own Node.js service, in the simulator");
+}
 
 function buildHunt(yargs: Argv): Argv {
   return declareFlags(yargs, { ...HUNT_FLAGS, ...VERSION_FLAG })

@@ -13,20 +13,40 @@ import type { Command } from "../command.ts";
 import { measureDetection } from "../every-bug/measure.ts";
 import { MEASURE_FLAGS, type MeasureFlags, parseMeasureFlags } from "../every-bug/measure-flags.ts";
 import { type ExitCode, worstExitCode } from "../exit-code.ts";
-import { declareFlags } from "../flags.ts";
+import { declareCommonFlags, declareFlags } from "../flags.ts";
 import { print, printStatus } from "../output.ts";
 import { parseRunFlags } from "../run-flags.ts";
 import { printSkippedFaults, type Run, runOnce } from "../run-once.ts";
 import { VERSION_FLAG, withServerVersion } from "../server-version.ts";
 
 export const runCommand: Command = {
-  builder: (yargs) => buildRun(yargs),
+  builder: buildRun,
+  shortHelp,
   handler: async (argv) => {
     const system = await findSystem(parseRunFlags(argv), SYSTEMS);
     const flags = parseRunFlags(withServerVersion("run", argv, system), system);
     process.exitCode = await runTests(system, flags, parseMeasureFlags(argv));
   },
 };
+
+function shortHelp(yargs: Argv): Argv {
+  return declareCommonFlags(yargs, RUN_FLAGS, {
+    system: {},
+    on: {},
+    nodeCount: {},
+    workload: {},
+    faults: { help: "a comma-separated list, all or none (see: faultline list faults)" },
+    timeLimit: {},
+    settings: {},
+    seed: {},
+    json: {},
+  })
+    .example("$0 run raft-kv", "a built-in Raft store, with the default faults")
+    .example("$0 run my-db --on docker", "your own system, from faultline.config.ts")
+    .example("$0 run my-db --faults kill:target=leader", "only kill the leader")
+    .example("$0 run etcd -w watch --time-limit 1m", "a shipped server, with another workload")
+    .example("$0 run --bin ./node.py -w lin-kv", "a Maelstrom program");
+}
 
 function buildRun(yargs: Argv): Argv {
   return declareFlags(yargs, { ...RUN_FLAGS, ...VERSION_FLAG, ...MEASURE_FLAGS })
