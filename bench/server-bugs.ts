@@ -22,6 +22,11 @@ interface Find {
   readonly foundAfterMs: number;
 }
 
+interface Row {
+  readonly isFound: boolean;
+  readonly cells: readonly string[];
+}
+
 const POLL_MS = 500;
 /** The exit codes of a hunt that has a verdict. */
 const VERDICTS = [0, 1, 2];
@@ -35,16 +40,7 @@ const { values: options } = parseArgs({
     seed: { type: "string", default: "1" },
   },
 });
-const prefixes = options.only.split(",");
-const names = SERVER_BUGS.map(({ name }) => name);
-const isKnown = (prefix: string): boolean => names.some((name) => name.startsWith(prefix));
-if (!prefixes.every(isKnown) || !/^\d+$/.test(options.seed) || !(Number(options.budget) > 0)) {
-  process.stderr.write(
-    `--seed and --budget take numbers, and --only takes prefixes of: ${names.join(", ")}\n`,
-  );
-  process.exit(2);
-}
-const chosen = SERVER_BUGS.filter(({ name }) => prefixes.some((it) => name.startsWith(it)));
+const chosen = chosenBugs();
 const flags = ["--seed", options.seed, "--budget", options.budget];
 if (options["no-feedback"]) flags.push("--no-feedback");
 let isInterrupted = false;
@@ -53,29 +49,46 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"])
     isInterrupted = true;
   });
 
-const rows = ["| bug | found after | run, or the hunt's other failures |", "|---|---|---|"];
-let foundCount = 0;
-for (const [hunt, bugs] of groupBy(chosen, (it) => it.hunt)) {
-  const out = resolve(
-    options.out,
-    ...[flags.join(" "), hunt].map((it) => it.match(/[\w.]+/g)?.join("-") ?? ""),
+const rows: Row[] = [];
+for (const [hunt, bugs] of groupBy(chosen, (it) => it.hunt))
+  rows.push(...(await measure(hunt, bugs)));
+const foundCount = rows.filter((it) => it.isFound).length;
+console.log("| bug | found after | run, or the hunt's other failures |\n|---|---|---|");
+for (const { cells } of rows) console.log(`| ${cells.join(" | ")} |`);
+console.log(`\nFound ${foundCount} of ${chosen.length} with ${flags.join(" ")}.`);
+
+/** Exits if a flag is invalid. */
+function chosenBugs(): readonly ServerBug[] {
+  const prefixes = options.only.split(",");
+  const names = SERVER_BUGS.map(({ name }) => name);
+  const isKnown = (prefix: string): boolean => names.some((name) => name.startsWith(prefix));
+  if (prefixes.every(isKnown) && /^\d+$/.test(options.seed) && Number(options.budget) > 0)
+    return SERVER_BUGS.filter(({ name }) => prefixes.some((it) => name.startsWith(it)));
+  console.error(
+    `--seed and --budget take numbers, and --only takes prefixes of: ${names.join(", ")}`,
   );
+  process.exit(2);
+}
+
+/** Runs one hunt for all bugs of a version, unless its folder already has the result. */
+async function measure(hunt: string, bugs: readonly ServerBug[]): Promise<readonly Row[]> {
+  const out = resolve(options.out, folderNameOf(flags.join(" ")), folderNameOf(hunt));
   const isOver = () => existsSync(join(out, "complete.json")) || hasFoundAll(hunt, bugs, out);
   if (!isOver() && !isInterrupted) await runHunt(hunt, bugs, out);
+  if (!isOver()) process.exitCode = isInterrupted ? 130 : 1;
   const finds = findsIn(hunt, out);
   const others = new Set(finds.filter(({ bug }) => !bug).map(({ group }) => group));
-  for (const bug of bugs) {
+  const miss = [isOver() ? "not found" : "not finished", [...others].join(", ")];
+  return bugs.map((bug) => {
     const find = finds.find((it) => it.bug === bug);
-    if (find) foundCount++;
-    const miss = isOver() ? "not found" : "not finished";
-    const time = find ? `${Math.round(find.foundAfterMs / 1_000)} s` : miss;
-    rows.push(`| ${bug.name} | ${time} | ${find?.folder ?? [...others].join(", ")} |`);
-  }
-  if (!isOver()) process.exitCode = isInterrupted ? 130 : 1;
+    const result = find ? [`${Math.round(find.foundAfterMs / 1_000)} s`, find.folder] : miss;
+    return { isFound: find !== undefined, cells: [bug.name, ...result] };
+  });
 }
-process.stdout.write(
-  `${rows.join("\n")}\n\nFound ${foundCount} of ${chosen.length} with ${flags.join(" ")}.\n`,
-);
+
+function folderNameOf(args: string): string {
+  return args.match(/[\w.]+/g)?.join("-") ?? "";
+}
 
 /** An unfinished hunt starts again with an empty folder, because what it has learned would shorten its times. */
 async function runHunt(hunt: string, bugs: readonly ServerBug[], out: string): Promise<void> {

@@ -1,6 +1,7 @@
 import { basename, dirname } from "node:path";
 import type { ProgramFile } from "../../cluster/program-host.ts";
 import { UsageError } from "../../core/errors.ts";
+import { groupBy } from "../../core/history/history.ts";
 import {
   isDriver,
   isFinal,
@@ -31,58 +32,64 @@ export function choosePrograms(
   { rng, seed }: { readonly rng: Random; readonly seed: number },
   log: (message: string) => void,
 ): { readonly chosen: readonly Program[]; readonly unchosen: readonly string[] } {
-  const used = files
-    .filter(
-      ({ path }) =>
-        !path
-          .split("/")
-          .slice(-2)
-          .some((it) => it.startsWith("helper_")),
-    )
-    .sort((a, b) => compareTexts(a.path, b.path));
-  const named = used.flatMap((file): Program[] => {
+  const all = programsAmong(files, log);
+  const templates = groupBy(all, ({ path }) => dirname(path));
+  for (const program of all) requireExecutable(program);
+  if (templates.size === 0) requireDriver(folder, []);
+  for (const [template, programs] of templates) requireDriver(template, programs);
+  const chosen = chooseWithin(rng.pick([...templates.values()]), rng, seed);
+  const chosenNames = chosen.map(({ name }) => name);
+  if (chosen.length < all.length)
+    log(`This seed runs ${chosen.length} of ${all.length} programs: ${chosenNames.join(", ")}.`);
+  const finals = new Set(all.map(({ name }) => name).filter(isFinal));
+  return { chosen, unchosen: [...finals].filter((name) => !chosenNames.includes(name)) };
+}
+
+function programsAmong(
+  files: readonly ProgramFile[],
+  log: (message: string) => void,
+): readonly Program[] {
+  const programs: Program[] = [];
+  for (const file of files.toSorted((a, b) => compareTexts(a.path, b.path))) {
     const name = basename(file.path);
+    if ([name, basename(dirname(file.path))].some((it) => it.startsWith("helper_"))) continue;
     const kind = programKindOf(name);
-    if (!kind && file.isExecutable)
+    if (kind) programs.push({ ...file, name, kind });
+    else if (file.isExecutable)
       log(
         `Warning: ${file.path} does not run, because its name starts with none of ${PREFIXES} and helper_.`,
       );
-    return kind ? [{ ...file, name, kind }] : [];
-  });
+  }
   // The subfolders of a template are no templates. They may have sources or caches with the same names.
-  const all = named.filter(
-    ({ path }) => !named.some((it) => dirname(it.path) === dirname(dirname(path))),
-  );
-  for (const { container, isExecutable, path } of all)
-    if (!isExecutable)
-      throw new UsageError(
-        `The program ${path}${container ? ` in ${container}` : ""} is not executable`,
-        {
-          hint: `Run chmod +x ${shellWord(path)}. If it is not meant to run, start its name with helper_.`,
-        },
-      );
-  const templates = [...new Set(all.map(({ path }) => dirname(path)))];
-  const programsIn = (template: string) => all.filter(({ path }) => dirname(path) === template);
-  for (const template of templates.length > 0 ? templates : [folder])
-    if (!programsIn(template).some(({ kind, name }) => isDriver(name) || kind === "anytime"))
-      throw new UsageError(`The test template ${template} has no driver`, {
-        hint: "Add an executable whose name starts with parallel_driver_, serial_driver_ or singleton_driver_.",
-      });
-  const own = programsIn(rng.pick(templates));
-  const shuffled = rng.shuffle(own);
+  const folders = new Set(programs.map(({ path }) => dirname(path)));
+  return programs.filter(({ path }) => !folders.has(dirname(dirname(path))));
+}
+
+function requireExecutable({ container, isExecutable, path }: Program): void {
+  if (isExecutable) return;
+  const place = container ? ` in ${container}` : "";
+  throw new UsageError(`The program ${path}${place} is not executable`, {
+    hint: `Run chmod +x ${shellWord(path)}. If it is not meant to run, start its name with helper_.`,
+  });
+}
+
+function requireDriver(template: string, programs: readonly Program[]): void {
+  if (programs.some(({ kind, name }) => isDriver(name) || kind === "anytime")) return;
+  throw new UsageError(`The test template ${template} has no driver`, {
+    hint: "Add an executable whose name starts with parallel_driver_, serial_driver_ or singleton_driver_.",
+  });
+}
+
+function chooseWithin(template: readonly Program[], rng: Random, seed: number): readonly Program[] {
+  const shuffled = rng.shuffle(template);
   const first = shuffled.find(({ kind }) => kind === "first");
   const driver = shuffled.find(({ name }) => isDriver(name));
-  const finals = own.filter(({ name }) => isFinal(name));
+  const finals = template.filter(({ name }) => isFinal(name));
   const final = finals[seed % finals.length];
-  const chosen = own.filter((it) => {
+  return template.filter((it) => {
     if (isFinal(it.name)) return it === final;
-    if (!isDriver(it.name)) return it.kind !== "first" || it === first;
+    if (it.kind === "first") return it === first;
+    if (!isDriver(it.name)) return true;
     return driver?.kind === "singleton_driver" ? it === driver : it.kind !== "singleton_driver";
   });
-  if (chosen.length < all.length)
-    log(
-      `This seed runs ${chosen.length} of ${all.length} programs: ${chosen.map(({ name }) => name).join(", ")}.`,
-    );
-  const names = [...new Set(all.map(({ name }) => name))];
-  return { chosen, unchosen: names.filter((it) => isFinal(it) && it !== final?.name) };
 }
