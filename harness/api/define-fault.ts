@@ -15,8 +15,8 @@ export function defineFault<Definition extends CustomFault>(definition: Definiti
     throw new UsageError(`Invalid fault name '${name}'`, {
       hint: "Use lowercase letters, digits and hyphens, such as slow-payments.",
     });
-  // Users had faults with these two names before they were built in.
-  if (FAULT_NAMES.some((it) => it === name) && !isClientFault(name))
+  // Users had faults with these names before they were built in.
+  if (FAULT_NAMES.some((it) => it === name) && !isClientFault(name) && name !== "maintenance")
     throw new UsageError(`'${name}' is the name of a built-in fault`, {
       hint: "Rename your fault.",
     });

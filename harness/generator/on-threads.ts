@@ -15,6 +15,15 @@ export function onThreads(accepts: (thread: ThreadId) => boolean, g: Generator):
   return restricted("onThreads", accepts, g);
 }
 
+/** Like `onThreads`, but `g` also sees the events of this lane. */
+export function onThreadsWatching(
+  lane: string,
+  accepts: (thread: ThreadId) => boolean,
+  g: Generator,
+): Generator {
+  return restricted("onThreads", accepts, g, lane);
+}
+
 /** Restricts `g` to the client workers. */
 export function clients(g: Generator): Generator {
   return restricted("clients", (thread) => typeof thread === "number", g);
@@ -30,18 +39,24 @@ export function onLane(name: string, g: Generator): Generator {
   return restricted(`onLane '${name}'`, (thread) => thread === name, g);
 }
 
-function restricted(name: string, accepts: (thread: ThreadId) => boolean, g: Generator): Generator {
+function restricted(
+  name: string,
+  accepts: (thread: ThreadId) => boolean,
+  g: Generator,
+  watched?: string,
+): Generator {
   const groupsOf = threadGroups((threads) => [threads.filter(accepts)]);
   let known: readonly [outer: ThreadView, inner: ThreadView] | null = null;
   const viewIn = (outer: ThreadView): ThreadView => {
     if (known?.[0] !== outer) known = [outer, groupsOf(outer).views[0] ?? outer];
     return known[1];
   };
-  return new Restricted({ name, viewIn }, g);
+  return new Restricted({ name, viewIn, watched }, g);
 }
 
 interface Restriction {
   readonly name: string;
+  readonly watched: string | undefined;
   readonly viewIn: (view: ThreadView) => ThreadView;
 }
 
@@ -75,7 +90,7 @@ class Restricted implements Generator {
 
   update(context: Context, event: GeneratorEvent): Generator {
     const view = this.#restriction.viewIn(context.view);
-    if (!view.has(event.thread)) return this;
+    if (!view.has(event.thread) && event.thread !== this.#restriction.watched) return this;
     const updated = this.#g.update(context.within(view), event);
     return updated === this.#g ? this : new Restricted(this.#restriction, updated);
   }

@@ -2,7 +2,11 @@ import { CallTimeout, NodeUnreachable, type Session } from "../client/client.ts"
 import { errorMeaning } from "../client/outcomes.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { UsageError } from "../core/errors.ts";
-import type { Administration, AdministrationRequest } from "../core/faults/administration.ts";
+import type {
+  Administration,
+  AdministrationRequest,
+  OfferedOperation,
+} from "../core/faults/administration.ts";
 import type { FaultName } from "../core/faults/faults.ts";
 import type { NodeId } from "../core/ids.ts";
 import type { Clock } from "../core/time/clock.ts";
@@ -12,6 +16,7 @@ import { whyNotAdministrable } from "./parse-faults.ts";
 export interface Administered {
   readonly administration: Administration;
   readonly membersAtStart: readonly NodeId[];
+  readonly operations?: readonly OfferedOperation[];
   readonly clock: Clock;
 }
 
@@ -20,7 +25,8 @@ export function administeredFor(
   fault: FaultName,
   administered: Administered | undefined,
 ): Administered {
-  const why = whyNotAdministrable(fault, administered?.administration);
+  const names = administered?.operations?.map(({ name }) => name) ?? [];
+  const why = whyNotAdministrable(fault, administered?.administration, names);
   if (administered && why === null) return administered;
   throw new UsageError(`The fault '${fault}' is not supported here: ${why}`, {
     hint: "Remove it, or choose a system that supports this admin operation.",
@@ -31,6 +37,8 @@ export function administeredFor(
 export interface AdminResponse {
   readonly kind: "done" | "refused" | "open";
   readonly text: string;
+  /** What the operation did, if the system says so. */
+  readonly detail?: string;
 }
 
 /** Sends admin requests to nodes over its own session, which is opened on first use. */
@@ -45,13 +53,17 @@ export class AdminRequests {
   /** Does not reject on errors of the system under test. */
   async ask(
     node: NodeId,
-    request: AdministrationRequest,
+    request: AdministrationRequest | undefined,
     timeoutMs: number,
   ): Promise<AdminResponse> {
+    if (!request) return { kind: "refused", text: `${node} does not have this operation` };
     this.#session ??= this.#cluster.openSession();
     try {
       const reply = await this.#session.call(node, request, timeoutMs);
-      if (reply.type !== "error") return { kind: "done", text: `${node} answered ${reply.type}` };
+      if (reply.type !== "error") {
+        const detail = typeof reply.detail === "string" && { detail: reply.detail.slice(0, 200) };
+        return { kind: "done", text: `${node} answered ${reply.type}`, ...detail };
+      }
       const { definite, name } = errorMeaning(reply.code);
       const why = typeof reply.text === "string" ? reply.text : name;
       return { kind: definite ? "refused" : "open", text: `${node}: ${why}` };

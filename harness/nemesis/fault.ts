@@ -41,6 +41,8 @@ export interface FaultTraits {
 export interface AimedSystem extends Pick<Plan, "nodes" | "roles"> {
   readonly hasLeaders?: boolean | undefined;
   readonly isOpaque?: boolean;
+  /** The names of the maintenance operations. */
+  readonly operations?: readonly string[];
   readonly ioSites?: boolean | undefined;
 }
 
@@ -57,6 +59,8 @@ export interface Fault<Name extends string = FaultName> extends FaultTraits {
   readonly ignoresRoles?: true;
   /** How the user aimed the fault in this run. The aims take turns. Default: Faultline chooses everything. */
   readonly aims?: readonly FaultAim[];
+  /** For `maintenance`: the operations that this run chooses from. */
+  readonly operations?: readonly string[];
   /** The value of a start operation that separates these groups of nodes. Omitted if the fault cannot do that. */
   readonly between?: (sides: readonly (readonly NodeId[])[]) => Json;
   /**

@@ -18,7 +18,7 @@ import { NodeHolds } from "./node-holds.ts";
 import type { Nemesis, NemesisPackage } from "./package.ts";
 import { faultsNamed } from "./parse-faults.ts";
 import { aimed, atChosenIo } from "./policies/aimed.ts";
-import { adminOperations, flipFlop } from "./policies/random.ts";
+import { adminOperations, flipFlop, maintenanceInTurn } from "./policies/random.ts";
 import { replay } from "./policies/replay.ts";
 import { inRounds, roundOf } from "./policies/rounds.ts";
 import { triggered } from "./policies/triggered.ts";
@@ -57,6 +57,7 @@ export interface FaultSetting extends Omit<NemesisContext, "endangered" | "holds
 export interface NemesisOptions
   extends FaultSetting,
     Pick<EpisodeOptions, "gate" | "onUnhealed" | "startMs" | "toleratedOutageMs">,
+    Pick<Fault, "operations">,
     Pick<Waits, "operationWaitMs">,
     Omit<SingleRunOptions, "endNs" | "failovers" | "faults" | "membersChange" | "roleNames"> {
   readonly faults: readonly string[];
@@ -192,6 +193,8 @@ function policyOf(
 ): Policy {
   const { aims = [], flaps = false, isAdminOperation, isCrash = false, name: lane } = fault;
   if (isAdminOperation) {
+    const { operations = [] } = options;
+    if (lane === "maintenance") return maintenanceInTurn({ ...fault, operations }, options);
     const targets = aims.flatMap(({ target }) => target ?? fault.targets);
     return adminOperations(aims.length === 0 ? fault : { ...fault, targets }, options);
   }

@@ -1,10 +1,6 @@
 import type { Capabilities } from "../cluster/cluster.ts";
 import { UsageError } from "../core/errors.ts";
-import {
-  type Administration,
-  MAINTENANCE_OPERATIONS,
-  type MaintenanceOperation,
-} from "../core/faults/administration.ts";
+import { type Administration, isStandardOperation } from "../core/faults/administration.ts";
 import { displayFaultName, isClientFault, storedFaultName } from "../core/faults/fault-types.ts";
 import { ADMINISTRATIVE_FAULTS, FAULT_NAMES, type FaultName } from "../core/faults/faults.ts";
 import { meant, unknownName } from "../core/unknown-name.ts";
@@ -91,29 +87,31 @@ export function faultsNamed(names: readonly string[]): readonly FaultName[] {
 export function withAdministration(
   capabilities: Capabilities,
   administration: Administration | undefined,
+  operations: readonly string[] = [],
 ): Capabilities {
   const admin = ADMINISTRATIVE_FAULTS.map((fault) => [
     fault,
-    capabilities[fault] ?? whyNotAdministrable(fault, administration),
+    capabilities[fault] ?? whyNotAdministrable(fault, administration, operations),
   ]);
   return { ...capabilities, ...Object.fromEntries(admin) };
 }
 
-/** Why the system does not support this admin operation, or null if it does. */
+/** Why the system does not support this admin operation, or null if it does. `operations` names its maintenance operations. */
 export function whyNotAdministrable(
   fault: FaultName,
   administration: Administration | undefined,
+  operations: readonly string[],
 ): string | null {
   if (administration === undefined) return "the system has no admin operations";
   if (fault === "hand-over" && !administration.transferRequest)
     return "the system does not support leadership transfer";
-  if (isMaintenance(fault) && administration.maintenance?.[fault] === undefined)
+  if (fault === "membership" && !administration.changeRequest)
+    return "the system does not support membership changes";
+  if (fault === "maintenance" && operations.length === 0)
+    return "the system has no operations in administration.maintenance with these settings";
+  if (isStandardOperation(fault) && !operations.includes(fault))
     return `the system does not support ${fault}`;
   return null;
-}
-
-function isMaintenance(fault: FaultName): fault is MaintenanceOperation {
-  return MAINTENANCE_OPERATIONS.some((operation) => operation === fault);
 }
 
 function allWithin({ capabilities, tolerated = FAULT_NAMES }: FaultLimits): ParsedFaults {

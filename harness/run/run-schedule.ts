@@ -1,5 +1,6 @@
 import type { WorkloadOptions } from "../../workloads/registry.ts";
 import type { ClusterSetup } from "../cluster/driver.ts";
+import { maintenanceNames, offeredOperations } from "../core/faults/administration.ts";
 import { clockSpreadMs } from "../core/faults/fault-bands.ts";
 import { isFaultRecord } from "../core/faults/faults.ts";
 import type { Schedule } from "../core/faults/schedule.ts";
@@ -185,6 +186,7 @@ function generated(
         faults,
         defined,
         aims,
+        operations: maintenanceNames(setting.administered?.administration, plan),
         phases: plan.phases,
         toleratedOutageMs: plan.phases && system.toleratedOutageMs,
         onUnhealed(nowNs) {
@@ -291,6 +293,7 @@ function administeredBy({ plan, system }: Case, clock: Clock): Administered | un
   return {
     administration,
     clock,
+    operations: offeredOperations(administration, plan),
     membersAtStart: administration.membersAtStart(nodes, settings),
   };
 }

@@ -23,7 +23,7 @@ export interface DefinedSystem<Roles extends string = string, Key extends string
   readonly definition: SystemDefinition;
   /**
    * A copy of the system with these options replaced. A `settings` object changes defaults and adds settings, and an
-   * `env` or `files` object adds to the system's own.
+   * `env`, `files` or `administration` object adds to the system's own.
    */
   with(options: Partial<SystemDefinition>): DefinedSystem;
   /**

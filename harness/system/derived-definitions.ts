@@ -47,8 +47,23 @@ function merged<Own extends RoleDefinition>(own: Own, options: Partial<Own>): Ow
     if (typeof first === "object") return [[field, { ...first, ...extra }]];
     return [[field, (node: never) => ({ ...first(node), ...extra })]];
   });
+  if (own.administration && options.administration)
+    added.push([
+      "administration",
+      mergedAdministration(own.administration, options.administration),
+    ]);
   const keepsPorts = options.port === undefined && options.ports === undefined;
   return { ...(keepsPorts ? own : (others as Own)), ...options, ...Object.fromEntries(added) };
+}
+
+type AdminOptions = NonNullable<RoleDefinition["administration"]>;
+
+/** A definition with its own `changeMembers` is complete. Any other adds to the system's operations. */
+function mergedAdministration(own: AdminOptions, added: AdminOptions): AdminOptions {
+  if (added.changeMembers) return added;
+  // The schema reports a table of the wrong type.
+  if (typeof added.maintenance !== "object") return { ...own, ...added };
+  return { ...own, ...added, maintenance: { ...own.maintenance, ...added.maintenance } };
 }
 
 type SettingsByName = Exclude<SystemDefinition["settings"], readonly unknown[] | undefined>;
@@ -96,12 +111,20 @@ export function asRole(
   );
   system.checkSettings(given);
   const defaults = Object.fromEntries(system.settings.map((it) => [it.name, it.initial]));
-  const { client, count = 1, ...all } = nodeFieldsOf(definition);
+  const { administration, client, count = 1, ...all } = nodeFieldsOf(definition);
   const settings = { ...defaults, ...given };
-  const needsClient = !definition.asRole || (client && Reflect.get(options, "client") === client);
+  const hasOwnClient = client && Reflect.get(options, "client") === client;
+  const needsClient = !definition.asRole || hasOwnClient;
   const fields = needsClient ? all : withoutClientPackages(all, definition.asRole);
   const own: RoleDefinition = {
     ...fields,
+    // Maintenance acts on the data of the system's own client, and needs its packages.
+    ...(administration &&
+      needsClient && {
+        administration: hasOwnClient
+          ? administration
+          : { ...administration, maintenance: undefined },
+      }),
     ...(!(fields.port ?? fields.ports) && { port: 8_080 }),
     origin: { system: name, settings, count: typeof count === "number" ? count : count(settings) },
   };

@@ -34,7 +34,7 @@ export interface NodeTraits {
   readonly services: readonly string[];
   /** How long a node may take to start, beyond the usual timeouts. */
   readonly startMs: number;
-  /** How to change the membership and transfer the leadership. Undefined if the system supports neither. */
+  /** Undefined if the system has no admin operations. */
   readonly administration: Administration | undefined;
   /** The methods of the system's own client. Undefined if the nodes speak Maelstrom's protocol. */
   readonly clientMethods?: readonly string[];

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { listens } from "../cluster/server/listens.ts";
 import type {
+  MaintenanceOperation,
   Role,
   ServerAdministration,
   ServerClients,
@@ -9,7 +10,6 @@ import type {
 } from "../cluster/server/server.ts";
 import { whyAmbiguous } from "../compat/old-names.ts";
 import { UsageError } from "../core/errors.ts";
-import type { MaintenanceOperation } from "../core/faults/administration.ts";
 import { IN_PLAIN_ENGLISH } from "../core/plain-issues.ts";
 import { MOST } from "../core/plans/limits.ts";
 import { func, strictOptions, valueOrFunction } from "./strict-options.ts";
@@ -34,7 +34,15 @@ const ofIndex = <Value>(schema: z.ZodType<Value>) =>
   valueOrFunction<Value, (index: number) => Value>(schema).optional();
 
 const maintenanceSchema =
-  func<NonNullable<ServerAdministration[MaintenanceOperation]>>("async ({ url }) => {}");
+  func<NonNullable<ServerAdministration["compaction"]>>("async ({ url }) => {}");
+const operationSchema = z.preprocess(
+  (it) => (typeof it === "object" ? it : { run: it }),
+  strictOptions({
+    run: maintenanceSchema,
+    on: z.enum(["leader", "one"]).optional(),
+    when: func<MaintenanceOperation["when"]>("(settings) => true").optional(),
+  }),
+);
 const transferSchema = func<NonNullable<ServerAdministration["transferLeadership"]>>(
   "async ({ url }, to) => {}",
 );
@@ -42,15 +50,28 @@ const isLeaderSchema = func<NonNullable<Role["isLeader"]>>("async ({ url }) => t
 const hookSchema = func<ServerHook>("async ({ nodes }) => {}");
 
 const administrationSchema = strictOptions({
-  members: func<ServerAdministration["members"]>('async ({ url }) => ["n1", "n2"]'),
+  members: func<ServerAdministration["members"]>('async ({ url }) => ["n1", "n2"]').optional(),
   changeMembers: func<ServerAdministration["changeMembers"]>(
     "async ({ url }, { add, remove }) => {}",
-  ),
+  ).optional(),
+  maintenance: z
+    .record(z.string().regex(/^\w([\w .-]*\w)?$/), operationSchema, {
+      error: ({ code }) =>
+        code === "invalid_key"
+          ? "expected a name of letters, digits and hyphens, such as vacuum-full"
+          : "expected named operations, such as { reindex: async ({ url }) => {} }",
+    })
+    .optional(),
   transferLeadership: transferSchema.optional(),
   handOver: transferSchema.optional(),
   compaction: maintenanceSchema.optional(),
   defragmentation: maintenanceSchema.optional(),
 })
+  .refine((it) => it.members || !it.changeMembers, {
+    path: ["members"],
+    error:
+      'changeMembers needs a function that lists the members, such as async ({ url }) => ["n1", "n2"]',
+  })
   .superRefine((options, context) => {
     const message = whyAmbiguous(options, "transferLeadership");
     if (message !== null)

@@ -94,7 +94,10 @@ export function recordedIn(operations: readonly Operation[], history: History): 
     : 0;
   // A skipped one counts too, because a request that timed out may have taken effect.
   const adminCompactions = faultRecords(history)
-    .filter(({ record }) => record.fault === "compaction" && record.phase === "start")
+    .filter(
+      ({ record }) =>
+        (record.operation ?? record.fault) === "compaction" && record.phase === "start",
+    )
     .map(({ op }) => ({ from: invokedIndex(op, history), to: op.index }));
   return {
     watches: [...watches.values()],

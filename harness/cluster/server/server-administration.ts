@@ -1,7 +1,14 @@
 import { z } from "zod";
-import { type Administration, MAINTENANCE_OPERATIONS } from "../../core/faults/administration.ts";
+import type { Administration, OfferedOperation } from "../../core/faults/administration.ts";
+import type { NodeId } from "../../core/ids.ts";
 import type { Body } from "../../node/message.ts";
-import type { Server, ServerAdministration, ServerEndpoint } from "./server.ts";
+import { roleOf, rolesOf, settingsOf } from "./roles.ts";
+import type {
+  MaintenanceOperation,
+  Server,
+  ServerAdministration,
+  ServerEndpoint,
+} from "./server.ts";
 
 export const CHANGE_MEMBERS = "faultline.change-members";
 export const TRANSFER_LEADER_REQUEST = "faultline.hand-over";
@@ -10,23 +17,24 @@ export const MAINTENANCE_REQUEST = "faultline.do-chore";
 const nodesSchema = z.array(z.string()).readonly();
 const viewSchema = z.object({ members: nodesSchema });
 const changeSchema = z.object({ add: nodesSchema, remove: nodesSchema });
-const maintenanceSchema = z.object({ chore: z.enum(MAINTENANCE_OPERATIONS) });
+const maintenanceSchema = z.object({ chore: z.string() });
 const transferSchema = z.object({ to: z.string() });
 
 /** Builds the admin requests that nemeses send to a server. Undefined if the server has no admin operations. */
-export function serverAdministration({ administration }: Server): Administration | undefined {
-  if (administration === undefined) return undefined;
-  const maintenance = MAINTENANCE_OPERATIONS.filter((name) => administration[name] !== undefined);
+export function serverAdministration(server: Server): Administration | undefined {
+  const { administration } = server;
+  const hasTable = rolesOf(server).some((it) => it.administration?.maintenance);
+  if (administration === undefined && !hasTable) return undefined;
   return {
     membersAtStart: (nodes) => nodes,
     membersIn: (view) => viewSchema.safeParse(view).data?.members ?? null,
-    changeRequest: (change) => ({ type: CHANGE_MEMBERS, ...change }),
-    ...(administration.transferLeadership && {
+    ...(administration?.changeMembers && {
+      changeRequest: (change) => ({ type: CHANGE_MEMBERS, ...change }),
+    }),
+    ...(administration?.transferLeadership && {
       transferRequest: (to) => ({ type: TRANSFER_LEADER_REQUEST, to }),
     }),
-    maintenance: Object.fromEntries(
-      maintenance.map((name) => [name, { type: MAINTENANCE_REQUEST, chore: name }]),
-    ),
+    operationsOn: (nodes, settings) => operationsOn(server, nodes, settings),
   };
 }
 
@@ -36,10 +44,46 @@ export async function administer(
   endpoint: ServerEndpoint,
   request: Body,
 ): Promise<Body> {
-  if (request.type === MAINTENANCE_REQUEST)
-    await administration?.[maintenanceSchema.parse(request).chore]?.(endpoint);
-  else if (request.type === TRANSFER_LEADER_REQUEST)
+  if (request.type === MAINTENANCE_REQUEST) {
+    const { chore } = maintenanceSchema.parse(request);
+    const detail = await tableOf(administration).get(chore)?.run(endpoint);
+    return { type: `${request.type}_ok`, ...(typeof detail === "string" && { detail }) };
+  }
+  if (request.type === TRANSFER_LEADER_REQUEST)
     await administration?.transferLeadership?.(endpoint, transferSchema.parse(request).to);
-  else await administration?.changeMembers(endpoint, changeSchema.parse(request));
+  else await administration?.changeMembers?.(endpoint, changeSchema.parse(request));
   return { type: `${request.type}_ok` };
+}
+
+/** Each node has the operations of its role. */
+function operationsOn(
+  server: Server,
+  nodes: readonly NodeId[],
+  settings: ServerEndpoint["settings"],
+): readonly OfferedOperation[] {
+  const offered = new Map<string, OfferedOperation>();
+  for (const node of nodes) {
+    const role = roleOf(server, node);
+    for (const [name, { on, when }] of tableOf(role.administration)) {
+      if (when && !when(settingsOf(role, settings))) continue;
+      offered.set(name, {
+        name,
+        nodes: [...(offered.get(name)?.nodes ?? []), node],
+        on: on && (role.isLeader ? on : "one"),
+        request: { type: MAINTENANCE_REQUEST, chore: name },
+      });
+    }
+  }
+  return [...offered.values()];
+}
+
+function tableOf({
+  compaction,
+  defragmentation,
+  maintenance,
+}: ServerAdministration = {}): ReadonlyMap<string, MaintenanceOperation> {
+  const table = new Map<string, MaintenanceOperation>();
+  for (const [name, entry] of Object.entries({ compaction, defragmentation, ...maintenance }))
+    if (entry) table.set(name, typeof entry === "function" ? { run: entry } : entry);
+  return table;
 }

@@ -169,23 +169,48 @@ export type ServerClients =
     ) => ServerClient)
   | { readonly open: (endpoint: ServerEndpoint) => ServerClient | Promise<ServerClient> };
 
-/** Admin operations, each sent to one node through the server's own API. An exception counts as a refusal. */
+/**
+ * Admin operations, each sent to one node through the server's own API. Resolve when the operation is complete. Throw
+ * `DefiniteFailure` if it had no effect. After any other error, its outcome is unknown.
+ */
 export interface ServerAdministration {
-  /** The cluster's members, according to this node. */
-  members(endpoint: ServerEndpoint): Promise<readonly NodeId[]>;
-  /** Adds and removes members. Resolve when the change is complete. */
-  changeMembers(
-    endpoint: ServerEndpoint,
-    change: { readonly add: readonly NodeId[]; readonly remove: readonly NodeId[] },
-  ): Promise<unknown>;
-  /** Requests that the leader transfer leadership to the member `to`. */
+  /** The names of the cluster's members, according to this node. */
+  readonly members?: ((endpoint: ServerEndpoint) => Promise<readonly NodeId[]>) | undefined;
+  /** Adds and removes members. Needs `members` and `isLeader`. */
+  readonly changeMembers?:
+    | ((endpoint: ServerEndpoint, change: MembershipChange) => Promise<unknown>)
+    | undefined;
+  /** Asks the leader to transfer leadership to the member `to`. Any other successor counts too. */
   readonly transferLeadership?:
     | ((endpoint: ServerEndpoint, to: NodeId) => Promise<unknown>)
     | undefined;
+  /** The operations of the `maintenance` fault. */
+  readonly maintenance?: MaintenanceTable | undefined;
   /** Makes the node discard its old revisions or log entries. */
   readonly compaction?: ((endpoint: ServerEndpoint) => Promise<unknown>) | undefined;
   /** Makes the node rewrite its files to reclaim free space. */
   readonly defragmentation?: ((endpoint: ServerEndpoint) => Promise<unknown>) | undefined;
+}
+
+/** The names of the nodes to add to the cluster, and to remove from it. Their processes keep running. */
+export interface MembershipChange {
+  readonly add: readonly NodeId[];
+  readonly remove: readonly NodeId[];
+}
+
+/** Operations that should be safe under load, by name. A function is short for `{ run }`. */
+export type MaintenanceTable = Readonly<
+  Record<string, MaintenanceOperation | MaintenanceOperation["run"]>
+>;
+
+/** An entry of `administration.maintenance`. */
+export interface MaintenanceOperation {
+  /** Runs the operation on a node, within 20 seconds. If it resolves to a string, reports show that text. */
+  readonly run: (endpoint: ServerEndpoint) => unknown;
+  /** Limits the operation to a leader, or to one node at a time. Default: the fault's target decides. */
+  readonly on?: "leader" | "one" | undefined;
+  /** Whether the operation exists with these settings. Default: always. */
+  readonly when?: ((settings: ServerEndpoint["settings"]) => boolean) | undefined;
 }
 
 /** Pods that are already running in a Kubernetes cluster. */

@@ -1,9 +1,23 @@
 import type { NodeId } from "../ids.ts";
 import type { JsonObject } from "../values/json.ts";
 
-/** Maintenance operations that an administrator runs on a node. */
-export const MAINTENANCE_OPERATIONS = ["compaction", "defragmentation"] as const;
-export type MaintenanceOperation = (typeof MAINTENANCE_OPERATIONS)[number];
+/** The maintenance operations that are also faults of their own. */
+export const STANDARD_OPERATIONS = ["compaction", "defragmentation"] as const;
+export type MaintenanceFault = "maintenance" | (typeof STANDARD_OPERATIONS)[number];
+
+export function isStandardOperation(name: string): name is (typeof STANDARD_OPERATIONS)[number] {
+  return STANDARD_OPERATIONS.some((it) => it === name);
+}
+
+/** A maintenance operation that a cluster offers. */
+export interface OfferedOperation {
+  readonly name: string;
+  /** The nodes that can run it. */
+  readonly nodes: readonly NodeId[];
+  /** Default: the fault's target decides. */
+  readonly on?: "leader" | "one" | undefined;
+  readonly request: AdministrationRequest;
+}
 
 /** An admin request in the system's own protocol: a message body. */
 export type AdministrationRequest = JsonObject & { readonly type: string };
@@ -25,13 +39,43 @@ export interface Administration {
    * during a membership change. Absent if the system does not use majorities.
    */
   quorumsIn?(view: JsonObject): readonly (readonly NodeId[])[];
-  /** Adds and removes nodes in one change. The node responds when the change is complete, or with an error. */
-  changeRequest(change: {
+  /** Adds and removes nodes in one change. The node responds when the change is complete, or with an error. Absent if members are fixed. */
+  changeRequest?(change: {
     readonly add: readonly NodeId[];
     readonly remove: readonly NodeId[];
   }): AdministrationRequest;
   /** Requests a leadership transfer to `to`. Absent if the system has no leader. */
   readonly transferRequest?: (to: NodeId) => AdministrationRequest;
   /** The request for each maintenance operation that the system supports. */
-  readonly maintenance?: Readonly<Partial<Record<MaintenanceOperation, AdministrationRequest>>>;
+  readonly maintenance?: Readonly<Partial<Record<string, AdministrationRequest>>>;
+  /** In place of `maintenance`, if the operations depend on the node or on the settings. */
+  operationsOn?(
+    nodes: readonly NodeId[],
+    settings: Readonly<Record<string, string>>,
+  ): readonly OfferedOperation[];
+}
+
+/** The parts of a plan that decide which operations there are. */
+interface Deployment {
+  readonly nodes: readonly NodeId[];
+  readonly settings: Readonly<Record<string, string>>;
+  readonly optionalFaults?: readonly string[];
+}
+
+export function offeredOperations(
+  administration: Administration | undefined,
+  { nodes, settings }: Deployment,
+): readonly OfferedOperation[] {
+  if (administration?.operationsOn) return administration.operationsOn(nodes, settings);
+  const requests = Object.entries(administration?.maintenance ?? {});
+  return requests.flatMap(([name, request]) => (request ? { name, nodes, request } : []));
+}
+
+/** The operations of the `maintenance` fault. Under `--faults all`, the standard ones run as their own faults. */
+export function maintenanceNames(
+  administration: Administration | undefined,
+  plan: Deployment,
+): readonly string[] {
+  const names = offeredOperations(administration, plan).map(({ name }) => name);
+  return names.filter((it) => !(plan.optionalFaults?.length && isStandardOperation(it)));
 }

@@ -28,6 +28,7 @@ export const FAULT_NAMES = [
   "hand-over",
   "compaction",
   "defragmentation",
+  "maintenance",
   "upgrade",
   "byzantine",
   ...CLIENT_FAULTS,
@@ -198,5 +199,5 @@ export function displayFaultName(name: string): string {
 
 /** Whether this is an admin operation that is over once it is executed, so that its heal does nothing. */
 export function isMomentary(fault: string): boolean {
-  return ["hand-over", "compaction", "defragmentation", "upgrade"].includes(fault);
+  return ["hand-over", "compaction", "defragmentation", "maintenance", "upgrade"].includes(fault);
 }

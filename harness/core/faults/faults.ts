@@ -4,7 +4,7 @@ import { notedLines } from "../history/notes.ts";
 import type { Op } from "../history/op.ts";
 import type { NodeId, TimeNs } from "../ids.ts";
 import { type Json, membersOf } from "../values/json.ts";
-import { MAINTENANCE_OPERATIONS } from "./administration.ts";
+import { STANDARD_OPERATIONS } from "./administration.ts";
 import type { FaultEffect } from "./explicit-values.ts";
 
 export { FAULT_NAMES, type FaultName } from "./fault-types.ts";
@@ -18,7 +18,8 @@ export function serverDiskFaults<Why extends string | null>(why: Why) {
 export const ADMINISTRATIVE_FAULTS = [
   "membership",
   "hand-over",
-  ...MAINTENANCE_OPERATIONS,
+  ...STANDARD_OPERATIONS,
+  "maintenance",
 ] as const;
 
 /** How the user aimed a fault. Faultline chooses whatever is left open. */
@@ -58,6 +59,8 @@ export interface FaultRecord {
   readonly outcome: FaultOutcome;
   /** `majorities-ring`, `one`, `leaders`, ... */
   readonly target: string;
+  /** For `maintenance`: the name of the operation. */
+  readonly operation?: string;
   /** The affected nodes. */
   readonly nodes: readonly NodeId[];
   /** A one-line description: `{n1 n2} | {n3 n4 n5}`. */

@@ -19,6 +19,7 @@ it("reports which faults are supported, with a reason for the others", () => {
     "hand-over",
     "compaction",
     "defragmentation",
+    "maintenance",
     "byzantine",
   ]);
   expect(able(builtIn)).toEqual([
@@ -36,6 +37,7 @@ it("reports which faults are supported, with a reason for the others", () => {
     "hand-over",
     "compaction",
     "defragmentation",
+    "maintenance",
     "byzantine",
   ]);
   expect(foreign.clock).toContain("needs a built-in system");

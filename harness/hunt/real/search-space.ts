@@ -3,6 +3,7 @@
 import { WORKLOADS, type Workload, writeOnce } from "../../../workloads/registry.ts";
 import type { Capabilities } from "../../cluster/cluster.ts";
 import { UsageError } from "../../core/errors.ts";
+import { maintenanceNames } from "../../core/faults/administration.ts";
 import { isClientFault } from "../../core/faults/fault-types.ts";
 import { FAULT_NAMES, type FaultName } from "../../core/faults/faults.ts";
 import type { Plan } from "../../core/plans/plan.ts";
@@ -68,6 +69,9 @@ export function faultsFor(plan: Plan, system: System): Setting {
       ...it,
       targets: roleTargets(it, plan).filter(suits),
       otherTargets: it.targets,
+      ...(it.name === "maintenance" && {
+        operations: maintenanceNames(traitsOf(system).administration, plan),
+      }),
     }));
   return {
     faults: faults.filter(({ targets }) => targets.length > 0),

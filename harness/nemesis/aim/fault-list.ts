@@ -64,6 +64,8 @@ export interface AimedFault<Fault = AcceptedFaultName, Target extends string = s
   readonly connection?: (typeof CONNECTION_ENDS)[number];
   /** For the same faults: a text that a request must contain, such as `"COMMIT"`. Default: any request. */
   readonly match?: string;
+  /** For `maintenance`: the name of one operation. Default: all take turns. */
+  readonly operation?: string;
 }
 
 /** An entry of a fault list, before its names are checked. */
@@ -87,6 +89,7 @@ const OWN_OPTIONS = [
   "percent",
   "connection",
   "match",
+  "operation",
 ];
 const EVENTS = ["leader-change", "restart", "rare-log"] as const;
 const TRIGGER_HINT = `Write a pattern for log lines between slashes, as in kill:after=/snapshot/, or use one of: ${EVENTS.join(", ")}.`;

@@ -107,7 +107,10 @@ export function drawStep(
   const target =
     nodesOf(template, setting) ??
     chooser.pick(`target of ${fault} in ${topic}`, targetsFor(fault, template, setting));
-  const options = optionsOf(topic, template, setting, chooser);
+  const operations = setting.faults.find(({ name }) => name === fault)?.operations;
+  const options = operations
+    ? { operation: chooser.pick(`operation in ${topic}`, operations) }
+    : optionsOf(topic, template, setting, chooser);
   const deposes = typeof target === "string" && takesOutLeader(target);
   const step = {
     fault,

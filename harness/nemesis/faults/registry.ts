@@ -6,17 +6,16 @@ import { byzantine } from "./byzantine.ts";
 import { lateRequest, lostResponse } from "./client-faults.ts";
 import { clock } from "./clock.ts";
 import { clog } from "./clog/clog.ts";
-import { compaction } from "./compaction.ts";
 import { corruption } from "./corruption.ts";
 import { cpu } from "./cpu.ts";
 import { crashPoint } from "./crash-point/crash-point.ts";
-import { defragmentation } from "./defragmentation.ts";
 import { diskError } from "./disk-error.ts";
 import { diskFull } from "./disk-full.ts";
 import { diskSlow } from "./disk-slow.ts";
 import { freeze } from "./freeze.ts";
 import { kill } from "./kill.ts";
 import { handOver } from "./leader-transfer/leader-transfer.ts";
+import { compaction, defragmentation, maintenance } from "./maintenance/maintenance.ts";
 import { membership } from "./membership/membership.ts";
 import { memory } from "./memory.ts";
 import { packet } from "./packet.ts";
@@ -56,6 +55,7 @@ const IN_TURN: readonly Fault[] = [
   handOver,
   compaction,
   defragmentation,
+  maintenance,
   upgrade,
 ];
 

@@ -1,3 +1,4 @@
+import { MAINTENANCE_GAP_MS } from "../../core/faults/maintenance.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import { random } from "../../core/random.ts";
 import type { Fault } from "../fault.ts";
@@ -19,6 +20,29 @@ export function adminOperations(fault: Fault<string>, { intervalMs, seed }: Opti
       const [low, high] = stream.chance(1, 2) ? SOON : LATER;
       const atNs = (last?.dueNs ?? 0) + stream.between(low * intervalMs, high * intervalMs) * 1_000;
       const value = { target: stream.pick(fault.targets) };
+      return inject({ fault, value, atNs, healAt: () => null }, from(n + 1));
+    },
+  });
+  return from(0);
+}
+
+/** Runs each maintenance operation in turn, or those that the fault's aims name. */
+export function maintenanceInTurn(fault: Fault<string>, { intervalMs, seed }: Options): Policy {
+  const { aims = [], operations = [], targets } = fault;
+  const turns = (aims.length > 0 ? aims : [{}]).flatMap(({ options, target }) =>
+    (options?.operation ? [options.operation] : operations).map((operation) => ({
+      operation,
+      target,
+    })),
+  );
+  const from = (n: number): Policy => ({
+    next(_, [last]) {
+      const round = random(seed, fault.name, "round", Math.floor(n / turns.length)).shuffle(turns);
+      const stream = random(seed, fault.name, "act", n);
+      const { operation = "", target = stream.pick(targets) } = round[n % turns.length] ?? {};
+      const gapMs = MAINTENANCE_GAP_MS + stream.between(0, Math.ceil(intervalMs / 4));
+      const atNs = (last?.dueNs ?? 0) + gapMs * NS_PER_MS;
+      const value = { target, options: { operation } };
       return inject({ fault, value, atNs, healAt: () => null }, from(n + 1));
     },
   });

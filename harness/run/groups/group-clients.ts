@@ -13,7 +13,8 @@ import {
   KEYS_PER_GROUP,
 } from "../../core/plans/client-groups.ts";
 import type { Generator } from "../../generator/generator.ts";
-import { any, onThreads } from "../../generator/index.ts";
+import { any } from "../../generator/index.ts";
+import { onThreadsWatching } from "../../generator/on-threads.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import { type Case, caseOfGroup } from "../case.ts";
 import { atRate } from "../request-rate.ts";
@@ -137,6 +138,10 @@ export class GroupClients {
 
   #onThreadsOf(group: ClientGroup, count: number, g: Generator): Generator {
     const first = firstThreadOf(this.#plan, group);
-    return onThreads((it) => typeof it === "number" && it >= first && it < first + count, g);
+    return onThreadsWatching(
+      "maintenance",
+      (it) => typeof it === "number" && it >= first && it < first + count,
+      g,
+    );
   }
 }

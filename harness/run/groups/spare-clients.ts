@@ -61,7 +61,9 @@ export function sparingClients(
     update: (context, event) =>
       sparing(
         inner.update(context, event),
-        paces.with(homeOf(event.thread), paceAfter(context, event)),
+        typeof event.thread === "string"
+          ? paces
+          : paces.with(homeOf(event.thread), paceAfter(context, event)),
       ),
   });
   return sparing(g, new Array(nodeCount).fill({ readyNs: 0, isSilent: false }));

@@ -1,6 +1,7 @@
 import type { Capabilities } from "../../cluster/cluster.ts";
 import { INSTALLED, rolesOf } from "../../cluster/server/roles.ts";
 import { UsageError } from "../../core/errors.ts";
+import { isStandardOperation, maintenanceNames } from "../../core/faults/administration.ts";
 import { isClientFault } from "../../core/faults/fault-types.ts";
 import {
   ADMINISTRATIVE_FAULTS,
@@ -45,8 +46,13 @@ export function faultsOf(
   | "unboundedDamage"
 > {
   const tolerated = toleratedFaults(flags, system, settings);
+  const isByName = flags.faults !== undefined && flags.faults.trim() !== "all";
+  const { administration } = traitsOf(system);
+  const operations = maintenanceNames(administration, { nodes, settings });
   const able = {
-    ...withAdministration(capabilities, traitsOf(system).administration),
+    ...withAdministration(capabilities, administration, operations),
+    ...(!isByName &&
+      operations.every(isStandardOperation) && { maintenance: "other faults cover it" }),
     upgrade: capabilities.upgrade ?? whyNoUpgrade(system, settings),
     byzantine:
       capabilities.byzantine ?? (traitsOf(system).hasByzantineNode ? null : NO_BYZANTINE_NODE),
@@ -55,7 +61,6 @@ export function faultsOf(
     flags.faults === undefined
       ? defaultFaults(system, tolerated, able)
       : parseFaults(flags.faults, { capabilities: able, tolerated });
-  const isByName = flags.faults !== undefined && flags.faults.trim() !== "all";
   const { faults, skipped } = withoutLinks(parsed, nodes, system);
   const couldApply = (fault: FaultName): boolean =>
     tolerated.includes(fault) &&
@@ -69,6 +74,7 @@ export function faultsOf(
     ...(roles && { roles }),
     hasLeaders: system.hasLeaders,
     isOpaque: traitsOf(system).isOpaque,
+    operations,
     ioSites: flags.ioSites,
   });
   if (flags.ioSites && capabilities["crash-point"] !== null)
@@ -99,9 +105,11 @@ function isPointless(
   if (fault === "upgrade") return settings.upgrade === undefined;
   if (fault in serverDiskFaults(null)) return !isOpaque;
   if (hasTrait(fault, "needsLinks")) return nodes.length === 1 && !hasLinksAlone;
+  const operations = maintenanceNames(administration, { nodes, settings });
+  if (fault === "maintenance") return operations.every(isStandardOperation);
   return (
     ADMINISTRATIVE_FAULTS.some((it) => it === fault) &&
-    whyNotAdministrable(fault, administration) !== null
+    whyNotAdministrable(fault, administration, operations) !== null
   );
 }
 

@@ -60,7 +60,7 @@ export class MembershipRequests {
     const transferring = transfer && this.#requests.ask(ask, transfer, CHANGE_TIMEOUT_MS);
     if (afterMs > 0) await sleep(clock, afterMs);
     const before = this.membersBy(await this.#cluster.inspect(ask)) ?? [];
-    const request = administration.changeRequest({ add, remove });
+    const request = administration.changeRequest?.({ add, remove });
     // A real server under load needs longer, and only a confirmed change counts.
     const timeoutMs = (this.#cluster.driver === "sim" ? 1 : 4) * CHANGE_TIMEOUT_MS;
     const answer = await this.#requests.ask(ask, request, timeoutMs);
@@ -87,7 +87,7 @@ export class MembershipRequests {
     const add = wanted.filter((node) => !members.includes(node));
     const remove = members.filter((node) => !wanted.includes(node));
     if (add.length + remove.length > 0) {
-      const request = administration.changeRequest({ add, remove });
+      const request = administration.changeRequest?.({ add, remove });
       return { wanted, answer: await this.#requests.ask(asked, request, RESTORE_TIMEOUT_MS) };
     }
     const isSettled = (administration.quorumsIn?.(view).length ?? 1) === 1;

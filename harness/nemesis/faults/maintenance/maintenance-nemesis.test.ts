@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { compaction } from "../faults/compaction.ts";
-import { FakeCluster } from "../testing/fake-cluster.ts";
+import { FakeCluster } from "../../testing/fake-cluster.ts";
+import { compaction } from "./maintenance.ts";
 
 /** A cluster whose nodes respond with the result of `answer`. */
 function start(response = () => ({ type: "compact_ok" })) {
@@ -14,8 +14,12 @@ function start(response = () => ({ type: "compact_ok" })) {
       return response(node);
     },
   });
-  const administration = { maintenance: { compaction: { type: "compact" } } };
-  const nemesis = compaction.create({ cluster, seed: 1, administered: { administration } });
+  const operations = [{ name: "compaction", nodes: cluster.nodes, request: { type: "compact" } }];
+  const nemesis = compaction.create({
+    cluster,
+    seed: 1,
+    administered: { administration: {}, operations },
+  });
   return { asked, cluster, invoke: nemesis.invoke.bind(nemesis) };
 }
 

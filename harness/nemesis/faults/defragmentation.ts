@@ -1,6 +1,0 @@
-import { maintenanceFault } from "../maintenance/maintenance-fault.ts";
-
-export const defragmentation = maintenanceFault(
-  "defragmentation",
-  "Makes nodes rewrite their files to reclaim free space.",
-);
