@@ -29,6 +29,10 @@ export {
 export type { MockResponse } from "../cluster/server/mock.ts";
 export {
   DefiniteFailure,
+  type MaintenanceOperation,
+  type MaintenanceTable,
+  type MembershipChange,
+  type ServerAdministration,
   type ServerClient,
   type ServerClient as ServiceClient,
   type ServerEndpoint,

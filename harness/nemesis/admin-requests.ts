@@ -39,6 +39,8 @@ export interface AdminResponse {
   readonly text: string;
   /** What the operation did, if the system says so. */
   readonly detail?: string;
+  /** The members after a change, if the system chose them. */
+  readonly chosenMembers?: readonly NodeId[];
 }
 
 /** Sends admin requests to nodes over its own session, which is opened on first use. */
@@ -62,7 +64,9 @@ export class AdminRequests {
       const reply = await this.#session.call(node, request, timeoutMs);
       if (reply.type !== "error") {
         const detail = typeof reply.detail === "string" && { detail: reply.detail.slice(0, 200) };
-        return { kind: "done", text: `${node} answered ${reply.type}`, ...detail };
+        const { chosenMembers } = reply;
+        const choice = Array.isArray(chosenMembers) && { chosenMembers };
+        return { kind: "done", text: `${node} answered ${reply.type}`, ...detail, ...choice };
       }
       const { definite, name } = errorMeaning(reply.code);
       const why = typeof reply.text === "string" ? reply.text : name;

@@ -1,4 +1,5 @@
 import { type CheckedRun, unknownVerdict, verdictOf } from "../checkers/check-run.ts";
+import { maintenanceNames, requestedOperations } from "../core/faults/administration.ts";
 import type { History } from "../core/history/history.ts";
 import { mayHaveGaps, type Plan } from "../core/plans/plan.ts";
 import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
@@ -48,7 +49,13 @@ function coverageOf(testCase: Case): CheckedRun["coverage"] {
   const { phases, faults, livenessMs, optionalFaults = phases ? faults : [] } = plan;
   const isLenient = mayHaveGaps(plan);
   const named = faults.filter((fault) => !optionalFaults.includes(fault));
+  // Phases and fixed schedules name their own operations.
+  const triesAll = faults.includes("maintenance") && !phases && !plan.schedule && !isLenient;
   return {
+    operations: {
+      planned: triesAll ? maintenanceNames(traitsOf(system).administration, plan) : [],
+      named: triesAll ? requestedOperations(plan).flatMap((it) => it ?? []) : [],
+    },
     requested: isLenient ? [] : [...named, ...definedFaults.map(({ name }) => name)],
     optional: isLenient ? [] : faults.filter((fault) => optionalFaults.includes(fault)),
     // A fixed schedule has the times at which the triggers once fired.

@@ -16,6 +16,7 @@ import { type Doubt, withDoubts } from "../../core/verdicts/verdict.ts";
 import type { FaultCounts } from "../../core/verdicts/verdict-document.ts";
 import { failedRestarts } from "./failed-faults.ts";
 import { failedInjections, incompleteFaults, unfiredTriggers, whyUntested } from "./fault-gaps.ts";
+import { type ExpectedOperations, maintenanceCoverage } from "./maintenance-coverage.ts";
 import { type Leadership, missingFailover } from "./missing-failover.ts";
 import { type FaultEvent, faultEvents } from "./nemesis-coverage-events.ts";
 
@@ -33,6 +34,7 @@ export interface CoverageOptions {
   readonly optional?: readonly string[];
   /** The entries of the fault list, of which those with a trigger are checked. Default: none. */
   readonly triggered?: readonly (FaultAim & { readonly fault: string })[];
+  readonly operations?: ExpectedOperations;
   /** If true, faults may still be active at the end of the run. */
   readonly mayStay?: boolean;
   /**
@@ -80,6 +82,8 @@ export function nemesisCoverage(options: CoverageOptions): Checker {
         subject: requested.includes(fault) ? faultSubject(fault) : ANY_FAULT,
         reason,
       }));
+      const operations = maintenanceCoverage(history, options.operations);
+      gaps.push(...operations.gaps);
       // A stuck cluster cannot restore its members.
       const doubts = mayStay || stuckIn(history) ? [] : unhealed(history);
       // The events also have the faults that a test injected by hand.
@@ -95,6 +99,7 @@ export function nemesisCoverage(options: CoverageOptions): Checker {
               (it) => whyUntested(it, history) ?? failedInjections(it, history) ?? [],
             ),
             ...incompleteFaults(history, untested),
+            ...operations.notTested,
           ]
         : [];
       const tested = planned.filter((fault) => !missed.some((it) => it.fault === fault));
@@ -102,7 +107,9 @@ export function nemesisCoverage(options: CoverageOptions): Checker {
       const result = {
         valid: true,
         ...(notTested.length > 0 && { notTested }),
-        ...(tested.length > 0 && { covered: [...tested.map(faultSubject), ANY_FAULT] }),
+        ...(tested.length > 0 && {
+          covered: [...tested.map(faultSubject), ...operations.covered, ANY_FAULT],
+        }),
         details: {
           ...(reasons.length > 0 && { gaps: reasons }),
           ...detailsOf(history, events, windows),

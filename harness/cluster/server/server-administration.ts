@@ -18,6 +18,7 @@ const nodesSchema = z.array(z.string()).readonly();
 const viewSchema = z.object({ members: nodesSchema });
 const changeSchema = z.object({ add: nodesSchema, remove: nodesSchema });
 const maintenanceSchema = z.object({ chore: z.string() });
+const choiceSchema = z.object({ chosenMembers: nodesSchema });
 const transferSchema = z.object({ to: z.string() });
 
 /** Builds the admin requests that nemeses send to a server. Undefined if the server has no admin operations. */
@@ -49,10 +50,11 @@ export async function administer(
     const detail = await tableOf(administration).get(chore)?.run(endpoint);
     return { type: `${request.type}_ok`, ...(typeof detail === "string" && { detail }) };
   }
-  if (request.type === TRANSFER_LEADER_REQUEST)
-    await administration?.transferLeadership?.(endpoint, transferSchema.parse(request).to);
-  else await administration?.changeMembers?.(endpoint, changeSchema.parse(request));
-  return { type: `${request.type}_ok` };
+  const result =
+    request.type === TRANSFER_LEADER_REQUEST
+      ? await administration?.transferLeadership?.(endpoint, transferSchema.parse(request).to)
+      : await administration?.changeMembers?.(endpoint, changeSchema.parse(request));
+  return { type: `${request.type}_ok`, ...choiceSchema.safeParse(result).data };
 }
 
 /** Each node has the operations of its role. */
@@ -65,7 +67,7 @@ function operationsOn(
   for (const node of nodes) {
     const role = roleOf(server, node);
     for (const [name, { on, when }] of tableOf(role.administration)) {
-      if (when && !when(settingsOf(role, settings))) continue;
+      if (when && !when(settingsOf(role, settings), nodes.length)) continue;
       offered.set(name, {
         name,
         nodes: [...(offered.get(name)?.nodes ?? []), node],

@@ -176,7 +176,10 @@ export type ServerClients =
 export interface ServerAdministration {
   /** The names of the cluster's members, according to this node. */
   readonly members?: ((endpoint: ServerEndpoint) => Promise<readonly NodeId[]>) | undefined;
-  /** Adds and removes members. Needs `members` and `isLeader`. */
+  /**
+   * Adds and removes members. Needs `members` and `isLeader`. If the server chooses the nodes itself, resolve to
+   * `{ chosenMembers }`, the names of all members after the change.
+   */
   readonly changeMembers?:
     | ((endpoint: ServerEndpoint, change: MembershipChange) => Promise<unknown>)
     | undefined;
@@ -209,8 +212,10 @@ export interface MaintenanceOperation {
   readonly run: (endpoint: ServerEndpoint) => unknown;
   /** Limits the operation to a leader, or to one node at a time. Default: the fault's target decides. */
   readonly on?: "leader" | "one" | undefined;
-  /** Whether the operation exists with these settings. Default: always. */
-  readonly when?: ((settings: ServerEndpoint["settings"]) => boolean) | undefined;
+  /** Whether the operation exists with these settings and this number of nodes. Default: always. */
+  readonly when?:
+    | ((settings: ServerEndpoint["settings"], nodeCount: number) => boolean)
+    | undefined;
 }
 
 /** Pods that are already running in a Kubernetes cluster. */

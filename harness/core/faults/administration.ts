@@ -60,6 +60,10 @@ interface Deployment {
   readonly nodes: readonly NodeId[];
   readonly settings: Readonly<Record<string, string>>;
   readonly optionalFaults?: readonly string[];
+  readonly aimedFaults?: readonly {
+    readonly fault: string;
+    readonly options?: Readonly<Record<string, string>>;
+  }[];
 }
 
 export function offeredOperations(
@@ -77,5 +81,15 @@ export function maintenanceNames(
   plan: Deployment,
 ): readonly string[] {
   const names = offeredOperations(administration, plan).map(({ name }) => name);
+  const requested = requestedOperations(plan);
+  if (requested.length > 0 && requested.every(Boolean))
+    return names.filter((it) => requested.includes(it));
   return names.filter((it) => !(plan.optionalFaults?.length && isStandardOperation(it)));
+}
+
+/** The operation of each aimed `maintenance` entry in the list of faults. Undefined if the entry names none. */
+export function requestedOperations({
+  aimedFaults = [],
+}: Deployment): readonly (string | undefined)[] {
+  return aimedFaults.filter((it) => it.fault === "maintenance").map((it) => it.options?.operation);
 }

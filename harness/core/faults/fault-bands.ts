@@ -1,6 +1,7 @@
 import type { History } from "../history/history.ts";
 import type { Op } from "../history/op.ts";
 import type { TimeNs } from "../ids.ts";
+import { membersOf } from "../values/json.ts";
 import { shutdownNs } from "./evidence.ts";
 import { explicitNodeFaultsSchema } from "./explicit-values.ts";
 import { displayFaultName, isMomentary } from "./fault-types.ts";
@@ -28,9 +29,19 @@ export function faultBands(history: History, driver: string): readonly FaultWind
 /** The injections that failed, each from its request to its result. They may have had a part of their effect. */
 export function failedInjections(history: History): readonly FaultWindow[] {
   return faultRecords(history).flatMap(({ op, record }) => {
-    if (record.outcome !== "failed" || record.phase !== "start") return [];
+    const responses = record.operation ? Object.entries(membersOf(record.evidence)) : [];
+    const open = responses.flatMap(([node, it]) => (membersOf(it).kind === "open" ? node : []));
+    const isInterrupted = record.outcome === "skipped" && open.length > 0;
+    if (!(record.outcome === "failed" || isInterrupted) || record.phase !== "start") return [];
+    const nodes = isInterrupted ? open : record.nodes;
     const fromNs = history.view(requestTimes).get(op) ?? op.time;
-    return { ...record, fault: `failed ${displayFaultName(record.fault)}`, fromNs, toNs: op.time };
+    return {
+      ...record,
+      nodes,
+      fault: `failed ${displayFaultName(record.fault)}`,
+      fromNs,
+      toNs: op.time,
+    };
   });
 }
 

@@ -5,7 +5,8 @@
  * - `fault-not-injected`: the fault was never verified to be active.
  * - `trigger-not-fired`: the event that a fault waited for did not happen.
  * - `injection-failed`: some injections of the fault had no effect, and others did.
- * - `fault-incomplete`: the driver could not apply the fault to some nodes or to some of their traffic.
+ * - `fault-incomplete`: the driver could not apply the fault to some nodes or to some of their traffic, or a
+ *   maintenance operation never succeeded.
  * - `no-traffic-dropped`: partitions dropped none of the system's own traffic.
  * - `no-operations`: clients did not use the system during the fault.
  * - `few-successes`: the system served almost no requests.

@@ -9,6 +9,7 @@ import { faultsIn } from "./feedback.ts";
 import { neverInjected, notTestedOf, type RealOutcome } from "./outcome.ts";
 import type { RealRun } from "./real-run.ts";
 import { faultsFor } from "./search-space.ts";
+import { operationsIn } from "./untried.ts";
 
 /** The page has the complete lists. */
 const MAX_LISTED = 8;
@@ -50,6 +51,8 @@ export function coverageOf(outcome: RealOutcome) {
     "Workloads that never ran": search.workloads.filter(
       (name) => !phases.some((it) => it.workloads.includes(name)),
     ),
+    "Maintenance operations that never ran": missing(variety.attemptedOperations),
+    "Maintenance operations that never succeeded": missing(variety.operations),
     "Partitions that never happened": missing(variety.partitions),
     "Cluster sizes that never ran": missing(variety.sizes),
     "Stress values that never ran": missing(variety.stressValues),
@@ -69,6 +72,7 @@ export function coverageOf(outcome: RealOutcome) {
       phases: phases.length,
       episodes: sum((it) => it.episodes.length),
       partitions: variety.partitions.tried,
+      maintenance: variety.operations.tried,
       nodeCounts: variety.sizes.tried.map(Number),
       stressValues: variety.stressValues.tried,
       faults: sum((it) => it.faults.length),
@@ -98,7 +102,14 @@ function varietyOf({
   );
   const used = plans.flatMap(({ settings }) => Object.entries(settings).map((it) => it.join("=")));
   const injected = runs.flatMap((it) => it.observation.faults);
+  const maintenance = runs.flatMap((it) => it.observation.maintenance ?? []);
+  const attempted = [...new Set(maintenance.map((it) => it.operation))];
   return {
+    attemptedOperations: of(operationsIn(faultsFor(usual, system)), attempted),
+    operations: of(
+      attempted,
+      maintenance.flatMap((it) => (it.succeeded ? it.operation : [])),
+    ),
     partitions: of(
       faultsFor(usual, system).faults.find((it) => it.name === "partition")?.targets ?? [],
       injected.flatMap(
@@ -152,8 +163,13 @@ export function adviceOf({
 /** The lines of the summary. */
 export function coverageLines(outcome: RealOutcome): readonly string[] {
   const reached = reachedOf(outcome).map(([count, noun]) => countOf(count, noun));
-  const { partitions, sizes, stressValues } = varietyOf(outcome);
-  const lists = { Partitions: partitions, "Cluster sizes": sizes, "Stress values": stressValues };
+  const { operations, partitions, sizes, stressValues } = varietyOf(outcome);
+  const lists = {
+    Partitions: partitions,
+    Maintenance: operations,
+    "Cluster sizes": sizes,
+    "Stress values": stressValues,
+  };
   return [
     `Reached ${reached.join(", ")}.`,
     ...Object.entries(lists).flatMap(([what, { tried }]) =>

@@ -112,10 +112,11 @@ export function variation(
 
 /** The user may have changed the faults or the roles since the episode was kept. */
 function fits(
-  { fault: name, target }: EpisodeStep,
+  { fault: name, options, target }: EpisodeStep,
   { faults, replicas = [], targetsOf }: Setting,
 ): boolean {
   const fault = faults.find((it) => it.name === name);
+  if (options?.operation && !fault?.operations?.includes(options.operation)) return false;
   const known = fault ? [SAME_NODE, PREVIOUS_NODE, ...replicas, ...(targetsOf?.(fault) ?? [])] : [];
   return [target].flat().every((it) => known.includes(it));
 }

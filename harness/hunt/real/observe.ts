@@ -3,6 +3,7 @@ import { whyUntested } from "../../checkers/check-run.ts";
 import { episodesIn } from "../../core/faults/episodes.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
 import { ioSiteSchema } from "../../core/faults/io-sites.ts";
+import { maintenanceEvent } from "../../core/faults/maintenance.ts";
 import { beforeFinalReads } from "../../core/history/final-phase.ts";
 import type { History } from "../../core/history/history.ts";
 import { templateOf } from "../../core/history/log-lines.ts";
@@ -28,6 +29,8 @@ export const observationSchema = z.object({
   ),
   /** The faults that took effect, with the time at which their injection began. */
   faults: z.array(z.object({ fault: z.string(), target: z.string().optional(), atMs: z.number() })),
+  /** Each run of a maintenance operation. */
+  maintenance: z.array(z.object({ operation: z.string(), succeeded: z.boolean() })).optional(),
   /** The groups of clients that had no success. */
   starved: z
     .array(z.object({ workload: z.string(), fromMs: z.number(), untilMs: z.number() }))
@@ -112,6 +115,7 @@ export function observe(history: History, folder: RunFolder | null, plan: Plan):
   return {
     behaviors: [...behaviors.values()],
     faults,
+    maintenance: records.flatMap(({ op }) => maintenanceEvent(op) ?? []),
     starved: [...starved],
     unhealed: [...new Map(records.map(({ record }) => [record.fault, record])).values()].flatMap(
       (it) => (it.phase === "stop" && it.outcome === "failed" ? it.fault : []),

@@ -13,7 +13,7 @@ import { canGenerate, generate } from "../../nemesis/episodes/generate.ts";
 import { MS_PER_WRITE, USUAL_FAILOVER_MS } from "../../nemesis/episodes/timing.ts";
 import { hasTrait } from "../../nemesis/faults/registry.ts";
 import type { Choices } from "./choices.ts";
-import { itemsOf, TRIED, untriedIn } from "./untried.ts";
+import { itemsOf, operationsIn, TRIED, untriedIn } from "./untried.ts";
 
 /** The cluster of a run, and what the hunt has learned about the system. */
 export interface Situation extends Setting {
@@ -42,6 +42,8 @@ export interface PlannedPhase extends Phase {
 export const PHASE_MS = 5_000;
 /** Estimates are rough, so this many generated episodes wait for any time that a phase has left. */
 const SPARE_EPISODES = 4;
+/** More maintenance operations than these get no more time, so that faults keep most of it. */
+const MOST_OPERATIONS = 5;
 
 type Kind = Exclude<Theme, "basics"> | "generated" | "no fault" | "untried" | "variations";
 
@@ -54,6 +56,8 @@ export const SHARES: Readonly<Record<Kind, number>> = {
   // These multiply with the operations and the I/O sites of a system.
   "admin operations": 2,
   disks: 2,
+  // For each operation, because a race hits only some of its runs.
+  maintenance: 1,
   "lagging nodes": 1.5,
   "single faults": 0.5,
   "overlapping faults": 1,
@@ -79,13 +83,14 @@ export function choosePhase(at: Situation, choices: Choices, shares: typeof SHAR
   const topic = `theme with ${at.nodeCount}`;
   const kinds = (Object.keys(SHARES) as Kind[]).filter((it) => canUse(it, at, choices));
   const unused = Object.entries(shares).filter(
-    ([name]) => name !== "untried" && kinds.every((it) => it !== name),
+    ([name]) => name !== "untried" && name !== "maintenance" && kinds.every((it) => it !== name),
   );
   // Generated episodes never run out of new states, so they get the time of the themes that the run cannot have.
   const generated = unused.reduce((sum, [, share]) => sum + share, shares.generated);
   // A single node fails mostly by its disk and by its races.
   const own = {
     ...shares,
+    maintenance: shares.maintenance * Math.min(MOST_OPERATIONS, operationsIn(at).length),
     generated: shares.generated && generated,
     ...(at.nodeCount === 1 && { "no fault": shares.disks }),
   };
@@ -151,7 +156,10 @@ function filled(
   }
   // With slow failovers, a spare episode would take the whole next phase.
   const hasSpares =
-    all.length > 0 && at.failoverMs <= USUAL_FAILOVER_MS && canUse("generated", at, parent);
+    all.length > 0 &&
+    theme !== "maintenance" &&
+    at.failoverMs <= USUAL_FAILOVER_MS &&
+    canUse("generated", at, parent);
   for (let n = 0; hasSpares && n < SPARE_EPISODES; n++) {
     const choices = parent.fork();
     all.push({ episode: generate(at, choices), needsBurst: false, choices });
@@ -180,6 +188,8 @@ function estimatedMs(
   const isBeside = (it: EpisodeStep) =>
     it.start === "with" && (it !== steps[0] || steps[1]?.start === "during");
   const inTurnMs = steps.reduce((sum, it) => sum + (isBeside(it) ? 0 : msOf(it)), 0);
-  const restMs = steps.every((it) => isClientFault(it.fault)) ? 0 : rejoinMs;
+  const restMs = steps.every((it) => isClientFault(it.fault) || it.fault === "maintenance")
+    ? 0
+    : rejoinMs;
   return Math.max(inTurnMs, ...steps.map(msOf)) + Math.min(failoverMs, 1_000) + restMs;
 }

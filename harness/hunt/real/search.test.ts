@@ -85,7 +85,10 @@ describe("the search on real nodes", () => {
   it("covers the themes, faults, workloads, sizes and stress values within a dozen runs", async () => {
     const runs = await runsOf(varied);
     const used = runs.flatMap(({ phases }) => phases.map((it) => it.theme));
-    expect(Object.keys(CATALOG).filter((it) => !used.includes(it))).toEqual(["admin operations"]);
+    expect(Object.keys(CATALOG).filter((it) => !used.includes(it))).toEqual([
+      "admin operations",
+      "maintenance",
+    ]);
     expect(distinct(runs, (it) => it.faults)).toEqual(
       expect.arrayContaining(["clock", "clog", "disk-full", "packet", "reset"]),
     );
@@ -93,6 +96,27 @@ describe("the search on real nodes", () => {
     expect(distinct(runs, (it) => it.nodes.length)).toEqual([1, 3]);
     expect(distinct(runs, (it) => JSON.stringify(it.settings))).toEqual(['{"segment":"10"}', "{}"]);
   });
+
+  it.each([1, 3])(
+    "tries each maintenance operation alone, with a fault and before a restart, on %i nodes",
+    async (count) => {
+      const maintenance = { reindex() {}, vacuum() {}, absent: { run() {}, when: () => false } };
+      const runs = await runsOf(
+        plain.with({ count, administration: { maintenance } }),
+        {},
+        { count: 8 },
+      );
+      const episodes = runs.flatMap(({ phases }) => phases.flatMap((it) => it.episodes));
+      const namesWith = (operation) =>
+        episodes.filter((it) => it.steps[0]?.options?.operation === operation).map((it) => it.name);
+      for (const names of ["reindex", "vacuum"].map(namesWith)) {
+        expect(names.filter((it) => it === "maintenance under load").length).toBeGreaterThan(4);
+        expect(names).toContain("a restart after an admin operation");
+        expect(names).toContain("a fault during an admin operation");
+      }
+      expect(namesWith("absent")).toEqual([]);
+    },
+  );
 
   it("starts with the basics, at the default size and with the stress values", async () => {
     const [first, second] = await runsOf(varied, {}, { count: 2 });

@@ -32,6 +32,11 @@ const HARDER_MOMENTS: readonly EpisodeName[] = [
   "a fault during an admin operation",
   "a partition on slow links",
 ];
+/** Each maintenance operation writes its own files, which a node must recover whether or not it had finished. */
+const AROUND_OPERATIONS: readonly EpisodeName[] = [
+  "a restart after an admin operation",
+  "a fault during an admin operation",
+];
 
 /** The most urgent trials. Empty once all are done. */
 export function untriedIn(setting: Setting, nodeCount: number, choices: Choices): readonly Trial[] {
@@ -49,10 +54,13 @@ export function untriedIn(setting: Setting, nodeCount: number, choices: Choices)
       ),
     );
   const rounds = [
-    trialsOf(HARD_MOMENTS, setting, nodeCount),
+    [
+      ...trialsOf(HARD_MOMENTS, setting, nodeCount),
+      ...operationTrials(["maintenance under load"], setting, nodeCount),
+    ],
     trialsOf(LONG_MOMENTS, setting, nodeCount),
     [...trialsOf(nodeCount > 1 ? HARDER_MOMENTS : [], setting, nodeCount), ...alone],
-    shapes,
+    [...shapes, ...operationTrials(AROUND_OPERATIONS, setting, nodeCount)],
   ];
   const isDue = ({ faults, item, name }: Trial): boolean =>
     choices.countOf(TRIED, item) < 1 && isPossible(TEMPLATES[name], { ...setting, faults });
@@ -68,7 +76,33 @@ export function itemsOf({ name, steps }: Episode, nodeCount: number): ReadonlyMa
     if (fault === "partition") items.set(`partition ${target}`, fault);
   }
   if (first) items.set(momentOf(name, nodeCount, faultNamed(first)), first);
+  const [operation, last] = [steps[0]?.options?.operation, steps.at(-1)];
+  // The last fault decides, because it may interrupt the operation.
+  if (operation && last)
+    items.set(momentOf(`${name}: operation ${operation}`, nodeCount), last.fault);
   return items;
+}
+
+export function operationsIn({ faults }: Setting): readonly string[] {
+  return faults.flatMap((it) => it.operations ?? []);
+}
+
+/** Each of these episodes with each maintenance operation. */
+function operationTrials(
+  names: readonly EpisodeName[],
+  setting: Setting,
+  nodeCount: number,
+): readonly Trial[] {
+  return operationsIn(setting).flatMap((operation) => {
+    const faults = setting.faults
+      .filter((it) => it.operations || !it.isAdminOperation)
+      .map((it) => (it.operations ? { ...it, operations: [operation] } : it));
+    return names.map((name) => ({
+      item: momentOf(`${name}: operation ${operation}`, nodeCount),
+      name,
+      faults,
+    }));
+  });
 }
 
 /** An episode that starts with an admin operation is tried with each kind. */

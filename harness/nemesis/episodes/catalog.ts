@@ -246,6 +246,10 @@ export const CATALOG = {
       { faults: KILL, targets: ALL, start: "after", delay: SOON },
     ),
   },
+  // A rebuild races with the clients' writes, and faults would starve those.
+  maintenance: {
+    "maintenance under load": { ...IN_SECONDS, steps: [{ faults: ["maintenance"] }] },
+  },
   disks: {
     "a power loss on a slow disk": slowDiskLosesPower("all"),
     // The other nodes remember what this node acknowledged.

@@ -24,6 +24,8 @@ export interface Progress {
   readonly marks: readonly Mark[];
   /** The time of the latest injection or heal. Only a write that was invoked since then shows progress. */
   readonly changedNs: TimeNs;
+  /** When the latest maintenance operation ended, also in an earlier episode. */
+  readonly maintainedNs: TimeNs;
   readonly writers: readonly ThreadId[];
   readonly writes: number;
   readonly isAbandoned: boolean;
@@ -45,6 +47,7 @@ export const BEFORE_FIRST_EPISODE: Progress = {
   startNs: 0,
   marks: [],
   changedNs: 0,
+  maintainedNs: 0,
   isAbandoned: false,
   isUnhealed: false,
   stallMs: null,
@@ -115,6 +118,7 @@ function afterFault(progress: Progress, event: GeneratorEvent, steps: readonly S
     ...NO_WRITES,
     marks,
     changedNs: time,
+    ...(record?.operation && { maintainedNs: time }),
     isAbandoned: progress.isAbandoned || (episode.needsProgress === true && hasTimedOut),
     isUnhealed:
       progress.isUnhealed || (isFinal && record?.phase === "stop" && record.outcome === "failed"),

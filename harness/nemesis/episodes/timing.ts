@@ -1,4 +1,5 @@
 import type { EpisodeStep } from "../../core/faults/episodes.ts";
+import { MAINTENANCE_GAP_MS } from "../../core/faults/maintenance.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import { random } from "../../core/random.ts";
 import { membersOf } from "../../core/values/json.ts";
@@ -37,6 +38,8 @@ const REPLACEMENT_WAIT_NS = 150 * NS_PER_MS;
 const PATIENCE_MS = 5_000;
 /** A fraction of `startMs` that ends before the timeout of the readiness probe. */
 const RESTART_WAIT = 0.4;
+/** The longest that a fault stays for a maintenance operation to complete. */
+const MAINTENANCE_WAIT_NS = 2_000 * NS_PER_MS;
 const NOT_YET = Number.POSITIVE_INFINITY;
 
 /** When the steps of an episode start and end, as far as that is known at one moment. */
@@ -68,6 +71,11 @@ export class Timing {
       const sinceNs = this.#planned[at]?.start === "with" ? this.#endOfEarlierNs(at) : readyNs;
       return this.#nowNs > sinceNs + TRIGGER_WAIT_NS ? null : this.#nowNs + TRIGGER_POLL_NS;
     }
+    if (this.#planned[at]?.fault === "maintenance")
+      return Math.max(
+        readyNs + this.#ns(delay),
+        this.#progress.maintainedNs + MAINTENANCE_GAP_MS * NS_PER_MS,
+      );
     if (!this.#followsWrite(at)) return readyNs + this.#ns(delay);
     if (writtenNs === undefined) return readyNs + this.#ns(delay) + CRASH_WAIT_NS;
     return (
@@ -85,7 +93,12 @@ export class Timing {
     // A restarted node may not become ready until this fault ends.
     const restart = this.#restart();
     const restartWaitNs = Math.round(Math.max(PATIENCE_MS, RESTART_WAIT * startMs)) * NS_PER_MS;
+    // Likewise, a maintenance operation may wait for the faulty node.
+    const blocked = this.#steps.find(
+      (it) => it.status === "injecting" && it.fault.name === "maintenance",
+    );
     return Math.min(
+      blocked ? Math.max(this.#endNs(at), blocked.invokedNs + MAINTENANCE_WAIT_NS) : NOT_YET,
       this.#isHeld(at) ? NOT_YET : this.#endNs(at) + waitNs,
       restart ? Math.max(dueNs, restart.invokedNs + restartWaitNs) : NOT_YET,
       activeNs + toleratedOutageMs * NS_PER_MS,

@@ -1,3 +1,4 @@
+import { MAINTENANCE_GAP_MS } from "../../core/faults/maintenance.ts";
 import type { ScheduledFault } from "../../core/faults/schedule.ts";
 import { roundedNs, type TimeNs } from "../../core/ids.ts";
 import { membersOf } from "../../core/values/json.ts";
@@ -19,7 +20,7 @@ export function replay(
   const inOrder = scheduled.toSorted((a, b) => a.startAtMs - b.startAtMs);
   const from = (first: number): Policy => ({
     isExact: true,
-    next(nowNs) {
+    next(nowNs, [last]) {
       const at = inOrder.findIndex(
         ({ stopAtMs }, n) => n >= first && (fault.isAdminOperation || roundedNs(stopAtMs) > nowNs),
       );
@@ -32,7 +33,10 @@ export function replay(
         if (stopAtMs >= endMs || fault.isAdminOperation) return null;
         return roundedNs(stopAtMs) + (moment ? completedNs - roundedNs(startAtMs) : 0);
       };
-      return inject({ fault, value, atNs: roundedNs(startAtMs), healAt }, from(at + 1));
+      const restedNs =
+        last && fault.name === "maintenance" ? last.dueNs + roundedNs(MAINTENANCE_GAP_MS) : 0;
+      const atNs = Math.max(roundedNs(startAtMs), restedNs);
+      return inject({ fault, value, atNs, healAt }, from(at + 1));
     },
   });
   return from(0);

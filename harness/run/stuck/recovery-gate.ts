@@ -112,8 +112,10 @@ export class RecoveryGate {
     if (fault === "membership" && outcome === "healed")
       for (const node of record.nodes) this.#members.add(node);
     else if (phase === "stop" && !(outcome === "healed" && this.#active.delete(fault))) return;
-    if (phase === "start" && outcome !== "skipped" && !hasTrait(fault, "isAdminOperation"))
-      this.#active.add(fault);
+    // A user's own fault can be named `maintenance` too.
+    const isAdmin =
+      fault === "maintenance" ? record.operation : hasTrait(fault, "isAdminOperation");
+    if (phase === "start" && outcome !== "skipped" && !isAdmin) this.#active.add(fault);
     // A removal that timed out can still take effect, so only a confirmed addition makes a member.
     const views = Object.values(membersOf(membersOf(evidence).members));
     for (const { add, remove } of effect && "changes" in effect ? effect.changes : []) {

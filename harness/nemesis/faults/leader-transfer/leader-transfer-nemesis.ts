@@ -87,7 +87,9 @@ export class LeaderTransferNemesis extends FaultNemesis<
     if (request === undefined || ![ask, to].every((node) => this.cluster.nodes.includes(node)))
       return this.skipped(target, `cannot request a leadership transfer from ${ask} to ${to}`);
     this.#pending = { target, handOver };
-    const answer = await this.#requests.ask(ask, request, TIMEOUT_MS);
+    // A real server may hold an election before it has a new leader.
+    const timeoutMs = (this.cluster.driver === "sim" ? 1 : 3) * TIMEOUT_MS;
+    const answer = await this.#requests.ask(ask, request, timeoutMs);
     const leaders = await findLeaders(this.cluster);
     this.#pending = null;
     const isVerified = leaders.length > 0 && !leaders.includes(ask);

@@ -65,7 +65,13 @@ export class MembershipRequests {
     const timeoutMs = (this.#cluster.driver === "sim" ? 1 : 4) * CHANGE_TIMEOUT_MS;
     const answer = await this.#requests.ask(ask, request, timeoutMs);
     await transferring;
-    return { change, before, wanted: changed(before, change), answer };
+    const wanted = answer.chosenMembers ?? changed(before, change);
+    const actual = answer.chosenMembers &&
+      before.length > 0 && {
+        add: wanted.filter((node) => !before.includes(node)),
+        remove: before.filter((node) => !wanted.includes(node)),
+      };
+    return { change: { ...change, ...actual }, before, wanted, answer };
   }
 
   /**
