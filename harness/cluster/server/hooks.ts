@@ -1,3 +1,4 @@
+import { setMaxListeners } from "node:events";
 import { HarnessError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
@@ -40,6 +41,8 @@ export class Hooks {
   readonly #stopped = new AbortController();
 
   constructor(options: HooksOptions) {
+    // Each call of a hook adds a listener.
+    setMaxListeners(Infinity, this.#stopped.signal);
     this.#options = options;
   }
 
@@ -141,7 +144,11 @@ export class Hooks {
     const title = role === null ? `${name} hook` : `${name} hook of the role ${role}`;
     printStatus(`Running the ${title}.`);
     const all = () => cluster.nodes.flatMap((node) => endpoints.get(node) ?? []);
+    // Node.js never frees a signal of AbortSignal.any on which a hook leaves a listener.
     const ended = new AbortController();
+    const stopped = this.#stopped.signal;
+    if (stopped.aborted) ended.abort();
+    else stopped.addEventListener("abort", () => ended.abort());
     const timeoutMs = HOOK_TIMEOUT_MS + initTimeoutMsOf(server);
     const work = async () =>
       hook({
@@ -153,7 +160,7 @@ export class Hooks {
           return groupByRole(server, all());
         },
         settings: settingsOf(definition, settings),
-        signal: AbortSignal.any([ended.signal, this.#stopped.signal]),
+        signal: ended.signal,
         restart: (node, options) => this.#restart(node, options?.env ?? {}),
       });
     try {

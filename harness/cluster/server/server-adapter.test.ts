@@ -1,3 +1,5 @@
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { describe, expect, test } from "vitest";
 import type { Clock } from "../../core/time/clock.ts";
 import type { Json } from "../../core/values/json.ts";
@@ -278,6 +280,19 @@ describe("readiness", () => {
     for (let turn = 0; turn < 10; turn++) await new Promise(setImmediate);
     expect(signals.map(({ aborted }) => aborted)).toEqual([true, false]);
     expect(await reply).toMatchObject({ type: "init_ok" });
+  });
+
+  test("does not keep the signal of a probe that left a listener on it", async () => {
+    const signals = [];
+    const { ask } = adapterOf({}, ({ signal }) => {
+      signal.addEventListener("abort", () => {});
+      return signals.push(new WeakRef(signal));
+    });
+    await ask({ type: "init" });
+    await new Promise(setImmediate);
+    setFlagsFromString("--expose-gc");
+    runInNewContext("gc")();
+    expect(signals.map((it) => it.deref())).toEqual([undefined]);
   });
 
   test("is no longer probed after the node is closed", async () => {

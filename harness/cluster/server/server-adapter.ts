@@ -141,14 +141,16 @@ export class ServerAdapter {
   }
 
   async #probe(): Promise<unknown> {
-    // Avoid AbortSignal.timeout: Node.js 20 garbage-collects it, unfired, if only AbortSignal.any refers to it.
-    const late = new AbortController();
-    const deadline = this.#clock.now() + PROBE_TIMEOUT_MS * NS_PER_MS;
-    const cancel = this.#clock.schedule(deadline, () => late.abort());
-    const signal = AbortSignal.any([this.#closed.signal, late.signal]);
+    // Node.js never frees a signal of AbortSignal.any on which a probe leaves a listener, and that signal holds the whole run.
+    const ended = new AbortController();
+    const { signal } = ended;
+    const end = () => ended.abort();
+    const cancel = this.#clock.schedule(this.#clock.now() + PROBE_TIMEOUT_MS * NS_PER_MS, end);
+    this.#closed.signal.addEventListener("abort", end);
     try {
       return await unlessAborted(this.#server.ready({ ...this.#endpoint, signal }), signal);
     } finally {
+      this.#closed.signal.removeEventListener("abort", end);
       cancel();
     }
   }

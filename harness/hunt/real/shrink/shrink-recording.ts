@@ -58,6 +58,9 @@ export async function shrinkRecording(
   const unknowns: string[] = [];
   const startMs = performance.now();
   const elapsedMs = (): number => performance.now() - startMs;
+  const budget = AbortSignal.timeout(Math.ceil(budgetMs));
+  // Node.js 20 frees a timeout without a listener, unfired, if only AbortSignal.any refers to it.
+  budget.onabort = () => {};
   try {
     printStatus(`Shrinking for up to ${seconds(budgetMs)}, from ${from}.`);
     const shrunk = await shrink({
@@ -74,7 +77,7 @@ export async function shrinkRecording(
         printStatus(`${seconds(elapsedMs()).padStart(6)}  ${sizeOf(tried, injected)}: ${text}`);
         return outcome;
       },
-      stop: AbortSignal.any([interrupt, AbortSignal.timeout(Math.ceil(budgetMs))]),
+      stop: AbortSignal.any([interrupt, budget]),
       leftMs: () => budgetMs - elapsedMs(),
       maxRuns,
       onSmallest: (it) =>
