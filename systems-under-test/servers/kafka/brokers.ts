@@ -103,8 +103,11 @@ export class Brokers {
     }
   }
 
-  isStoredAtHome(key: string): boolean {
-    return this.#replicasOf(key).includes(brokerIdOf(this.#endpoint));
+  /** A reassignment may have moved the topic since it was created. */
+  async isStoredAtHome(key: string): Promise<boolean> {
+    const { partitions } = await metadataOf(this.#endpoint);
+    const partition = partitions.find(({ topic }) => topic === topicOf(key));
+    return (partition?.replicas ?? this.#replicasOf(key)).includes(brokerIdOf(this.#endpoint));
   }
 
   close(): void {

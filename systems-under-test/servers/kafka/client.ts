@@ -43,7 +43,7 @@ export class KafkaClient implements ServerClient {
     const logs: Json[] = [];
     for (const key of keys)
       logs.push(
-        this.#brokers.isStoredAtHome(key) && (await fetchAll(this.#brokers, key, ["home"])),
+        (await this.#brokers.isStoredAtHome(key)) && (await fetchAll(this.#brokers, key, ["home"])),
       );
     return logs;
   }

@@ -89,6 +89,8 @@ function propertiesOf(node: ServerNode): object {
     "transaction.state.log.num.partitions": 1,
     "log.cleaner.dedupe.buffer.size": 4_000_000,
     "log.index.size.max.bytes": 131_072,
+    "log.segment.delete.delay.ms": 2_000,
+    "log.initial.task.delay.ms": 2_000,
     "num.network.threads": 1,
     "num.io.threads": 2,
     "background.threads": 2,

@@ -5,6 +5,7 @@ import { type DefinedSystem, defineSystem } from "../../../harness/system/define
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";
 import { pollUntil } from "../poll-until.ts";
+import { KAFKA_ADMINISTRATION } from "./administration.ts";
 import { KafkaClient } from "./client.ts";
 import { metadataOf } from "./metadata.ts";
 import { checkSettings, SETTINGS } from "./settings.ts";
@@ -39,6 +40,7 @@ export const kafka: DefinedSystem = defineSystem({
   isLeader,
   setup,
   asRole: { ready: isReady },
+  administration: KAFKA_ADMINISTRATION,
   client: KafkaClient,
   callTimeout: 3,
   // If the failed broker was also the active controller, its session starts over at the next controller.

@@ -5,6 +5,7 @@ import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";
 import { firstResponse } from "../first-response.ts";
 import { tunedValues } from "../server-settings.ts";
+import { NATS_ADMINISTRATION } from "./administration.ts";
 import { NatsClient } from "./client.ts";
 import { connectTo, openBucket } from "./connection.ts";
 import { CLIENT_PACKAGES } from "./library.ts";
@@ -44,6 +45,7 @@ export const nats: DefinedSystem = defineSystem({
   readyTimeout: 30,
   isLeader,
   asRole: { ready: hasJetStream },
+  administration: NATS_ADMINISTRATION,
   client: NatsClient,
   // JetStream's election timeout is 4 to 9 seconds.
   failoverTime: 10,
@@ -97,12 +99,14 @@ function isStale(given: Settings): boolean {
  * With one replica, there is no other node that could.
  */
 function claims(given: Settings): ClaimDefinition {
-  const isAlone = SETTINGS.read(given).replicas === 1;
+  const { replicas } = SETTINGS.read(given);
+  const isAlone = replicas === 1;
+  const excluded = ["power-loss", replicas && "membership", isAlone && "hand-over"];
   const reads = isAlone ? "One node serves all requests" : "Reads can be stale";
   return {
     models: isAlone ? ["linearizable"] : ["no-lost-writes", "convergence"],
     sources: ["https://docs.nats.io/nats-concepts/jetstream"],
-    tolerates: FAULT_NAMES.filter((name) => name !== "power-loss"),
+    tolerates: FAULT_NAMES.filter((name) => !excluded.includes(name)),
     assumptions: `${reads}, and there is no power loss: files are synced only every two minutes.`,
   };
 }

@@ -5,12 +5,13 @@ import type { FaultName } from "../../../harness/core/faults/faults.ts";
 import { type DefinedSystem, defineSystem } from "../../../harness/system/define-system.ts";
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";
+import { RECONFIG_OPTIONS, ZOOKEEPER_ADMINISTRATION } from "./administration.ts";
 import { ZookeeperClient } from "./client.ts";
 import { SETTINGS } from "./settings.ts";
 
 const TIMEOUT_MS = 900;
 
-/** Returns the mode that a node reports (`leader` or `follower`), or null if it is not serving requests. */
+/** Returns the mode that a node reports (such as `leader`), or null if it is not serving requests. */
 async function modeOf(node: ReachedNode): Promise<string | null> {
   return /^Mode: (\w+)$/m.exec(await statusOf(node))?.[1] ?? null;
 }
@@ -65,13 +66,14 @@ export const zookeeper: DefinedSystem = defineSystem({
     "zoo.cfg": configurationOf(node),
     myid: String(1 + node.nodes.findIndex(({ name }) => name === node.name)),
   }),
-  ports: { client: 2181, peer: 2888, election: 3888 },
+  ports: { client: 2181, peer: 2888, election: 3888, spare: 2889 },
   dataFolder: "/data",
   // Old snapshots are purged at most once an hour.
   diskMegabytes: 1_024,
   ready: async (endpoint) => (await modeOf(endpoint)) !== null,
   readyTimeout: 60,
   isLeader: async (endpoint) => (await modeOf(endpoint)) === "leader",
+  administration: ZOOKEEPER_ADMINISTRATION,
   client: ZookeeperClient,
   // Followers detect a failed leader after 2 s, and an election can block on connecting to the failed node.
   failoverTime: 8,
@@ -124,6 +126,7 @@ function configurationOf({ dataFolder, nodes, ports, settings }: ServerNode): st
     `snapCount=${SETTINGS.read(settings).snapCount}`,
     `dataDir=${dataFolder}`,
     `clientPort=${ports.client}`,
+    ...RECONFIG_OPTIONS,
     ...servers,
   ];
   return `${lines.join("\n")}\n`;
