@@ -62,7 +62,8 @@ type AdminOptions = NonNullable<RoleDefinition["administration"]>;
 function mergedAdministration(own: AdminOptions, added: AdminOptions): AdminOptions {
   if (added.changeMembers) return added;
   // The schema reports a table of the wrong type.
-  if (typeof added.maintenance !== "object") return { ...own, ...added };
+  if (typeof added.maintenance !== "object" || Array.isArray(added.maintenance))
+    return { ...own, ...added };
   return { ...own, ...added, maintenance: { ...own.maintenance, ...added.maintenance } };
 }
 

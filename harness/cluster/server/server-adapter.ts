@@ -161,7 +161,8 @@ export class ServerAdapter {
     const [leader, members] = await Promise.all([
       isLeader(this.#endpoint),
       // A node can be the leader even if it cannot list the members right now.
-      part !== "leader" && administration?.members?.(this.#endpoint).catch(() => undefined),
+      part !== "leader" &&
+        Promise.resolve(administration?.members?.(this.#endpoint)).catch(() => undefined),
     ]);
     const view = { role: leader ? "leader" : "follower", leader };
     return { type: "faultline.inspect_ok", view: members ? { ...view, members } : view };

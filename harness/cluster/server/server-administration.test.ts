@@ -47,3 +47,15 @@ test("a server without admin functions has no admin requests", () => {
   const { words } = serverWith({ members: async () => [], changeMembers: async () => {} });
   expect(words.transferRequest).toBeUndefined();
 });
+
+test("replies have an operation's text, and the members that the server chose", async () => {
+  const { ask, words } = serverWith({
+    changeMembers: async () => ({ chosenMembers: ["n2"] }),
+    maintenance: { reindex: ({ name }) => `index of ${name}` },
+  });
+  const [{ request }] = words.operationsOn(["n1"], {});
+  expect(await ask(request)).toMatchObject({ detail: "index of n1" });
+  expect(await ask(words.changeRequest({ add: [], remove: ["n2"] }))).toMatchObject({
+    chosenMembers: ["n2"],
+  });
+});

@@ -2,9 +2,11 @@ import { expect, test } from "vitest";
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { WORKLOADS } from "../../../workloads/registry.ts";
 import { groupOfProcess, KEYS_PER_GROUP, withGroups } from "../../core/plans/client-groups.ts";
+import { ThreadTable } from "../../generator/context.ts";
 import { simulate } from "../../hunt/simulate.ts";
 import { ALL_CAPABILITIES, planOf } from "../plan/plan.ts";
 import { runFlagsOf } from "../plan/run-request.ts";
+import { GroupClients } from "./group-clients.ts";
 
 /** Runs each workload throughout, and again in the second half. */
 async function together(name, workloads, { distance = KEYS_PER_GROUP, ...options } = {}) {
@@ -58,4 +60,33 @@ test("groups that share their keys fail, under the workload's usual name and at 
     expect(lines).toEqual(ops.map((index) => index + 1));
     expect(ops.map((index) => history.opAt(index).key)).toEqual(ops.map(() => key));
   }
+});
+
+test("a group's generator sees maintenance, and no other fault", () => {
+  const seen = [];
+  const watcher = {
+    next: () => ({ kind: "pending", rest: watcher }),
+    update: (_, { f }) => seen.push(f) && watcher,
+  };
+  const workload = { name: "watcher", generator: () => watcher };
+  const system = { ...SYSTEMS.find((it) => it.name === "raft-kv"), ownWorkloads: [workload] };
+  const usual = planOf(runFlagsOf({ on: "sim" }), 1, new Date(0), ALL_CAPABILITIES, system);
+  const group = {
+    workload: "watcher",
+    concurrency: 1,
+    rate: 1,
+    firstKey: 0,
+    fromMs: 0,
+    untilMs: 9,
+    hasSpares: true,
+  };
+  const clients = new GroupClients(
+    { plan: withGroups(usual, [group]), system, workload },
+    () => usual,
+  );
+  const context = new ThreadTable([0, "kill", "maintenance"]).context(1);
+  const { rest } = clients.generator().next(context);
+  for (const f of ["kill", "maintenance"])
+    rest.update(context, { f, thread: f, type: "info", time: 1 });
+  expect(seen).toEqual(["maintenance"]);
 });
