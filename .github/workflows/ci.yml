@@ -19,6 +19,7 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
+      - run: .ci/prepare-runner
       # The runner has Docker and Chromium. As root, tests can also create network namespaces and disks.
       # It has conda too, but not in PATH. Without it, the tests of Valkey and Kubernetes would fail.
       - run: sudo --preserve-env env "PATH=$PATH:$CONDA/condabin" .ci/run
@@ -33,6 +34,20 @@ jobs:
             results
             !results/**/latest/**
           overwrite: true
+  # Builds the agents in C and injects faults with them, on the processor of Docker on a Mac.
+  arm64:
+    runs-on: ubuntu-24.04-arm
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: "22"
+          cache: npm
+      - run: npm ci && npm test
+      - run: npx faultline run raft-kv --on docker --faults partition,kill,pause,clock,packet --fault-interval 8 --time-limit 40
+      - run: npx faultline run etcd --on docker --faults partition,kill,power-loss --fault-interval 8 --time-limit 40
+      - run: npx vitest run io-watch.docker
   # This job was written on Linux, and has never been run.
   macos:
     runs-on: macos-15

@@ -1,3 +1,4 @@
+# Before the first run, choose GitHub Actions as the source under Settings > Pages.
 name: manual
 on:
   push:

@@ -15,6 +15,14 @@ jobs:
     steps:
       - id: name
         run: echo "name=$(date -u +%F)-${{ github.run_number }}" >>"$GITHUB_OUTPUT"
+      # Keeps a copy of the previous night's state, so that a repeated shard does not start from this night's results.
+      - uses: actions/cache@v5
+        with:
+          path: |
+            results/suites/nightly/ledger.jsonl
+            results/suites/nightly/hunts
+          key: nightly-start-${{ github.run_id }}
+          restore-keys: nightly-ledger-
   stacks:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
@@ -74,6 +82,7 @@ jobs:
           node-version: "22"
           cache: npm
       - run: npm ci
+      - run: .ci/prepare-runner
       - run: |
           as_root() { sudo --preserve-env env "PATH=$PATH:$CONDA/condabin" "$@"; }
           as_root node dist/tools/testing/install-packages-main.js
@@ -84,7 +93,7 @@ jobs:
   shard:
     needs: night
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
@@ -102,9 +111,9 @@ jobs:
           path: |
             results/suites/nightly/ledger.jsonl
             results/suites/nightly/hunts
-          key: nightly-ledger-${{ github.run_id }}
-          restore-keys: nightly-ledger-
-      - run: npx faultline doctor --fix
+          key: nightly-start-${{ github.run_id }}
+      - run: .ci/prepare-runner
+      - run: npx faultline doctor etcd redis nats postgresql patroni mariadb galera zookeeper rabbitmq --fix
       # The merge job reports the result. This step fails only on bad arguments or an interrupt.
       # As root, each local server gets its own network namespace, which partitions need.
       - run: |
@@ -113,14 +122,17 @@ jobs:
             npx faultline suite run nightly --night "${{ needs.night.outputs.name }}" --shard ${{ matrix.shard }}/4 || code=$?
           sudo chown -R "$USER" results ~/.npm
           case "$code" in 0|1|2|255) ;; *) exit "$code" ;; esac
+      # Each artifact brings its own folder, because the download creates none if only one shard survives.
+      - if: always()
+        run: mkdir shards && sudo mv results/suites shards/${{ matrix.shard }}
       - if: always()
         uses: actions/upload-artifact@v6
         with:
           name: nightly-shard${{ matrix.shard }}
           # The upload follows links, so the target of `latest` would be stored twice.
           path: |
-            results/suites
-            !results/suites/**/latest/**
+            shards
+            !shards/**/latest/**
           retention-days: 7
           overwrite: true
   merge:
@@ -138,6 +150,7 @@ jobs:
         with:
           pattern: nightly-shard*
           path: shards
+          merge-multiple: true
       - run: npx faultline suite merge nightly shards/* --night "${{ needs.night.outputs.name }}"
       - if: always()
         uses: actions/cache/save@v5
@@ -145,7 +158,7 @@ jobs:
           path: |
             results/suites/nightly/ledger.jsonl
             results/suites/nightly/hunts
-          key: nightly-ledger-${{ github.run_id }}
+          key: nightly-ledger-${{ github.run_id }}-${{ github.run_attempt }}
       - if: always()
         uses: actions/upload-artifact@v6
         with:
