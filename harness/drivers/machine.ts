@@ -29,7 +29,7 @@ export async function buildImages(
   const building = { daemon, onProgress, signal };
   const { base } = await repairImages(building);
   for (const { role, version } of servers) {
-    const installation = process.platform === "linux" ? findInstallation(role, version) : null;
+    const installation = findInstallation(role, version, daemon.platform);
     await ensurePackagedImage({ ...building, base }, role.packages, installation);
   }
 }

@@ -19,6 +19,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { errorCodeOf } from "../core/errors.ts";
 import { hostId } from "../core/host-id.ts";
 import { isAtLeast, matchesVersion, versionIn } from "../core/values/version-order.ts";
+import { hostPlatform, type Platform } from "./platform.ts";
 import type { CachedPackage, Installation, Progress } from "./source.ts";
 
 const INSTALLS = "installs";
@@ -42,9 +43,14 @@ export function cacheNameOf(name: string, inputs: readonly string[]): string {
   return `${name}.${createHash("sha256").update(inputs.join()).digest("hex").slice(0, 6)}`;
 }
 
+/** The name of a build for a platform. Builds for this machine have the plain name. */
+export function cacheNameOn(platform: Platform, name: string): string {
+  return platform === hostPlatform() ? name : `${platform.replace("/", "_")}.${name}`;
+}
+
 /** The newest installed version that matches. */
 export function findInCache(cached: CachedPackage, wanted: string): Installation | null {
-  const { env, name, runtime } = cached;
+  const { env, name, runtime, setup } = cached;
   const matches = namesIn(inCache())
     .filter((it) => it.startsWith(`${name}-`) && hasPrograms(inCache(it)))
     .map((it) => it.slice(name.length + 1))
@@ -53,7 +59,7 @@ export function findInCache(cached: CachedPackage, wanted: string): Installation
   const version = matches.includes(wanted) ? wanted : matches[0];
   if (version === undefined) return null;
   const folder = realpathSync(cacheFolderOf(name, version));
-  return { version, folder, runtime, env: env?.(folder) ?? {} };
+  return { version, folder, runtime, setup: setup?.(folder), env: env?.(folder) ?? {} };
 }
 
 /**

@@ -1,12 +1,13 @@
 import { HarnessError } from "../core/errors.ts";
 import { matchesVersion } from "../core/values/version-order.ts";
 import { aptInstallCommand } from "./apt-install.ts";
+import { hostPlatform } from "./platform.ts";
 import { isProgramHere, outputOf, versionPrintedBy } from "./programs.ts";
 import type { Source } from "./source.ts";
 
 /** `["etcd-server", "etcd-client"]`: the one version that the machine's distribution has. The first is the server. */
-export const debian: Source = ({ packages, versionCommand }) => {
-  if (packages === undefined) return null;
+export const debian: Source = ({ packages, versionCommand }, platform) => {
+  if (packages === undefined || platform !== hostPlatform()) return null;
   const installed = () =>
     versionCommand ? versionPrintedBy(versionCommand) : debianVersionOf(packages);
   return {

@@ -4,8 +4,9 @@ import { shellWord } from "../core/text/shell-word.ts";
 import { addToCache, findInCache } from "./cache.ts";
 import { condaPackageNamed } from "./conda.ts";
 import { installPackages } from "./debian.ts";
-import { isProgramHere, runWithProgress } from "./programs.ts";
-import type { CachedPackage, Installation, Progress, Software, Tool } from "./source.ts";
+import { hostPlatform, type Platform } from "./platform.ts";
+import { isProgramHere, outputOf, runWithProgress } from "./programs.ts";
+import type { CachedPackage, Installation, Progress, Runtime, Software, Tool } from "./source.ts";
 import {
   assertVersion,
   findInstallation,
@@ -24,21 +25,22 @@ export async function installVersion(
   software: Software,
   version: string,
   progress: Progress,
+  platform = hostPlatform(),
 ): Promise<void> {
   assertVersion(`The version of ${name}`, version);
   // A package serves every driver, so an image is pulled only if it is the one source.
   const preferred = isPackaged(software) ? { ...software, image: undefined } : software;
-  const before = findInstallation(software, version)?.version;
+  const isForHost = platform === hostPlatform();
+  const title = `${name} ${version}${isForHost ? "" : ` for ${platform}`}`;
+  const before = findInstallation(software, version, platform)?.version;
   // A prefix can have a newer match than the installed one, which is good enough if no source responds.
   if (before !== version)
-    await installFromAnySource(`${name} ${version}`, preferred, version, progress).catch(
-      (thrown) => {
-        if (before === undefined || progress.signal.aborted) throw thrown;
-        progress.onProgress(`Keeping ${name} ${before}.`);
-      },
-    );
+    await installFromAnySource(title, preferred, version, progress, platform).catch((thrown) => {
+      if (before === undefined || progress.signal.aborted) throw thrown;
+      progress.onProgress(`Keeping ${name} ${before}.`);
+    });
   const runtime = findInstallation(software, version)?.runtime;
-  if (runtime && !isProgramHere(runtime.program)) await installPackages([runtime.debianPackage]);
+  if (isForHost && runtime?.find() === null) await installRuntime(runtime, progress);
 }
 
 export function installCommand(name: string, version = "VERSION"): string {
@@ -84,9 +86,11 @@ async function installFromAnySource(
   software: Software,
   version: string,
   progress: Progress,
+  platform: Platform,
 ): Promise<void> {
   const reasons: string[] = [];
-  for (const it of packagesOf(software))
+  const packages = packagesOf(software, platform);
+  for (const it of packages)
     try {
       if (it.kind === "system" && it.has(version)) return;
       progress.onProgress(`Installing ${title} from ${it.source}.`);
@@ -98,8 +102,12 @@ async function installFromAnySource(
       progress.onProgress(`  That failed: ${messageOf(thrown).split("\n")[0]}`);
       reasons.push(`\n  From ${it.source}: ${messageOf(thrown).replaceAll("\n", "\n    ")}`);
     }
+  const advice = packages.flatMap((it) => (it.kind === "cached" && it.tool.advice) || []);
   throw new HarnessError(`Cannot install ${title}.${reasons.join("")}`, {
-    hint: "Check that this version exists, and that your tools are recent enough for it. A prefix, such as 3.5, selects the newest version that starts with it.",
+    hint: [
+      "Check that this version exists, and that your tools are recent enough for it. A prefix, such as 3.5, selects the newest version that starts with it.",
+      ...advice,
+    ].join(" "),
   });
 }
 
@@ -109,13 +117,20 @@ async function installInCache(
   progress: Progress,
 ): Promise<void> {
   const tool = await installTool(cached.tool, progress);
-  // The tool comes last, so that Maven prefers the machine's Java, which trusts the machine's certificates.
-  const toolEnv = tool && { PATH: [process.env.PATH, join(tool.folder, "bin")].join(delimiter) };
+  const folders = [process.env.PATH, tool && join(tool.folder, "bin")].filter(Boolean);
+  // Maven prefers the machine's Java, which trusts the machine's certificates, unless that is the stub of macOS.
+  if (tool && cached.runtime && outputOf(["java", "-version"]) === null) folders.reverse();
+  const toolEnv = { PATH: folders.join(delimiter) };
   await addToCache(cached, version, progress, (folder) =>
-    cached.install(version, folder, (args, env) => {
-      const options = { cwd: dirname(folder), env: { ...toolEnv, ...env } };
-      return runWithProgress(cached.tool.program, args, options, progress);
-    }),
+    cached.install(
+      version,
+      folder,
+      (args, env) => {
+        const options = { cwd: dirname(folder), env: { ...toolEnv, ...env } };
+        return runWithProgress(cached.tool.program, args, options, progress);
+      },
+      progress,
+    ),
   );
 }
 
@@ -135,4 +150,15 @@ async function installTool(
     else await installPackages([debianPackage]);
   }
   return findInCache(cached, condaPackage.version);
+}
+
+async function installRuntime(
+  { condaPackage, debianPackages, find }: Runtime,
+  progress: Progress,
+): Promise<void> {
+  const cached = condaPackageNamed(condaPackage.name);
+  progress.onProgress(`Installing ${condaPackage.name} ${condaPackage.version}.`);
+  if (isProgramHere(cached.tool.program))
+    await installInCache(cached, condaPackage.version, progress);
+  for (const name of debianPackages) if (find() === null) await installPackages([name]);
 }

@@ -13,7 +13,7 @@ const PROGRESS_CHARS = 100;
 const ERROR_LINES = 6;
 
 /** A suite plans hundreds of jobs, and some servers need a second to print their version. */
-const printed = new Map<string, string | undefined>();
+const printed = new Map<string, string>();
 
 /** Whether a shell on this machine would find a program by this name or path. */
 export function isProgramHere(program: string): boolean {
@@ -27,10 +27,15 @@ export function versionPrintedBy(
   command: readonly string[] | undefined,
   env: Env = {},
 ): string | undefined {
-  const key = JSON.stringify([command, env]);
-  const output = command && !printed.has(key) ? outputOf(command, env) : null;
-  if (output !== null) printed.set(key, versionIn(output));
-  return printed.get(key);
+  return command && versionIn(rememberedOutputOf(command, env) ?? "");
+}
+
+/** Like {@link outputOf}, but a command that has succeeded does not run again. */
+export function rememberedOutputOf(command: readonly string[], env: Env = {}): string | null {
+  const key = JSON.stringify([command, env, process.env.PATH]);
+  const output = printed.get(key) ?? outputOf(command, env);
+  if (output !== null) printed.set(key, output);
+  return output;
 }
 
 /** The stdout and then the stderr of a quick command. Null if it fails. */

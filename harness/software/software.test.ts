@@ -30,7 +30,7 @@ esac`;
 const GO = `case "$1" in
   get) [ "\${2#*@}" = v2.0 ] || { echo "no matching versions" >&2; exit 1; } ;;
   list) echo main v2.0.5 ;;
-  build) mkdir -p "\${4%/*}"; : >"$4" ;;
+  build) mkdir -p "\${4%/*}"; echo "$GOOS/$GOARCH" >"$4" ;;
 esac`;
 const STORE = { condaPackage: "store" };
 
@@ -141,6 +141,67 @@ test("Maven's jars are in CLASSPATH, and are not shared with other lists of arti
   const { env, folder, version } = findInstallation(software);
   expect([version, env]).toEqual(["3.9.6", { CLASSPATH: `${folder}/lib/*` }]);
   expect(findInstallation({ mavenArtifacts: ["org.example:store:3.9"] })).toBeNull();
+});
+
+const OTHER = process.arch === "x64" ? "linux/arm64" : "linux/amd64";
+const installForOther = (software, version) =>
+  installVersion(
+    "store",
+    software,
+    version,
+    { onProgress() {}, signal: new AbortController().signal },
+    OTHER,
+  );
+
+test("Go builds for a daemon's platform, and this machine never uses that build", async () => {
+  tool("go", GO);
+  const software = { goModule: "example.com/store" };
+  await installForOther(software, "2.0");
+  expect(readFileSync(`${findInstallation(software, "2", OTHER).folder}/bin/store`, "utf8")).toBe(
+    `${OTHER}\n`,
+  );
+  expect(findInstallation(software, "2")).toBeNull();
+});
+
+test("conda's archives for another platform are downloaded, and left for the image to unpack", async () => {
+  const FETCH = [{ name: "store", version: "1.2.3", url: "file:///%s/store.conda" }];
+  tool(
+    "micromamba",
+    `mkdir -p "$4/bin" "$4/archives"; printf '${JSON.stringify({ actions: { FETCH } })}' $CONDA_SUBDIR`,
+  );
+  tool("curl", "");
+  await installForOther(STORE, "1");
+  const { folder, setup } = findInstallation(STORE, "1.2.3", OTHER);
+  expect(calls().at(-1)).toContain(OTHER === "linux/arm64" ? "/linux-aarch64/" : "/linux-64/");
+  expect(readFileSync(setup.at(-1), "utf8")).toContain(`${folder}/archives/store.conda`);
+  expect(findInstallation(STORE, "1")).toBeNull();
+});
+
+test.each(["echo 'openjdk version \"21\"' >&2", "exit 1"])(
+  "installs and prefers a suitable Java if `java` does: %s",
+  async (java) => {
+    tool("java", java);
+    tool("packaged-java", "echo 'openjdk version \"10.0.2\"'");
+    tool("micromamba", 'mkdir -p "$4/bin" "$4/conda-meta"; cp "$HOME/packaged-java" "$4/bin/java"');
+    tool("mvn", 'mkdir "$(dirname "$2")/lib"');
+    const software = {
+      mavenArtifacts: ["org.example:store:1.0.0"],
+      javaVersions: { from: 10, before: 11 },
+    };
+    await install(software, "1.0.0");
+    expect(environmentOf(findInstallation(software), "/bin").PATH).toMatch(/openjdk\/bin:\/bin$/);
+  },
+);
+
+test("a Maven prefix skips prereleases", async () => {
+  tool("java", "");
+  tool(
+    "mvn",
+    `cd "$(dirname "$2")"; mkdir lib; grep -qF '[5,5.1-alpha)' pom.xml && v=5.0.9; touch lib/store-\${v:-5.1-rc1}.jar`,
+  );
+  const software = { mavenArtifacts: ["org.example:store:5"] };
+  await install(software, "5");
+  expect(findInstallation(software).version).toBe("5.0.9");
 });
 
 test("a version of an image is a tag, which is pulled if there is no other source", async () => {

@@ -6,6 +6,7 @@ import { debian } from "./debian.ts";
 import { go } from "./go.ts";
 import { image } from "./image.ts";
 import { maven } from "./maven.ts";
+import { hostPlatform } from "./platform.ts";
 import type { CachedPackage, Installation, Software, Source, SystemPackage } from "./source.ts";
 
 /** The sources by their option, in the order in which they are tried. */
@@ -17,8 +18,11 @@ const SOURCES = {
   image,
 } satisfies Partial<Record<keyof Software, Source>>;
 
-export function packagesOf(software: Software): readonly (CachedPackage | SystemPackage)[] {
-  return Object.values(SOURCES).flatMap((source) => source(software) ?? []);
+export function packagesOf(
+  software: Software,
+  platform = hostPlatform(),
+): readonly (CachedPackage | SystemPackage)[] {
+  return Object.values(SOURCES).flatMap((source) => source(software, platform) ?? []);
 }
 
 /** Whether Faultline can install the programs, and build an image from them. */
@@ -63,9 +67,12 @@ export function hasVersion(software: Software, version: string): boolean {
 export function findInstallation(
   software: Software,
   version = defaultVersionOf(software),
+  platform = hostPlatform(),
 ): Installation | null {
   if (version === undefined) return null;
-  return cachedPackagesOf(software).flatMap((it) => findInCache(it, version) ?? [])[0] ?? null;
+  return (
+    cachedPackagesOf(software, platform).flatMap((it) => findInCache(it, version) ?? [])[0] ?? null
+  );
 }
 
 /** The variables with which a command finds the installation's programs before those in `path`. */
@@ -74,9 +81,10 @@ export function environmentOf(
   path = process.env.PATH,
 ): Readonly<Record<string, string>> {
   if (installation === null) return {};
-  return { PATH: `${join(installation.folder, "bin")}${delimiter}${path}`, ...installation.env };
+  const folders = [join(installation.folder, "bin"), installation.runtime?.find(), path];
+  return { PATH: folders.filter(Boolean).join(delimiter), ...installation.env };
 }
 
-function cachedPackagesOf(software: Software): readonly CachedPackage[] {
-  return packagesOf(software).filter((it) => it.kind === "cached");
+function cachedPackagesOf(software: Software, platform = hostPlatform()): readonly CachedPackage[] {
+  return packagesOf(software, platform).filter((it) => it.kind === "cached");
 }

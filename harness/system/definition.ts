@@ -54,6 +54,8 @@ export interface NodeDefinition<
    * its version. The command gets their jars and runtime dependencies in CLASSPATH.
    */
   readonly mavenArtifacts?: readonly string[];
+  /** The major versions of Java that `mavenArtifacts` run on, such as `{ from: 11, before: 18 }`. Default: any. */
+  readonly javaVersions?: { readonly from?: number; readonly before?: number };
   /**
    * The main package of a Go module, such as `github.com/nats-io/nats-server/v2@2.10.1`. The command finds it in PATH,
    * under the name that Go gives it, or as `program`.

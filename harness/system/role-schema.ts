@@ -101,6 +101,13 @@ export const NODE_FIELDS = {
       "expected a version for each artifact after the first, as in org.slf4j:slf4j-simple:2.0.13",
     )
     .optional(),
+  javaVersions: z
+    .strictObject({ from: z.int().min(8).optional(), before: z.int().min(9).optional() })
+    .refine(
+      ({ from = 0, before = Infinity }) => from < before,
+      "expected `from` to be less than `before`",
+    )
+    .optional(),
   goModule: z
     .string()
     .regex(

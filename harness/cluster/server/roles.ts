@@ -97,9 +97,11 @@ export function installationOf(role: Role, given: Settings): Installation | null
 
 /** The program that a role needs and this machine lacks. Null if there is none, or if it is the user's own. */
 export function missingProgram(role: Role, installation: Installation | null): string | null {
-  const program = installation
-    ? installation.runtime?.program
-    : (role.program ?? (isPackaged(role) && firstWordOf(role)));
+  if (installation)
+    return role.command && installation.runtime?.find() === null
+      ? installation.runtime.program
+      : null;
+  const program = role.program ?? (isPackaged(role) && firstWordOf(role));
   if (!program || !role.command || !(role.image ?? isPackaged(role))) return null;
   return isProgramHere(program) ? null : program;
 }
@@ -134,7 +136,7 @@ export function launchOf(
 } {
   const role = roleOf(server, placed.name);
   const { command, env, files } = role;
-  const installFolder = installationOf(role, placed.settings)?.folder;
+  const installFolder = placed.installFolder ?? installationOf(role, placed.settings)?.folder;
   const node: ServerNode = { ...placed, ...viewOf(server, placed), installFolder };
   return { command: command?.(node) ?? null, env: env?.(node) ?? {}, files: files?.(node) ?? {} };
 }

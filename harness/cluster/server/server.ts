@@ -28,7 +28,7 @@ export interface ServerNode<RoleName extends string = string, Setting extends st
   readonly roles: ByRole<RoleName, ServerAddress>;
   /** A folder whose contents survive a restart. */
   readonly dataFolder: string;
-  /** The folder of the version that `doctor` installed, with `bin` or `lib`. It has the same path in containers. */
+  /** The folder of the version that `doctor` installed, with `bin` or `lib`. Containers have it too. */
   readonly installFolder?: string | undefined;
   /** The settings from `--set key=value`, and the defaults of the others. */
   readonly settings: Readonly<Record<Setting, string>>;

@@ -1,10 +1,11 @@
 import type Dockerode from "dockerode";
 import { z } from "zod";
 import type { UnmetNeeds } from "../../cluster/fault-table.ts";
+import { messageOf } from "../../core/errors.ts";
 import type { AgentCapabilities } from "../network/agent/protocol.ts";
 import { unmetTrafficNeeds } from "../network/traffic-faults.ts";
 import { startAgent } from "./agent-container.ts";
-import { reportsRootless } from "./daemon-facts.ts";
+import type { Daemon } from "./daemon.ts";
 import type { DockerNeed } from "./docker-faults.ts";
 import { dockerRequest } from "./docker-request.ts";
 import { labelsOf } from "./labels.ts";
@@ -17,10 +18,7 @@ import { inTrialRun } from "./trial-run.ts";
  * @param image the image that nodes run.
  * @throws HarnessError if the daemon cannot run the probe containers.
  */
-export function probeDocker(
-  daemon: { readonly docker: Dockerode },
-  image: string,
-): Promise<UnmetNeeds<DockerNeed>> {
+export function probeDocker(daemon: Daemon, image: string): Promise<UnmetNeeds<DockerNeed>> {
   return inTrialRun(daemon, async (runId) => {
     const network = probeNetwork(daemon.docker, image, runId);
     const storage = probeStorage(daemon, image, runId);
@@ -32,30 +30,42 @@ export function probeDocker(
       ...unmetTrafficNeeds(agent),
       clock,
       ...(await storage),
-      ...(await probeLimits(daemon.docker)),
+      ...(await probeLimits(daemon, runId)),
     };
   });
 }
 
 const infoSchema = z.looseObject({
   CgroupDriver: z.string().default(""),
-  CgroupVersion: z.string().default("2"),
-  SecurityOptions: z.array(z.string()).nullish(),
   CpuCfsQuota: z.boolean().default(false),
   MemoryLimit: z.boolean().default(false),
 });
 
-async function probeLimits(docker: Dockerode): Promise<UnmetNeeds<DockerNeed>> {
+async function probeLimits(daemon: Daemon, runId: string): Promise<UnmetNeeds<DockerNeed>> {
+  const { cgroupVersion, docker, isPodman, isRootless } = daemon;
   const info = infoSchema.parse(await dockerRequest("report its configuration", docker.info()));
-  const isRootless = reportsRootless(info.SecurityOptions);
-  // Only root can use cgroups, unless cgroups v2 delegates some of them.
-  const freezer = !isRootless || (info.CgroupVersion === "2" && info.CgroupDriver !== "none");
-  const lacks = "the Docker host's kernel does not support";
+  if (isRootless && (cgroupVersion === "1" || info.CgroupDriver === "none")) {
+    const reason = "a rootless daemon needs cgroups v2 and systemd to pause or limit containers";
+    return { freezer: reason, cpu: reason, memory: reason };
+  }
+  const noUpdates = isPodman ? await whyNoUpdates(docker, runId) : null;
+  const lacks = isRootless
+    ? "systemd does not delegate"
+    : "the Docker host's kernel does not support";
   return {
-    freezer: freezer ? null : "rootless Docker needs cgroups v2 to pause containers",
-    cpu: info.CpuCfsQuota ? null : `${lacks} CPU quotas (CpuCfsQuota)`,
-    memory: info.MemoryLimit ? null : `${lacks} memory limits (MemoryLimit)`,
+    freezer: null,
+    cpu: info.CpuCfsQuota ? noUpdates : `${lacks} CPU quotas (CpuCfsQuota)`,
+    memory: info.MemoryLimit ? noUpdates : `${lacks} memory limits (MemoryLimit)`,
   };
+}
+
+/** A daemon that knows the request names the missing container in its error. */
+async function whyNoUpdates(docker: Dockerode, runId: string): Promise<string | null> {
+  const request = docker.getContainer(`faultline-${runId}-absent`).update({ CpuQuota: -1 });
+  const refusal = await dockerRequest("update a container", request).then(String, messageOf);
+  return refusal.includes(runId)
+    ? null
+    : "this version of Podman cannot change a container's limits through Docker's API";
 }
 
 /** Runs a network agent once, in its own network namespace and with the same privileges as in a run. */

@@ -15,6 +15,7 @@ export interface BuiltInProgram {
 /** The container settings for one incarnation of a node. */
 export interface NodeContainerSpec {
   readonly docker: Dockerode;
+  readonly isPodman?: boolean;
   readonly node: NodeId;
   readonly name: string;
   readonly image: string;

@@ -125,6 +125,7 @@ async function containerSpec(
   const own = settingsOf(incarnation);
   const common = {
     docker: daemon.docker,
+    isPodman: daemon.isPodman,
     node: id,
     labels,
     name,
@@ -133,7 +134,13 @@ async function containerSpec(
   };
   if (server) {
     const version = (isUpgraded && upgraded) || { server, settings: own.settings };
-    const made = serverContainer(version, { id, addresses, disk: mount, bugs: own.bugs });
+    const made = serverContainer(version, {
+      id,
+      addresses,
+      disk: mount,
+      bugs: own.bugs,
+      platform: daemon.platform,
+    });
     writeNodeCommand(dirname(common.stderrFile), { command: made.command, image: made.image });
     // After the first start, the files belong to the server and must not be overwritten.
     const files = incarnation === 1 ? made.files : [];

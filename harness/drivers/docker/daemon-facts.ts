@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { HarnessError } from "../../core/errors.ts";
+import { type Platform, platformOf } from "../../software/software.ts";
 
 /** Docker 20.10, the first version that reports its cgroup version. */
 export const MIN_API_VERSION = "1.41";
@@ -15,6 +16,7 @@ const versionSchema = z.object({
 
 const infoSchema = z.object({
   Name: z.string().optional(),
+  Architecture: z.string().default(process.arch),
   KernelVersion: z.string(),
   CgroupVersion: z.enum(["1", "2"]),
   OSType: z.string().optional(),
@@ -47,6 +49,7 @@ export function negotiatedVersion(apiVersion: string): string {
 
 export interface DaemonInfo {
   readonly hostname?: string | undefined;
+  readonly platform: Platform;
   readonly kernel: string;
   readonly cgroupVersion: "1" | "2";
   /** The daemon runs as an unprivileged user. */
@@ -61,13 +64,14 @@ export function parseInfo(response: unknown): DaemonInfo {
     throw new HarnessError(`The Docker daemon is set up for ${OSType} containers.`, {
       hint: "Switch it to Linux containers.",
     });
-  const isRootless = reportsRootless(info.SecurityOptions);
-  return { hostname: info.Name, kernel, cgroupVersion, isRootless };
-}
-
-/** Whether Docker or Podman reports that it runs rootless. */
-export function reportsRootless(securityOptions: readonly string[] | null | undefined): boolean {
-  return securityOptions?.includes("name=rootless") ?? false;
+  const isRootless = info.SecurityOptions?.includes("name=rootless") ?? false;
+  return {
+    hostname: info.Name,
+    platform: platformOf("linux", info.Architecture),
+    kernel,
+    cgroupVersion,
+    isRootless,
+  };
 }
 
 function isOlder(version: string, minimum: string): boolean {

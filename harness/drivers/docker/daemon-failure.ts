@@ -3,8 +3,8 @@ import { errorCodeOf, HarnessError, messageOf } from "../../core/errors.ts";
 import type { DaemonAddress } from "./daemon-address.ts";
 
 const START =
-  "Start Docker with `sudo systemctl start docker`. On Debian without systemd, run `sudo apt-get install docker.io iptables`, " +
-  "then `sudo dockerd &`.";
+  "Start Docker Desktop, or run `sudo systemctl start docker` (without systemd, `sudo dockerd &`). " +
+  "For Podman or rootless Docker, set DOCKER_HOST to its socket. See docs/docker.md.";
 const CHECK_DAEMON =
   "Check `docker info` and the daemon's log (`journalctl -u docker`), then restart the daemon.";
 const TLS =

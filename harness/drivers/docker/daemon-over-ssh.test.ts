@@ -57,11 +57,29 @@ it("reports why ssh exited, even if a write comes afterwards", async () => {
       process.exitCode = 255;
     }, 500);`);
   const lab = { host: "lab", port: undefined, username: undefined };
-  const stream = agentOverSsh(lab).createConnection({}, () => {});
+  const stream = await new Promise((resolve) =>
+    agentOverSsh(lab).createConnection({}, (_, it) => resolve(it)),
+  );
   const failure = new Promise((resolve) => stream.once("error", resolve));
   await expect.poll(() => existsSync(closed)).toBe(true);
   stream.write("GET /version HTTP/1.1\r\n\r\n");
   expect(String(await failure)).toContain("port 22: Connection refused");
+});
+
+it("logs in at most four times at once, and reuses its connections", async () => {
+  const log = path.join(folder, "logins");
+  ssh(`
+    const note = (mark) => require("node:fs").appendFileSync(${JSON.stringify(log)}, mark);
+    note("+");
+    setTimeout(() => {
+      note("-");
+      process.stdin.pipe(require("node:net").connect(${JSON.stringify(socket)})).pipe(process.stdout);
+    }, 200);`);
+  const { docker } = await connectDaemon({ DOCKER_HOST: "ssh://busy" }, 20_000);
+  for (const _ of [1, 2]) await Promise.all(Array.from({ length: 7 }, () => docker.info()));
+  const marks = readFileSync(log, "utf8");
+  expect(marks).not.toContain("+++++");
+  expect(marks.replaceAll("-", "").length).toBeLessThanOrEqual(8);
 });
 
 function ssh(program: string): void {

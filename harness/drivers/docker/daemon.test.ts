@@ -13,7 +13,12 @@ let socket = "";
 let sockets = 0;
 const servers: (Server | TcpServer)[] = [];
 const VERSION = { Version: "27.1.0", ApiVersion: "1.46" };
-const INFO = { KernelVersion: os.release(), CgroupVersion: "2", OSType: "linux" };
+const INFO = {
+  KernelVersion: os.release(),
+  CgroupVersion: "2",
+  OSType: "linux",
+  Architecture: "aarch64",
+};
 
 beforeEach(() => {
   socket = path.join(folder, `docker${sockets++}.sock`);
@@ -35,6 +40,7 @@ it("tutorial: finds the daemon and reads its version and configuration", async (
     version: "27.1.0",
     apiVersion: "1.46",
     kernel: os.release(),
+    platform: "linux/arm64",
     cgroupVersion: "2",
     isLocal: true,
     isPodman: false,
@@ -129,7 +135,7 @@ it("times out on the second request", async () => {
   await listen((request, response) => {
     if (request.url?.startsWith("/version")) response.end(JSON.stringify(VERSION));
   });
-  expect((await failure(`unix://${socket}`, 500)).message).toContain("no response within 500 ms");
+  expect((await failure(`unix://${socket}`, 500)).message).toContain("no response within 2000 ms");
 });
 
 it.each([

@@ -24,13 +24,13 @@ export interface Daemon extends DaemonVersion, DaemonInfo {
   readonly isLocal: boolean;
 }
 
-/** The timeout for each of the first requests to the daemon. */
+/** The timeout for the first request to the daemon. */
 const RESPONSE_TIMEOUT_MS = 5_000;
 
 /**
  * Finds the Docker daemon as the docker CLI does: DOCKER_HOST (with DOCKER_TLS_VERIFY and DOCKER_CERT_PATH), then
  * DOCKER_CONTEXT, then the current context, then the default socket. Requests its version and configuration, waiting up
- * to 5 seconds for each.
+ * to 5 and 20 seconds.
  * @throws HarnessError that describes the problem and the command that fixes it.
  */
 export async function connectDaemon(
@@ -42,15 +42,16 @@ export async function connectDaemon(
     // Imported lazily: loading the client takes a third of a second, which commands without Docker should not pay.
     const { default: Client } = await import("dockerode");
     const options = clientOptions(address);
-    const ask = (request: Promise<unknown>): Promise<unknown> =>
-      within(timeoutMs, request, () => {
-        const late = new Error(`no response within ${timeoutMs} ms`);
+    const ask = (request: Promise<unknown>, limitMs = timeoutMs): Promise<unknown> =>
+      within(limitMs, request, () => {
+        const late = new Error(`no response within ${limitMs} ms`);
         throw Object.assign(late, { code: "ETIMEDOUT" });
       });
     const version = parseVersion(await ask(new Client(options).version()));
     // Without an explicit version, the daemon interprets requests by its own newest API version.
     const docker = new Client({ ...options, version: negotiatedVersion(version.apiVersion) });
-    const info = parseInfo(await ask(docker.info()));
+    // Podman asks the package manager about each of its programs.
+    const info = parseInfo(await ask(docker.info(), 4 * timeoutMs));
     const { endpoint, host } = address;
     const isLocal = isOnThisMachine(address) && info.kernel === os.release();
     return { docker, endpoint, host, ...version, ...info, isLocal };

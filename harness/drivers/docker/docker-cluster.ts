@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import type { Cluster, Grudge } from "../../cluster/cluster.ts";
+import { isPerfect } from "../../cluster/common/message-outcome.ts";
 import { type FaultControls, faultControls } from "../../cluster/fault-table.ts";
 import { startInOrder } from "../../cluster/server/roles.ts";
 import { type PlacedEndpoint, reachedAt } from "../../cluster/server/server.ts";
@@ -98,7 +99,9 @@ class DockerCluster extends ContainerCluster<DockerMember, DockerClusterOptions>
     try {
       await startInOrder(this.options.server ?? {}, this.nodes, (id) => {
         const { node, traffic } = this.member(id);
-        const start = traffic.change({}).then(() => node.start());
+        // A kernel without a packet filter can still run the other faults.
+        const skipsRules = this.options.capabilities?.partition && isPerfect(traffic.conditions);
+        const start = skipsRules ? node.start() : traffic.change({}).then(() => node.start());
         starts.push(start);
         return start;
       });

@@ -23,12 +23,15 @@ import { inTrialRun } from "./trial-run.ts";
 /** For clocks, strace and the I/O agent: why it cannot work here, or null. */
 type ServerProbes = readonly [string | null, string | null, string | null];
 
-const probedOnce = trialCache<UnmetNeeds<DockerNeed>>(
+// Podman and rootless daemons lack loop devices for good, and only x86-64 has clock faults for servers.
+const probedOnce = trialCache<UnmetNeeds<DockerNeed>, Daemon>(
   "faults",
-  (it) => !it.powerLoss && !it.diskFull && !it.filter,
+  (it, { isPodman, isRootless }) =>
+    !it.filter && (isPodman || isRootless || (!it.powerLoss && !it.diskFull)),
 );
-const probedOnceForServers = trialCache<ServerProbes>("server faults", (reasons) =>
-  reasons.every((it) => it === null),
+const probedOnceForServers = trialCache<ServerProbes, Daemon>(
+  "server faults",
+  ([clock, strace, io], { platform }) => !strace && !io && (!clock || platform !== "linux/amd64"),
 );
 
 /**

@@ -43,7 +43,7 @@ test.each([
   ["corruption", ["corruption", "stale-chunk"]],
   ["diskFull", ["disk-full"]],
   ["strace", ["crash-point", "disk-error", "disk-slow"]],
-  ["freezer", ["freeze"]],
+  ["freezer", ["pause", "freeze"]],
   ["clock", ["clock"]],
   ["cpu", ["cpu"]],
   ["memory", ["memory"]],

@@ -59,6 +59,8 @@ export const DOCKER_FAULTS: FaultTable<DockerMember, PartitionedLinks, DockerNee
   ...TRAFFIC_FAULTS,
   ...PROCESS_FAULTS,
   ...clientFaultHandlers("clientProxy"),
+  // Without cgroups, a daemon can neither list the processes of a container nor stop them all.
+  pause: { ...PROCESS_FAULTS.pause, needs: ["freezer"] },
   freeze: {
     needs: ["freezer"],
     inject: ({ node }) => node.freeze(),

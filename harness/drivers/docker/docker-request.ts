@@ -49,6 +49,8 @@ function requestError(what: string, cause: unknown): HarnessError {
 
 function hintFor(reason: string): string {
   if (/no such image/i.test(reason)) return "Build the images with `faultline doctor --fix`.";
+  if (/bind source path does not exist|mounts denied|statfs .*no such file/i.test(reason))
+    return "The daemon cannot see this folder. Share it with the daemon's virtual machine, copy it to the same path on the daemon's host, or give the role an `image`.";
   if (/no space left/i.test(reason))
     return "The Docker host's disk is full. Free space with `faultline heal --images` and `docker system prune`.";
   if (/port is already allocated|address already in use/i.test(reason))

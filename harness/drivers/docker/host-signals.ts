@@ -46,7 +46,7 @@ export function killFromHost(containerId: string, pid: number): boolean {
 
 /** Empty unless the cgroup of `pid` is named after the container, so no other process is ever signaled. */
 function processesOf(containerId: string, pid: number): readonly number[] {
-  const line = new RegExp(`^\\d+:(pids|):(.*${containerId}(?:\\.scope)?)$`, "m");
+  const line = new RegExp(`^\\d+:(pids|):(.*${containerId}(?:\\.scope)?(?:/container)?)$`, "m");
   const [, controller, group] = line.exec(read(`/proc/${pid}/cgroup`)) ?? [];
   const listed = group ? read(`/sys/fs/cgroup/${controller}${group}/cgroup.procs`) : "";
   return (listed.match(/^[1-9]\d*$/gm) ?? []).map(Number).sort((a, b) => a - b);

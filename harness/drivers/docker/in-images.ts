@@ -1,10 +1,11 @@
-import { installationOf, requestedVersionOf, upgraded } from "../../cluster/server/roles.ts";
+import { requestedVersionOf, upgraded } from "../../cluster/server/roles.ts";
 import type { Role, Server, ServerNode } from "../../cluster/server/server.ts";
 import { UsageError } from "../../core/errors.ts";
 import { shellWord } from "../../core/text/shell-word.ts";
 import { matchesVersion, versionIn } from "../../core/values/version-order.ts";
 import {
   defaultVersionOf,
+  findInstallation,
   hasAnyVersion,
   type Installation,
   imageAt,
@@ -20,7 +21,10 @@ import { ensureImageWithFolder, ensureServerImage, versionInImage } from "./imag
 import type { RoleInImage, ServerInImage, ServersInImages } from "./options.ts";
 
 type Settings = ServerNode["settings"];
-type RoleImage = Pick<RoleInImage, "image" | "isImageWhole" | "source" | "version">;
+type RoleImage = Pick<
+  RoleInImage,
+  "image" | "installFolder" | "isImageWhole" | "source" | "version"
+>;
 
 export interface ServerImageOptions extends ImageOptions {
   /** The image on which packages are installed. */
@@ -54,18 +58,26 @@ export async function ensurePackagedImage(
   packages: readonly string[] = [],
   installation: Installation | null = null,
 ): Promise<string> {
-  if (installation && !installation.runtime && process.platform !== "linux")
-    throw new UsageError(
-      `${installation.folder} holds programs for ${process.platform}, which cannot run in a Linux container`,
-      {
-        hint: "Use --on local, or give the role an `image`.",
-      },
-    );
-  const all = installation?.runtime ? [...packages, installation.runtime.debianPackage] : packages;
-  const image = all.length > 0 ? await ensureServerImage(options, options.base, all) : options.base;
+  const all = installation?.runtime
+    ? [...packages, installation.runtime.debianPackages[0]]
+    : packages;
+  const image =
+    all.length > 0 ? await ensureServerImage(options, options.base, all) : await plainBase(options);
   return installation
-    ? ensureImageWithFolder(options, image, installation.folder, installation.env)
+    ? ensureImageWithFolder(
+        options,
+        image,
+        installation.folder,
+        installation.env,
+        installation.setup,
+      )
     : image;
+}
+
+/** The official image has no certificates, and its entry point passes a command that it cannot find to Node.js. */
+async function plainBase(options: Omit<ServerImageOptions, "system">): Promise<string> {
+  const { base } = options;
+  return base.startsWith("node:") ? ensureServerImage(options, base, ["ca-certificates"]) : base;
 }
 
 async function withImages(
@@ -88,7 +100,8 @@ async function imageOf(
 ): Promise<RoleImage> {
   const name = role.origin?.system ?? options.system;
   const requested = requestedVersionOf(role, settings);
-  const installation = installationOf(role, settings);
+  const { platform } = options.daemon;
+  const installation = findInstallation(role, requested, platform);
   const verified = async (image: string, expected: string | undefined) => {
     const stated = await versionInImage(options, image, role.versionCommand);
     assertStates(`The image ${image}`, stated, requested);
@@ -103,6 +116,7 @@ async function imageOf(
       ...(await verified(image, installation.version)),
       source: "packages",
       isImageWhole: false,
+      installFolder: installation.folder,
     };
   }
   if (own) {
@@ -111,7 +125,15 @@ async function imageOf(
       hint: `Run \`docker build -t ${shellWord(own)} .\` or \`docker pull ${shellWord(own)}\`.${hasAnyVersion(role) ? install : ""}`,
     });
   }
-  if (!isPackaged(role)) return { image: options.base, source: "project" };
+  if (!isPackaged(role)) return { image: await plainBase(options), source: "project" };
+  const ofHost = findInstallation(role, requested);
+  if (ofHost && !installation)
+    throw new UsageError(
+      `${name} ${ofHost.version} is installed for this machine, but not for the Docker daemon's ${platform}`,
+      {
+        hint: `Run \`${installCommand(name, ofHost.version)}\` while the daemon is running, or pass --on local.`,
+      },
+    );
   return {
     ...(await fromDebian(options, name, role, requested ?? defaultVersionOf(role))),
     source: "packages",

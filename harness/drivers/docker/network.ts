@@ -87,7 +87,9 @@ function localRanges(): BlockList {
 }
 
 function isOverlap(thrown: unknown): boolean {
-  return /overlap|conflicts with network|same IPv4/i.test(messageOf(thrown));
+  return /overlap|conflicts with network|same IPv4|subnet .* is already used/i.test(
+    messageOf(thrown),
+  );
 }
 
 function addressesIn(prefix: string, nodes: readonly NodeId[]): ReadonlyMap<NodeId, string> {

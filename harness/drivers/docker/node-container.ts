@@ -1,7 +1,7 @@
-import { constants } from "node:os";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type Dockerode from "dockerode";
+import { messageOf } from "../../core/errors.ts";
 import { within } from "../common/within.ts";
 import { copyFiles } from "./container-logs.ts";
 import { creationOf, type NodeContainerSpec } from "./container-spec.ts";
@@ -25,6 +25,11 @@ export interface Ended {
 export type ContainerState = Dockerode.ContainerInspectInfo["State"];
 
 const WRITABLE_FOLDER_MODE = 0o40777;
+/** By number, from 1. The controller's own table differs on macOS. */
+const LINUX_SIGNALS = (
+  "HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT " +
+  "CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS"
+).split(" ");
 const KILL_TIMEOUT_MS = 5_000;
 const RETRY_MS = 250;
 /** A daemon that is unresponsive for this long is considered dead, along with its containers. */
@@ -167,9 +172,10 @@ export class NodeContainer {
     try {
       const table = await dockerRequest(
         `list processes of ${this.name}`,
-        this.#container.top({ ps_args: "-o pid,stat" }),
+        // With the options of ps, Podman would run ps in the container.
+        this.#container.top({ ps_args: this.#spec.isPodman ? "hpid,state" : "-o pid,stat" }),
       );
-      return table.Processes ?? [];
+      return table?.Processes ?? [];
     } catch (thrown) {
       if (isNotRunning(thrown)) return [];
       throw thrown;
@@ -214,13 +220,17 @@ async function discard(container: Dockerode.Container): Promise<void> {
 function endOf({ ExitCode: exitCode, OOMKilled: oomKilled }: ContainerState): Ended {
   const seen = { exitCode, oomKilled, isLost: false };
   if (oomKilled) return { ...seen, how: "was killed by the kernel for using too much memory" };
-  const signal = Object.entries(constants.signals).find(([, id]) => id === exitCode - 128)?.[0];
-  const how = signal ? `was killed by ${signal}` : `exited with status ${exitCode}`;
+  const signal = LINUX_SIGNALS[exitCode - 129];
+  const how = signal ? `was killed by SIG${signal}` : `exited with status ${exitCode}`;
   return { ...seen, how };
 }
 
-/** 409: the container exists but is not running. 404: it does not exist. */
+/** 409: the container exists but is not running. 404: it does not exist. Podman has only a message for the first. */
 function isNotRunning(thrown: unknown): boolean {
   const status = statusOf(thrown);
-  return status === 409 || status === 404;
+  return (
+    status === 409 ||
+    status === 404 ||
+    /state improper|only be used on running/.test(messageOf(thrown))
+  );
 }

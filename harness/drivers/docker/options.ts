@@ -19,12 +19,14 @@ export interface RoleInImage extends Role {
   readonly source: "image" | "packages" | "project";
   /** The version of the program in the image, if it is known. */
   readonly version?: string | undefined;
+  /** The folder of the installed version, which depends on the daemon's platform. */
+  readonly installFolder?: string;
 }
 
 /** A server whose roles all have an image. */
 export interface ServerInImage
   extends Omit<Server, "image" | "roles">,
-    Pick<RoleInImage, "image" | "source" | "version"> {
+    Pick<RoleInImage, "image" | "installFolder" | "source" | "version"> {
   readonly roles?: Readonly<Record<string, RoleInImage>> | undefined;
 }
 

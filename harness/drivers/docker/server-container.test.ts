@@ -1,3 +1,5 @@
+import { mkdtempSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { expect, test } from "vitest";
 import { packageRoot } from "../../node/compiled-entry.ts";
 import { serverContainer } from "./server-container.ts";
@@ -16,4 +18,28 @@ test.each([
   const server = { source: "packages", folder, ports: {}, command: () => command, env: () => env };
   const place = { id: "n1", addresses: new Map([["n1", "10.0.0.1"]]), bugs: [] };
   expect(serverContainer({ server, settings: {} }, place).mounts.length > 0).toBe(isMounted);
+});
+
+test("refuses a program for another platform, with the command that builds the right one", () => {
+  const folder = mkdtempSync(`${tmpdir()}/faultline-binary-`);
+  const elf = "7f454c46".padEnd(36, "0");
+  const files = {
+    mac: "cffaedfe",
+    intel: `${elf}3e00`,
+    arm: `${elf}b700`,
+    "A.class": "cafebabe0000003d",
+    "go.mod": "",
+  };
+  for (const [name, hex] of Object.entries(files)) writeFileSync(`${folder}/${name}`, hex, "hex");
+  const starting =
+    (...command) =>
+    () =>
+      serverContainer(
+        { server: { source: "project", folder, ports: {}, command: () => command }, settings: {} },
+        { id: "n1", addresses: new Map([["n1", "10.0.0.1"]]), bugs: [], platform: "linux/arm64" },
+      );
+  const hint = expect.stringContaining("GOOS=linux GOARCH=arm64 go build -o mac .");
+  expect(starting("./mac")).toThrow(expect.objectContaining({ exitCode: 254, hint }));
+  expect(starting("sh", "-c", "exec ./intel")).toThrow("is a program for linux/amd64");
+  for (const word of ["./arm", "./intel || ./arm", "A.class"]) expect(starting(word)).not.toThrow();
 });

@@ -8,6 +8,8 @@ import type { PodWatch } from "./pod-watch.ts";
 
 /** An image as a pod refers to it. */
 export interface Image {
+  /** The folder of the server's installed version, if Faultline built the image from one. */
+  readonly installFolder?: string | undefined;
   readonly image: string;
   readonly imagePullPolicy: string;
 }

@@ -124,7 +124,7 @@ export class RunImages {
       { ...role, kind: "server" },
       settings,
     );
-    return this.#inCluster(server.image);
+    return { ...this.#inCluster(server.image), installFolder: server.installFolder };
   }
 
   async #build() {

@@ -17,7 +17,7 @@ export async function examineDocker(): Promise<readonly Finding[]> {
 function daemonFound({ daemon }: Docker): Finding {
   const { apiVersion, cgroupVersion, endpoint, isPodman, isRootless, kernel, version } = daemon;
   const kind = `${isPodman ? "Podman" : "Docker"} ${version}${isRootless ? ", rootless" : ""}`;
-  const message = `${kind} (API ${apiVersion}) at ${endpoint}, kernel ${kernel}, cgroups v${cgroupVersion}`;
+  const message = `${kind} (API ${apiVersion}) at ${endpoint}, ${daemon.platform}, kernel ${kernel}, cgroups v${cgroupVersion}`;
   return { name: "docker", state: "ok", message };
 }
 
@@ -34,7 +34,9 @@ async function examineImages(docker: Docker): Promise<readonly Finding[]> {
 
 async function examineFaults(docker: Docker, image: string): Promise<Finding> {
   try {
-    return faultsOn("docker", await docker.capabilities(image));
+    const found = faultsOn("docker", await docker.capabilities(image));
+    if (docker.daemon.platform === "linux/amd64") return found;
+    return { ...found, message: `${found.message} (for servers, clock needs x86-64)` };
   } catch (thrown) {
     return unusable("faults, docker", thrown);
   }

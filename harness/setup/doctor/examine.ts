@@ -1,12 +1,6 @@
 import { messageOf } from "../../core/errors.ts";
 import { buildImages, missingNetworkPackages } from "../../drivers/machine.ts";
-import {
-  installPackages,
-  installVersion,
-  isProgramHere,
-  lacksConda,
-  type Progress,
-} from "../../software/software.ts";
+import { installPackages, isProgramHere, type Progress } from "../../software/software.ts";
 import { findSystem } from "../../system/find-system.ts";
 import type { Registry } from "../../system/registry.ts";
 import type { System } from "../../system/system.ts";
@@ -19,8 +13,9 @@ import { examineClockLibrary, missingCompilerPackages } from "./clock-library.ts
 import { examineDocker } from "./docker.ts";
 import { localFaults } from "./faults.ts";
 import type { Finding } from "./finding.ts";
+import { installServers, withDaemonBuilds } from "./install-servers.ts";
 import { examineMachine } from "./machine.ts";
-import { defaultServers, examineServers, missingPackages, serversInVersions } from "./servers.ts";
+import { defaultServers, examineServers, serversInVersions } from "./servers.ts";
 
 export interface DoctorRequest extends Progress {
   /** The systems that the user wants to run. Empty for all. */
@@ -45,17 +40,15 @@ export async function examine(
     [...new Set(names)].map((name) => systemNamed(name, config, registry)),
   );
   const wanted = names.length === 0 ? registry : named;
-  const servers =
+  const servers = await withDaemonBuilds(
     versions.length > 0
       ? serversInVersions(named, versions)
       : // A server without a default version is not missing, unless the user asks for it.
-        defaultServers(wanted).filter((it) => names.length > 0 || it.version || it.role.packages);
+        defaultServers(wanted).filter((it) => names.length > 0 || it.version || it.role.packages),
+  );
   let clients = await missingClientPackages(named);
   if (fix) {
-    await installPackages(missingPackages(servers));
-    for (const { name, role, version } of servers)
-      if (version !== undefined && (versions.length > 0 || !lacksConda(role)))
-        await installVersion(name, role, version, request);
+    await installServers(servers, versions.length > 0, request);
     clients = await installClientPackages(clients);
     const forPartitions =
       servers.length > 0 && isProgramHere("apt-get") ? missingNetworkPackages() : [];

@@ -9,7 +9,9 @@ import {
   hasVersion,
   installCommand,
   isPackaged,
+  isProgramHere,
   lacksConda,
+  type Platform,
 } from "../../software/software.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import type { System } from "../../system/system.ts";
@@ -22,6 +24,8 @@ export interface WantedServer {
   readonly role: Role;
   /** Undefined for the program in PATH, which Debian's packages provide. */
   readonly version: string | undefined;
+  /** That of the Docker daemon, for a build that only containers use. */
+  readonly platform?: Platform;
 }
 
 /** The servers of the systems and of their roles, in their default versions. */
@@ -65,7 +69,10 @@ export function examineServers(servers: readonly WantedServer[]): Finding {
   if (missing.length === 0)
     return { name: "servers", state: "ok", message: `installed: ${titlesOf(here)}` };
   const others = here.length === 0 ? "" : `; installed: ${titlesOf(here)}`;
-  const commands = missing.map(({ name, role, version }) =>
+  const fixable = missing.filter(
+    (it) => it.version || !it.role.packages || isProgramHere("apt-get"),
+  );
+  const commands = fixable.map(({ name, role, version }) =>
     version === undefined && role.packages
       ? `\`faultline doctor ${shellWord(name)} --fix\``
       : `\`${installCommand(name, version)}\``,
@@ -77,7 +84,10 @@ export function examineServers(servers: readonly WantedServer[]): Finding {
     name: "servers",
     state: "limited",
     message: `not installed: ${titlesOf(missing)}${others}`,
-    fix: `${first} ${commands[0]}${new Set(commands).size > 1 ? ", and likewise for the others" : ""}.`,
+    fix:
+      fixable.length === 0
+        ? "Without apt-get, Debian's packages run only in containers. Pass --on docker, or install another version with --server-version."
+        : `${first} ${commands[0]}${new Set(commands).size > 1 ? ", and likewise for the others" : ""}.`,
   };
 }
 
@@ -97,15 +107,18 @@ function serversOf(system: System): readonly WantedServer[] {
   }));
 }
 
-function isMissing({ role, version }: WantedServer): boolean {
-  const installation = findInstallation(role, version);
+function isMissing({ platform, role, version }: WantedServer): boolean {
+  const installation = findInstallation(role, version, platform);
+  if (platform) return installation === null;
   if (installation === null && version !== undefined) return !hasVersion(role, version);
   return missingProgram(role, installation) !== null;
 }
 
 function titlesOf(servers: readonly WantedServer[]): string {
-  const titles = servers.map(({ name, role, version }) =>
-    version === undefined ? name : `${name} ${findInstallation(role, version)?.version ?? version}`,
+  const titles = servers.map(({ name, platform, role, version }) =>
+    version === undefined
+      ? name
+      : `${name} ${findInstallation(role, version, platform)?.version ?? version}${platform ? ` for ${platform}` : ""}`,
   );
   return [...new Set(titles)].join(", ") || "none";
 }

@@ -20,6 +20,8 @@ export const cassandra: DefinedSystem = defineSystem({
   summary: "Cassandra: a replicated wide-column store",
   count: 3,
   nodeCounts: [1, 3, 4],
+  // Cassandra installs a security manager, which Java 18 forbids.
+  javaVersions: { from: 11, before: 18 },
   mavenArtifacts: ["org.apache.cassandra:cassandra-all:5.0.9"],
   clientPackages: ["cassandra-driver"],
   command: commandOf,

@@ -18,6 +18,8 @@ Promise.allSettled(process.env.ETCD_INITIAL_CLUSTER.split(",").map(list)).then((
  */
 export const START_SCRIPT = `
 cd "$(dirname "$0")"
+# Older versions refuse to start on arm64 without this.
+case "$(uname -m)" in aarch64 | arm64) export ETCD_UNSUPPORTED_ARCH=arm64 ;; esac
 for setting in $TUNING; do export "ETCD_$setting"; done
 for setting in $ONCE_EXPERIMENTAL; do
   case "$(etcd --version)" in

@@ -22,6 +22,7 @@ export const kafka: DefinedSystem = defineSystem({
   summary: "Kafka: a replicated log, without ZooKeeper",
   count: 3,
   nodeCounts: [1, 3, 4],
+  javaVersions: { from: 17 },
   mavenArtifacts: [
     "org.apache.kafka:kafka_2.13:4.4.0",
     "org.slf4j:slf4j-api:2.0.20",

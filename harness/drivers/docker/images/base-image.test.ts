@@ -38,6 +38,13 @@ it("tutorial: prefers a local image to pulling one", async () => {
   expect(await find()).toEqual({ name: "mine:1", id: "sha256:mine" });
 });
 
+it("ignores a base for another processor, and finds one under Podman's name", async () => {
+  images["node:22-bookworm-slim"] = "emulated";
+  await expect(find()).rejects.toThrow("No base image");
+  images["localhost/faultline-base:new"] = "sha256:02";
+  expect((await find()).name).toBe("localhost/faultline-base:new");
+});
+
 it("pulls the Node.js image if there is no local base", async () => {
   onPull = (request, response) => {
     expect(decodeURIComponent(request.url ?? "")).toContain("fromImage=node");
@@ -75,7 +82,7 @@ const answer: RequestListener = (request, response) => {
   if (url === "/info") return send(200, { KernelVersion: "6.1", CgroupVersion: "2" });
   if (url === "/images/create") return onPull(request, response);
   if (url === "/images/json") {
-    const own = Object.entries(images).filter(([name]) => name.startsWith("faultline-base:"));
+    const own = Object.entries(images).filter(([name]) => name.includes("faultline-base:"));
     return send(
       200,
       own.map(([name, id]) => ({ Id: id, RepoTags: [name], Created: Number(id.slice(-2)) })),
@@ -83,5 +90,7 @@ const answer: RequestListener = (request, response) => {
   }
   const name = decodeURIComponent(url.replace(/^\/images\/(.*)\/json$/, "$1"));
   const id = images[name];
-  return id === undefined ? send(404, { message: "no such image" }) : send(200, { Id: id });
+  return id === undefined
+    ? send(404, { message: "no such image" })
+    : send(200, { Id: id, Architecture: id === "emulated" ? "s390x" : undefined });
 };

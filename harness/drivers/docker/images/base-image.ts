@@ -24,7 +24,7 @@ const SILENCE_MS = 20_000;
  * Node.js image. Returns null if none is present.
  * @throws HarnessError if FAULTLINE_BASE_IMAGE names an image that the daemon does not have.
  */
-export async function localBase({ docker }: Daemon): Promise<BaseImage | null> {
+export async function localBase({ docker, platform }: Daemon): Promise<BaseImage | null> {
   const wanted = process.env.FAULTLINE_BASE_IMAGE;
   if (wanted) {
     const id = await imageId(docker, wanted);
@@ -36,15 +36,25 @@ export async function localBase({ docker }: Daemon): Promise<BaseImage | null> {
       },
     );
   }
-  const id = await imageId(docker, REGISTRY_BASE);
-  return (await newestOwnBase(docker)) ?? (id === null ? null : { name: REGISTRY_BASE, id });
+  const own = await newestOwnBase(docker);
+  if (own) return own;
+  if ((await imageId(docker, REGISTRY_BASE)) === null) return null;
+  const { Architecture, Id } = await dockerRequest(
+    `inspect ${REGISTRY_BASE}`,
+    docker.getImage(REGISTRY_BASE).inspect(),
+  );
+  // iptables does not work under emulation.
+  return Architecture && platform !== `linux/${Architecture}`
+    ? null
+    : { name: REGISTRY_BASE, id: Id };
 }
 
 async function newestOwnBase(docker: Docker): Promise<BaseImage | null> {
   const filters = { reference: [OWN_BASE] };
   const images = await dockerRequest("list images", docker.listImages({ filters }));
   const [newest] = images.toSorted((a, b) => b.Created - a.Created);
-  const name = newest?.RepoTags?.find((tag) => tag.startsWith(`${OWN_BASE}:`));
+  // Podman puts a registry, such as `localhost/`, before each name.
+  const name = newest?.RepoTags?.find((tag) => tag.includes(`${OWN_BASE}:`));
   return newest && name !== undefined ? { name, id: newest.Id } : null;
 }
 
@@ -69,7 +79,7 @@ export async function findBase(
     signal?.throwIfAborted();
     const message = `No base image is present, and pulling ${REGISTRY_BASE} failed: ${messageOf(cause).trim()}`;
     throw new HarnessError(message, {
-      hint: "Run `sudo faultline doctor --fix` to build one from this machine's Debian packages.",
+      hint: `Run \`docker pull ${REGISTRY_BASE}\`, which uses your login. On Debian or Ubuntu, \`sudo faultline doctor --fix\` builds a base without a registry.`,
       cause,
     });
   }

@@ -4,7 +4,12 @@ import { existsSync, readFileSync } from "node:fs";
 import { PassThrough, type Readable } from "node:stream";
 import { HarnessError, messageOf } from "../../../core/errors.ts";
 import { LineSplitter } from "../../../node/line-splitter.ts";
-import { installPackages, isProgramHere } from "../../../software/software.ts";
+import {
+  hostPlatform,
+  installPackages,
+  isProgramHere,
+  type Platform,
+} from "../../../software/software.ts";
 import { OWN_BASE } from "./base-image.ts";
 import { type ImageOptions, imageId, type OnProgress } from "./build-image.ts";
 import { followEvents } from "./daemon-events.ts";
@@ -25,7 +30,7 @@ const STAGE = /^I: (?:running apt-get|downloading|extracting|installing|creating
  */
 export async function buildBaseImage(options: ImageOptions): Promise<string> {
   const { daemon, onProgress } = options;
-  const suite = debianSuite();
+  const suite = debianSuite(daemon.platform);
   const name = `${OWN_BASE}:${suite}-node${process.versions.node}`;
   if ((await imageId(daemon.docker, name)) !== null) return name;
   if (!isProgramHere(TOOL)) {
@@ -40,14 +45,17 @@ export async function buildBaseImage(options: ImageOptions): Promise<string> {
 }
 
 /** @throws HarnessError if this machine is not Debian-based. */
-function debianSuite(): string {
+function debianSuite(platform: Platform): string {
   const text = existsSync(OS_RELEASE) ? readFileSync(OS_RELEASE, "utf8") : "";
   const suite = /^VERSION_CODENAME="?([a-z]+)"?$/m.exec(text)?.[1];
   const isDebian = /^ID(?:_LIKE)?="?[^\n]*\bdebian\b/m.test(text);
-  if (isDebian && suite !== undefined) return suite;
-  throw new HarnessError("A base image can be built only on a Debian-based system.", {
-    hint: "Pull node:22-bookworm-slim on a machine with registry access, `docker save` it there and `docker load` it here.",
-  });
+  if (isDebian && suite !== undefined && platform === hostPlatform()) return suite;
+  throw new HarnessError(
+    `A base image can be built only on a Debian-based system on ${platform}.`,
+    {
+      hint: "Pull node:22-bookworm-slim on a machine with registry access, `docker save` it there and `docker load` it here.",
+    },
+  );
 }
 
 /**

@@ -69,7 +69,7 @@ async function run(docker: Docker, build: Build, output: string[]): Promise<stri
     const line = event.stream?.trim();
     if (!line) return;
     output.push(line);
-    const step = /^Step (\d+)\/(\d+) : (.*)/.exec(line);
+    const step = /^(?:\[.*?\] )?Step (\d+)\/(\d+) ?: (.*)/i.exec(line);
     if (step === null) return;
     const seconds = Math.round((performance.now() - startMs) / 1_000);
     const command = step[3]?.replace(/\s+/g, " ").slice(0, MAX_COMMAND_CHARS);

@@ -45,9 +45,11 @@ export function ensureImageWithFolder(
   base: string,
   folder: string,
   env: Readonly<Record<string, string>> = {},
+  setup?: readonly string[],
 ): Promise<string> {
   const lines = [
     "ADD folder.tar /",
+    ...(setup ? [`RUN ${JSON.stringify(setup)}`] : []),
     // Otherwise only root could access a folder under root's home.
     `RUN ${JSON.stringify(["chmod", "a+x", ...foldersAbove(folder)])}`,
     `ENV PATH="${folder}/bin:$PATH"`,
@@ -127,7 +129,14 @@ function listingOf(folder: string): string {
 
 async function archiveOf(folder: string): Promise<Buffer> {
   const { execa } = await import("execa");
+  // macOS would add extended attributes, which Docker fails to set, and a "._" file for each.
+  const flags = process.platform === "darwin" ? ["--no-xattrs"] : [];
+  const env = { COPYFILE_DISABLE: "1" };
   // If execa buffered the archive, it would quote all of it in an error message.
-  const tar = execa({ buffer: { stdout: false }, cleanup: false })`tar -c -C / ${folder.slice(1)}`;
+  const tar = execa({
+    buffer: { stdout: false },
+    cleanup: false,
+    env,
+  })`tar -c -f - ${flags} -C / ${folder.slice(1)}`;
   return (await Promise.all([buffer(tar.stdout), tar]))[0];
 }

@@ -1,4 +1,5 @@
 import type Dockerode from "dockerode";
+import { dockerRequest } from "../docker-request.ts";
 import { startHelper } from "../helper-container.ts";
 import type { Labels } from "../labels.ts";
 import { CLOCKS_FOLDER, DISKS_FOLDER } from "./disk-helper/protocol.ts";
@@ -25,6 +26,11 @@ export interface DiskHelper extends DiskHelperClient {
 export async function startDiskHelper(spec: DiskHelperSpec): Promise<DiskHelper> {
   const { clocks, docker, image, labels, name, volumes } = spec;
   const program = "harness/drivers/docker/storage/disk-helper/disk-helper-main.js";
+  // Podman ignores the labels of a volume that a mount creates, and the cleanup would miss it.
+  await dockerRequest(
+    `create volume ${clocks}`,
+    docker.createVolume({ Name: clocks, Labels: { ...labels } }),
+  );
   const { remove, streams } = await startHelper(docker, name, [program, name], {
     Image: image,
     Labels: labels,

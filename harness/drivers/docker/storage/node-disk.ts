@@ -4,6 +4,7 @@ import { assert } from "../../../core/assert.ts";
 import { HarnessError, messageOf } from "../../../core/errors.ts";
 import type { JsonObject } from "../../../core/values/json.ts";
 import type { ClockFile } from "../clock/faulty-clock.ts";
+import type { Daemon } from "../daemon.ts";
 import { dockerRequest } from "../docker-request.ts";
 import type { Labels } from "../labels.ts";
 import { CLOCKS_FOLDER, type DiskCorruption, type Space } from "./disk-helper/protocol.ts";
@@ -61,7 +62,7 @@ export interface Disks {
 }
 
 export interface DisksSpec {
-  readonly daemon: { readonly docker: Dockerode };
+  readonly daemon: Pick<Daemon, "docker" | "isPodman" | "isRootless">;
   readonly image: string;
   readonly labels: Labels;
   readonly nodes: readonly string[];
@@ -82,6 +83,11 @@ export async function createDisks(spec: DisksSpec): Promise<Disks> {
   const { megabytesOf, nodes } = spec;
   const onEach = <T>(work: (node: string) => Promise<T>) => Promise.all(nodes.map(work));
   const run: RunDisks = { ...spec, volumes: [] };
+  const onPlainVolumes = async (lacking: string) => {
+    await onEach((node) => createVolume(run, node, null));
+    return open(run, lacking, (helper) => onEach((node) => helper.open(node, null)));
+  };
+  if (spec.daemon.isRootless) return onPlainVolumes("a rootless daemon cannot use loop devices");
   try {
     return await open(run, null, (helper) =>
       onEach(async (node) =>
@@ -90,9 +96,10 @@ export async function createDisks(spec: DisksSpec): Promise<Disks> {
     );
   } catch (thrown) {
     if (!(thrown instanceof HarnessError)) throw thrown;
-    await onEach((node) => createVolume(run, node, null));
-    const lacking = `could not create a file system on a loop device: ${thrown.message}`;
-    return open(run, lacking, (helper) => onEach((node) => helper.open(node, null)));
+    // Podman 4 ignores `DeviceCgroupRules`.
+    if (spec.daemon.isPodman && /setup loop device|not permitted/.test(thrown.message))
+      return onPlainVolumes("Podman did not give the disk helper access to loop devices");
+    return onPlainVolumes(`could not create a file system on a loop device: ${thrown.message}`);
   }
 }
 
@@ -120,7 +127,8 @@ async function open(
     helper = await startDiskHelper({
       docker: spec.daemon.docker,
       image: spec.image,
-      name: `faultline-${spec.runId}-keeper`,
+      // The daemon may still be removing the helper of a first attempt.
+      name: `faultline-${spec.runId}-${lacking === null ? "keeper" : "volume-keeper"}`,
       labels: spec.labels,
       clocks: clocksOf(spec),
       volumes: lacking === null ? null : new Map(spec.volumes.map((it) => [it.node, it.name])),

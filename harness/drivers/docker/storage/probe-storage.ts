@@ -1,4 +1,3 @@
-import type Dockerode from "dockerode";
 import { messageOf } from "../../../core/errors.ts";
 import { dockerRequest } from "../docker-request.ts";
 import { labelsOf } from "../labels.ts";
@@ -17,7 +16,7 @@ import {
  * @throws HarnessError if the daemon cannot run the probe containers.
  */
 export async function probeStorage(
-  daemon: { readonly docker: Dockerode },
+  daemon: DisksSpec["daemon"],
   image: string,
   runId: string,
 ): Promise<StorageCapabilities> {

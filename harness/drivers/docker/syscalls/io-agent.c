@@ -20,6 +20,7 @@
 #include <fcntl.h>
 #include <glob.h>
 #include <limits.h>
+#include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <poll.h>
@@ -61,6 +62,10 @@ static _Noreturn void die(const char *what) {
 
 static void run(char **command) {
   struct sock_filter rules[] = {
+      /* A 32-bit program has other numbers for its calls. An emulator makes native calls. */
+      BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, arch)),
+      BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, __AUDIT_ARCH_64BIT, 1, 0),
+      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
       BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
       NOTIFY_ON(SYS_fsync), NOTIFY_ON(SYS_fdatasync), NOTIFY_ON(SYS_msync),
       NOTIFY_ON(SYS_rename), NOTIFY_ON(SYS_renameat), NOTIFY_ON(SYS_renameat2),

@@ -42,6 +42,7 @@ export function launchFor(
       nodes,
       bugs,
       settings,
+      installFolder: runs.imageOf(node.name).installFolder,
       dataFolder: dataFolder ?? "",
     });
     const command = isImageWhole ? null : own.command;
