@@ -20,6 +20,7 @@ export {
   defineChecker,
   type Violation,
 } from "../checkers/define-checker.ts";
+export { type ClientProgramOptions, clientProgram } from "../cluster/server/client-program.ts";
 export {
   type HttpClientOptions,
   type HttpRequest,

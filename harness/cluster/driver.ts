@@ -72,6 +72,8 @@ export interface ClusterSetup {
   readonly isSetUp?: (role: string) => boolean;
   /** Undefined unless the nodes are servers. */
   readonly mocks?: Mocks;
+  /** Set `onProblem` to learn that a client program does not work. Undefined if the system has none. */
+  readonly clientPrograms?: { onProblem: (problem: string) => void } | undefined;
   /** Adapts the run's connections to the real world, if the run has its own timers and I/O. */
   readonly bridge?: (real: RunConnections) => RunConnections;
   /** Starts to record the traffic of simulated Node.js programs. Call it before `play`. */

@@ -9,6 +9,7 @@ import { assertPackages } from "../core/optional-packages.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import { outside } from "../simulator/simulator.ts";
 import type { System } from "../system/system.ts";
+import { withClientPrograms } from "./client-programs/with-client-programs.ts";
 import { openDockerDriver } from "./docker/docker-driver.ts";
 import { openExistingDriver } from "./existing/existing-driver.ts";
 import { openKubernetesDriver, openWorkloadsDriver } from "./kubernetes/kubernetes-driver.ts";
@@ -43,7 +44,9 @@ export async function openDriver(system: System, options: DriverOptions): Promis
     await assertPackages(origin?.system ?? name, clientPackages);
   // The simulator replaces timers and I/O while the hooks run, and progress output needs the real ones.
   const printStatus = (message: string): void => outside(() => options.printStatus(message));
-  return managedDriver(system, nodes, printStatus, (managed) => openPlainDriver(managed, options));
+  return managedDriver(system, nodes, printStatus, (managed) =>
+    withClientPrograms(managed, printStatus, (it) => openPlainDriver(it, options)),
+  );
 }
 
 async function openPlainDriver(system: System, options: DriverOptions): Promise<Driver> {

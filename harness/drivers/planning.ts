@@ -1,5 +1,6 @@
 // The entry for planning: whether a driver can start a system, with how many nodes, and in which version.
 
+import { hasClientProgram } from "../cluster/server/client-program.ts";
 import { rolesOf } from "../cluster/server/roles.ts";
 import type { Server } from "../cluster/server/server.ts";
 import { UsageError } from "../core/errors.ts";
@@ -33,6 +34,10 @@ export function assertStartable({ config, name, nodes }: System, on: Plan["drive
   if (nodes.existing && on !== "sim") return;
   const isInContainers = nodes.image !== undefined || isPackaged(nodes);
   if (on === "sim") {
+    if (rolesOf(nodes).some(hasClientProgram))
+      throw new UsageError(`The simulator cannot run the client program of ${name}`, {
+        hint: "Pass --on docker or --on local.",
+      });
     // Of the built-in systems, only the Node.js services have a folder.
     if (isBuiltIn(nodes) && nodes.folder !== undefined) return;
     if (!nodes.existing) assertSimulatedServers(name, nodes);

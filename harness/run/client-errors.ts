@@ -41,7 +41,10 @@ export class ClientErrorWatch {
     }
   }
 
-  report(text: string): void {
+  report(
+    text: string,
+    hint = "Listen for the library's 'error' events, and catch every promise.",
+  ): void {
     if (this.#isReported) return;
     this.#isReported = true;
     if (this.#journal === null) {
@@ -49,7 +52,7 @@ export class ClientErrorWatch {
       return;
     }
     this.#journal.note({ note: "problem", message: text });
-    this.#log("Stopping. Listen for the library's 'error' events, and catch every promise.");
+    this.#log(`Stopping. ${hint}`);
     this.#failed.abort();
   }
 }

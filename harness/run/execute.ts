@@ -113,6 +113,9 @@ async function record(
   const recorder = local ?? stage.recordMessages?.();
   const memory = guardMemory(testCase);
   const clientErrors = new ClientErrorWatch(log);
+  if (stage.clientPrograms)
+    stage.clientPrograms.onProblem = (text) =>
+      clientErrors.report(text, "The history so far is kept.");
   const sink = (op: Op): void => {
     writer.append(op);
     recorder?.onOp(op);

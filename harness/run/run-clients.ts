@@ -1,6 +1,7 @@
 import type { Workload, WorkloadOptions } from "../../workloads/registry.ts";
 import { broadcastSession } from "../client/broadcast-session.ts";
 import type { Session } from "../client/client.ts";
+import { followingLeader } from "../client/follow-leader.ts";
 import { notifyingOnClose } from "../client/notify-on-close.ts";
 import { retryingSession } from "../client/retrying-session.ts";
 import type { ClusterSetup } from "../cluster/driver.ts";
@@ -11,6 +12,7 @@ import { historyOfGroups, recoveringWorkloads } from "../core/plans/client-group
 import { burstSizeOf, DEFAULT_TRANSACTION_SHAPE, type Plan } from "../core/plans/plan.ts";
 import { deriveSeed } from "../core/random.ts";
 import { traitsOf } from "../system/node-traits.ts";
+import { isBuiltIn } from "../system/registry.ts";
 import type { Telemetry } from "../telemetry/telemetry.ts";
 import type { Case } from "./case.ts";
 import { GroupClients } from "./groups/group-clients.ts";
@@ -65,6 +67,8 @@ export function clientsOf(
   const partOf = (process: Process) =>
     groups?.partOf(process) ?? { plan, workload, options: workloadOptions };
   const late = new LateResponses((note) => journal().note(note));
+  // The shipped clients choose their nodes themselves, and a saved simulation must keep its requests.
+  const followsLeader = traits.isOpaque && !isBuiltIn(system) && plan.driver !== "sim";
   const runOptions = {
     ...(groups &&
       !plan.schedule?.operations.length && {
@@ -79,7 +83,8 @@ export function clientsOf(
         ? withContext(late.watch(opened, process), own, () => traceparentOf?.(process))
         : opened;
       if (process !== NEMESIS) onSession?.(process, session.id);
-      const client = workload.openClient(session, node, options);
+      const open = (it: Session) => workload.openClient(it, node, options);
+      const client = followsLeader ? followingLeader(session, clientNodes, open) : open(session);
       return groups?.closingWhenDone(process, client) ?? client;
     },
     workloadOf: recoveringWorkloads(plan),

@@ -4,6 +4,7 @@ import { UsageError } from "../../core/errors.ts";
 import { isServedStatus } from "../../core/history/served.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import { type Json, tryParseJson } from "../../core/values/json.ts";
+import { NOT_LEADER, nodeAt } from "./leader-hint.ts";
 import { answerIn } from "./response-body.ts";
 import { DefiniteFailure, type ServerEndpoint } from "./server.ts";
 
@@ -32,6 +33,12 @@ export interface HttpClientOptions {
   readonly errorOutcome?: (
     error: Error & { readonly code?: string },
   ) => "fail" | "info" | undefined;
+  /**
+   * Recognizes a node that did nothing because it is not the leader. Return the leader's name, address or URL, or null if
+   * that is unknown, and undefined for all other errors. Default: the status 421, another 4xx that says "not the leader",
+   * and 307 or 308 to another node.
+   */
+  readonly leader?: (response: HttpResponse) => string | null | undefined;
 }
 
 /** One HTTP request to the client's node. */
@@ -102,7 +109,7 @@ export function httpClient<Routes extends HttpRoutes>(
   return Client as unknown as HttpClient<keyof Routes>;
 }
 
-const CLIENT_OPTIONS = ["headers", "outcome", "errorOutcome"];
+const CLIENT_OPTIONS = ["headers", "outcome", "errorOutcome", "leader"];
 const REQUEST_OPTIONS = [...CLIENT_OPTIONS, "method", "path", "json", "form", "text", "result"];
 const READ_ONLY_METHODS = ["GET", "HEAD"];
 /** A server or a proxy gave up waiting, so the handler may still run. */
@@ -125,6 +132,9 @@ const UPDATES = ["submit", "enqueue", "stock", "reserve", "write", "cas", "add",
 /** These only hand work over, so the status 202 confirms them. */
 const SUBMISSIONS = ["submit", "enqueue"];
 const ACCEPTED = 202;
+const MISDIRECTED = 421;
+/** Other redirects can follow a request that took effect. */
+const REDIRECTS = [307, 308];
 
 async function call(
   name: string,
@@ -157,10 +167,17 @@ async function call(
   });
   const { status, text } = response;
   const chosen = outcome?.(response);
+  const shown = `${status} ${text.slice(0, SHOWN_CHARACTERS)}`.trim();
+  // A success may name the leader too, and resending it would execute the request twice.
+  if (chosen === "fail" || (chosen === undefined && status >= 300)) {
+    const { leader: leaderOf = options.leader } = request;
+    const leader = leaderOf ? leaderOf(response) : redirectOf(response, endpoint);
+    if (leader !== undefined)
+      throw new DefiniteFailure(`${method} ${path}: ${shown}`, { leader, served: false });
+  }
   const refusal = Object.hasOwn(REFUSALS, name) ? REFUSALS[name] : undefined;
   if (chosen === undefined && refusal?.statuses.includes(status)) return refusal.result;
   const kind = chosen ?? outcomeOf(status, isReadOnly);
-  const shown = `${status} ${text.slice(0, SHOWN_CHARACTERS)}`.trim();
   if (kind !== "ok") throw failure(kind, shown, isServedStatus(status));
   if (request.result) return request.result(response);
   const result = resultOf(name, response, chosen === "ok");
@@ -168,6 +185,16 @@ async function call(
   throw new Error(
     `${method} ${path}: ${shown} is ambiguous. Say what it means with the option result`,
   );
+}
+
+function redirectOf(
+  { headers, status, text }: HttpResponse,
+  { name, nodes }: ServerEndpoint,
+): string | null | undefined {
+  const saysSo = outcomeOf(status, false) === "fail" && NOT_LEADER.test(text);
+  if (status === MISDIRECTED || saysSo) return nodeAt(String(headers.location ?? text), nodes);
+  const target = REDIRECTS.includes(status) && nodeAt(String(headers.location), nodes);
+  return target && target !== name ? target : undefined;
 }
 
 /**

@@ -8,6 +8,7 @@ import { sleep } from "../../core/time/waiting.ts";
 import type { Body, Message } from "../../node/message.ts";
 import { answerProxyRequest, PROXY_REQUEST } from "../proxy/client-faults.ts";
 import { proxyFor, proxyStateSchema } from "../proxy/client-proxy.ts";
+import { leaderIn } from "./leader-hint.ts";
 import { endpointIn, roleOf } from "./roles.ts";
 import type {
   DefiniteFailure,
@@ -71,7 +72,9 @@ export class ServerAdapter {
 
   /** Replies to a message. Never rejects: an exception from the user's client becomes an error reply. */
   async answer({ src, dest, body }: Message): Promise<Message> {
-    const reply = await this.#reply(src, body).catch(replyOfThrown);
+    const reply = await this.#reply(src, body).catch((thrown) =>
+      replyOfThrown(thrown, this.#placed),
+    );
     return { src: dest, dest: src, body: { ...reply, in_reply_to: body.msg_id ?? null } };
   }
 
@@ -177,11 +180,16 @@ function callInSession(client: ServerClient, body: Body): Promise<Body> {
   return callClient(client, body).then((it) => ({ ...it, seen: sessionToken.call(client, seen) }));
 }
 
-function replyOfThrown(thrown: unknown): Body {
+function replyOfThrown(thrown: unknown, { nodes }: PlacedEndpoint): Body {
   const { definite, served }: Partial<DefiniteFailure> = thrown ?? {};
   if (definite !== true) return errorReply(CRASH, textOf(thrown));
   const reply = errorReply(TEMPORARILY_UNAVAILABLE, textOf(thrown));
-  return typeof served === "boolean" ? { ...reply, served } : reply;
+  const leader = leaderIn(thrown ?? {}, nodes);
+  return {
+    ...reply,
+    ...(typeof served === "boolean" && { served }),
+    ...(leader !== undefined && { leader }),
+  };
 }
 
 /** Rejects on abort, so that a probe that ignores its signal cannot block startup forever. */

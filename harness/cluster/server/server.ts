@@ -333,9 +333,15 @@ export class DefiniteFailure extends Error {
    * the system was unavailable. Default: unknown, so the failure shows neither that it recovered nor that it did not.
    */
   readonly served: boolean | undefined;
+  /**
+   * Set this if the node is not the leader: to the leader's name, address or URL, or to null if that is unknown.
+   * Faultline then resends the request. Default: null if the message says "not the leader".
+   */
+  readonly leader: string | null | undefined;
 
-  constructor(message: string, options?: { readonly served?: boolean | undefined }) {
+  constructor(message: string, options?: Partial<Pick<DefiniteFailure, "leader" | "served">>) {
     super(message);
+    this.leader = options?.leader;
     this.served = options?.served;
     this.name = "DefiniteFailure";
   }

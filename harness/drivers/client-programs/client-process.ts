@@ -1,0 +1,95 @@
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { createWriteStream, mkdirSync } from "node:fs";
+import { dirname } from "node:path";
+import { killGroup } from "../local/kill-group.ts";
+import type { Reaper } from "../local/reaper.ts";
+import { JsonRpc, type RpcPeer } from "./json-rpc.ts";
+
+/** How long a program may take to exit after the end of its input, and its output may stay open after its exit. */
+const GRACE_MS = 500;
+const STDERR_CHARACTERS = 1_000;
+
+export interface ClientProcessOptions extends Omit<RpcPeer, "write"> {
+  readonly command: readonly string[];
+  readonly folder: string;
+  readonly env: NodeJS.ProcessEnv;
+  /** Stderr is appended to this file. */
+  readonly log: string;
+  readonly reaper: Reaper;
+}
+
+/** One start of a client program, in a process group of its own. */
+export class ClientProcess {
+  readonly rpc: JsonRpc;
+  /** Resolves to a text such as `exited with status 1`, when all output has been read. */
+  readonly ended: Promise<string>;
+  isRunning = true;
+  endOfStderr = "";
+  readonly #child: ChildProcessWithoutNullStreams;
+
+  constructor({
+    command: [file = "", ...args],
+    env,
+    folder,
+    log,
+    reaper,
+    ...peer
+  }: ClientProcessOptions) {
+    mkdirSync(dirname(log), { recursive: true });
+    const child = spawn(file, args, { cwd: folder, env, detached: true });
+    this.#child = child;
+    if (child.pid) reaper.watch(child.pid);
+    this.rpc = new JsonRpc({ ...peer, write: (text) => this.#write(text) });
+    // A write fails if the program has exited, which is reported anyway.
+    child.stdin.on("error", () => {});
+    child.stdout.setEncoding("utf8").on("data", (chunk) => this.rpc.receive(chunk));
+    child.stderr.on("data", (chunk) => {
+      this.endOfStderr = `${this.endOfStderr}${chunk}`.slice(-STDERR_CHARACTERS);
+    });
+    child.stderr
+      .pipe(createWriteStream(log, { flags: "a" }))
+      .on("error", ({ message }) => peer.onProblem(`cannot log to ${log}: ${message}`));
+    child.once("error", ({ message }) => peer.onProblem(cannotStart(message, folder)));
+    child.once("exit", () => {
+      this.#kill();
+      if (child.pid) reaper.forget(child.pid);
+      // A descendant that left the group could keep the pipes open forever.
+      for (const pipe of [child.stdout, child.stderr])
+        setTimeout(() => pipe.destroy(), GRACE_MS).unref();
+    });
+    this.ended = new Promise((resolve) =>
+      child.once("close", (status, signal) => {
+        const how = signal ? `was ended by ${signal}` : `exited with status ${status}`;
+        this.rpc.abandon(`the client program ${how}`);
+        resolve(how);
+      }),
+    );
+  }
+
+  async stop(): Promise<void> {
+    this.#child.stdin.end();
+    const timer = setTimeout(() => this.#kill(), GRACE_MS);
+    await this.ended;
+    clearTimeout(timer);
+  }
+
+  /** Requests that start together share one system call. */
+  #write(text: string): void {
+    const { stdin } = this.#child;
+    if (!stdin.writable) return;
+    if (!stdin.writableCorked) {
+      stdin.cork();
+      process.nextTick(() => stdin.uncork());
+    }
+    stdin.write(text);
+  }
+
+  #kill(): void {
+    if (this.isRunning && this.#child.pid) killGroup(this.#child.pid);
+    this.isRunning = false;
+  }
+}
+
+export function cannotStart(why: string, folder: string): string {
+  return `cannot start in ${folder}: ${why}\nCheck its command, and build it for this machine (${process.platform}/${process.arch}), where it runs even with --on docker`;
+}
