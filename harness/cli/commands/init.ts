@@ -7,7 +7,7 @@ export const initCommand: Command = {
   builder: (yargs) =>
     yargs.example(
       "$0 init",
-      "write a configuration for the Compose project, package or program in this folder",
+      "write a configuration for the Go, Cargo, Maven, Gradle, npm or Compose project in this folder",
     ),
   handler: () => print(initProject(SYSTEMS, (text) => printStatus(`Warning: ${text}`))),
 };

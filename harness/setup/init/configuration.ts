@@ -4,6 +4,7 @@ import type { AntithesisProject } from "./antithesis.ts";
 import { envFunction, roleLines } from "./application-roles.ts";
 import type { ComposeRole } from "./compose-roles.ts";
 import type { ComposeProject, DetectedProject } from "./detect-project.ts";
+import { replicatedServer } from "./replicated-server.ts";
 
 /** The heading of the one part of the file that the user has to write. */
 export const MARK = "YOUR REQUESTS";
@@ -26,6 +27,10 @@ export function configurationFor(
       return ofAntithesis(found, registry);
     case "application":
       return ofApplication(found, registry);
+    case "compiled": {
+      const system = unusedName(found.name, registry);
+      return { system, text: replicatedServer(system, found) };
+    }
     case "program":
       return ofProgram([
         `// From ${found.from}. Each node is a separate process that gets its port in the PORT variable.`,

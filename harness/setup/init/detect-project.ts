@@ -3,9 +3,10 @@ import { basename, join, resolve } from "node:path";
 import { type AntithesisProject, antithesisProjectIn } from "./antithesis.ts";
 import { API_SCRIPTS, type Application, applicationIn } from "./application.ts";
 import { serversOf } from "./application-roles.ts";
+import { type CompiledProject, compiledProjectIn } from "./compiled-project.ts";
 import { composeProjectIn, type Shell } from "./compose-project.ts";
 import { type ComposeRoles, rolesOfServices } from "./compose-roles.ts";
-import { packageIn, workspacesIn } from "./packages.ts";
+import { packageIn, textOf, workspacesIn } from "./packages.ts";
 
 export type ComposeProject = {
   readonly kind: "project";
@@ -17,6 +18,7 @@ export type ComposeProject = {
 export type DetectedProject =
   | ComposeProject
   | AntithesisProject
+  | CompiledProject
   /** `compose` is set if a Compose project also runs the application. */
   | ({
       readonly kind: "application";
@@ -38,7 +40,7 @@ const INTERPRETERS: Readonly<Record<string, string>> = {
 };
 const PROGRAM = /^(?:server|main|app|index|node)\.(js|mjs|py|rb)$/;
 
-/** Looks for an application with servers or workers, a Compose project, a start script, or a program with a common name. */
+/** Looks for an application with servers or workers, a Compose project, a start script, a compiled server, or a program with a common name. */
 export function detectProject(folder: string, shell: Shell): DetectedProject {
   const files = composeProjectIn(folder, shell);
   const antithesis = antithesisProjectIn(folder, files, shell);
@@ -46,7 +48,13 @@ export function detectProject(folder: string, shell: Shell): DetectedProject {
   const project = files && projectOf(files, shell);
   const application = applicationIn(folder, files?.services ?? {});
   const program = programIn(folder);
-  if (application === null) return project ?? program ?? monorepoIn(folder) ?? { kind: "nothing" };
+  if (application === null)
+    return (
+      compiledIn(folder, project, shell) ??
+      project ??
+      program ??
+      monorepoIn(folder) ?? { kind: "nothing" }
+    );
   if (serversOf(application).length + Object.keys(application.workers).length === 0) {
     if (project) return project;
     if (program?.kind === "maelstrom") return program;
@@ -57,6 +65,28 @@ export function detectProject(folder: string, shell: Shell): DetectedProject {
   }
   const compose = project?.roles.some(({ client }) => client === "http") ? project : null;
   return { kind: "application", name: basename(resolve(folder)), compose, ...application };
+}
+
+/** Null if a Compose project runs the application. It may instead hold only databases and tools for development. */
+function compiledIn(
+  folder: string,
+  project: ComposeProject | null,
+  shell: Shell,
+): DetectedProject | null {
+  const compiled = compiledProjectIn(folder);
+  if (compiled === null) return null;
+  if (project?.roles.some(({ client }) => client === "http")) {
+    shell.warn(
+      `Using ${project.file}. To define the server of ${compiled.file} instead, move ${project.file} away while you run init.`,
+    );
+    return null;
+  }
+  const [file = "", ...args] = compiled.command;
+  if (args.length === 0 && MAELSTROM.test(textOf(join(folder, compiled.file))))
+    shell.warn(
+      `A Maelstrom program needs no configuration. Build it for this machine, and run: npx faultline run --bin ${file} -w broadcast`,
+    );
+  return compiled;
 }
 
 function monorepoIn(root: string): DetectedProject | null {

@@ -8,6 +8,7 @@ import { OVERRIDE_FILE } from "./antithesis.ts";
 import { roleLines } from "./application-roles.ts";
 import { configurationFor, MARK } from "./configuration.ts";
 import { type DetectedProject, detectProject } from "./detect-project.ts";
+import { FILL_IN } from "./replicated-server.ts";
 
 /**
  * Writes a configuration for the project in the working directory.
@@ -30,13 +31,22 @@ export function initProject(registry: Registry, warn: (text: string) => void): s
   writeWhole(CONFIG_FILE, text);
   if (found.kind === "antithesis" && !existsSync(OVERRIDE_FILE))
     writeWhole(OVERRIDE_FILE, found.override);
-  const commands =
-    found.kind === "project" || found.kind === "antithesis"
-      ? ["up" in found ? found.up : "docker compose up -d", `npx faultline run ${system}`]
-      : found.kind === "application"
-        ? [`npx faultline ${isNode(found.api) ? "hunt" : "run"} ${system}`]
-        : [`npx faultline run ${system} -w sessions`];
+  const commands = nextCommands(found, system);
   return `${CONFIG_FILE}: ${nextSteps(found)}\n${commands.map((it) => `    ${it}\n`).join("")}`;
+}
+
+function nextCommands(found: DetectedProject, system: string): readonly string[] {
+  if (found.kind === "compiled")
+    return [
+      found.build,
+      `npx faultline doctor ${system} --try --on docker`,
+      `npx faultline hunt ${system} --on docker`,
+    ];
+  if (found.kind === "project" || found.kind === "antithesis")
+    return ["up" in found ? found.up : "docker compose up -d", `npx faultline run ${system}`];
+  if (found.kind === "application")
+    return [`npx faultline ${isNode(found.api) ? "hunt" : "run"} ${system}`];
+  return [`npx faultline run ${system} -w sessions`];
 }
 
 function nextSteps(
@@ -44,6 +54,12 @@ function nextSteps(
 ): string {
   if (found.kind === "nothing")
     return "created with a buggy example, because no program was found. To see it fail, run:";
+  if (found.kind === "compiled") {
+    const source = found.main
+      ? `the server in ${found.main}`
+      : `${found.file}, which has no main function. Write a small server around your library`;
+    return `created for ${source}.\nAdapt the parts marked "${FILL_IN}" (see docs/test-your-own-service.md), and run:`;
+  }
   if (found.kind === "program")
     return `created for your program. Adapt the client under "${MARK}" to its API, and run:`;
   if (found.kind === "application") {
