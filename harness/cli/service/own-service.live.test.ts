@@ -1,21 +1,18 @@
 import { describe, expect, test } from "vitest";
 import {
-  CONFIG,
   expectStaleRead,
-  files,
   listed,
   plan,
-  projectOfPage,
   right,
+  storeProject,
   wrongHere,
-} from "./testing/service-page.ts";
+} from "./testing/stale-store.ts";
 
-describe("docs/test-your-own-service.md", () => {
+describe("a store with stale replicas", () => {
   test("as processes: finds a stale read, and none when reads go to the primary", {
     tags: ["nightly"],
   }, async () => {
-    expect([...files.keys()]).toEqual(["server.mjs", "Dockerfile", CONFIG]);
-    const own = projectOfPage();
+    const own = storeProject();
     expect((await own.faultline(...listed)).stdout).toMatch(/my-kv .*--on local or docker/);
 
     await expectStaleRead(own, wrongHere, "local");
@@ -29,21 +26,21 @@ describe("docs/test-your-own-service.md", () => {
 });
 
 test("unsupported faults, names and drivers are rejected with a reason", async () => {
-  const { faultline } = projectOfPage((config) =>
+  const { faultline } = storeProject((config) =>
     config.replace("port: 8080", "sharesNetwork: true"),
   );
   const partitioned = await faultline("run", "my-kv", "--nemesis", "partition");
   expect(partitioned).toMatchObject({ exitCode: 254 });
   expect(partitioned.stderr).toMatch(/containers|docker/);
   expect((await faultline("run", "my-kw")).stderr).toContain("my-kv");
-  const inPython = projectOfPage((config) => config.replace('"node"', '"python3"'));
+  const inPython = storeProject((config) => config.replace('"node"', '"python3"'));
   const simulated = await inPython.faultline("run", "my-kv", "--on", "sim");
   expect(simulated).toMatchObject({ exitCode: 254 });
   expect(simulated.stderr).toContain("'python3' is not Node.js");
 });
 
 test("an invalid configuration is reported with field and value, and built-in systems are still listed", async () => {
-  const broken = (from: string, to: string) => projectOfPage((config) => config.replace(from, to));
+  const broken = (from: string, to: string) => storeProject((config) => config.replace(from, to));
   const noProbe = broken("ready: async", 'ready: "/health", x: async');
   const { exitCode, stderr } = await noProbe.faultline(...wrongHere);
   expect(exitCode).toBe(254);
@@ -59,7 +56,7 @@ test("an invalid configuration is reported with field and value, and built-in sy
 });
 
 test("a service that never becomes ready is reported with the result of its probe", async () => {
-  const own = projectOfPage((config) =>
+  const own = storeProject((config) =>
     config.replace("/health", "/values/none").replace("port: 8080", "readyTimeout: 5, port: 8080"),
   );
   const { exitCode, stderr } = await own.faultline(...wrongHere);
@@ -69,7 +66,7 @@ test("a service that never becomes ready is reported with the result of its prob
 });
 
 test("a restarted node that is still catching up counts as healed", async () => {
-  const own = projectOfPage((config) =>
+  const own = storeProject((config) =>
     config.replace(
       /ready: .*/,
       `readyTimeout: 1,

@@ -3,8 +3,7 @@
 import { displayFaultName } from "../../core/faults/fault-types.ts";
 import type { ClientGroup } from "../../core/plans/client-groups.ts";
 import { countOf, shareText } from "../../core/text/numbers.ts";
-import { traitsOf } from "../../system/node-traits.ts";
-import { isBuiltIn } from "../../system/registry.ts";
+import { additionsFor } from "../../system/additions.ts";
 import { faultsIn } from "./feedback.ts";
 import { neverInjected, notTestedOf, type RealOutcome } from "./outcome.ts";
 import type { RealRun } from "./real-run.ts";
@@ -129,34 +128,8 @@ function varietyOf({
 }
 
 /** The addition to a user's definition that would let a hunt test the most. */
-export function adviceOf({
-  hunt: {
-    subject: { system },
-  },
-  usual,
-}: RealOutcome): string | null {
-  const { administration, clientMethods = [], server } = traitsOf(system);
-  if (server === null || isBuiltIn(system)) return null;
-  const isCluster = usual.nodes.length > 1;
-  const additions = [
-    isCluster &&
-      system.hasLeaders === false &&
-      "isLeader, if the system has a leader, so that faults can follow it",
-    !server.existing &&
-      !system.settings.some((it) => it.stress?.length) &&
-      "stress values to its settings, such as a short timeout and frequent snapshots",
-    isCluster &&
-      !clientMethods.includes("readReplica") &&
-      "the client method readReplica, so that each node's copy is checked",
-    isCluster &&
-      !administration &&
-      "administration, so that members and leaders change during faults",
-    isCluster &&
-      !server.existing &&
-      !system.nodeCounts &&
-      "nodeCounts, with an even size among them",
-  ];
-  const first = additions.find(Boolean);
+export function adviceOf({ hunt, usual }: RealOutcome): string | null {
+  const [first] = additionsFor(hunt.subject.system, usual.nodes.length);
   return first ? `To test more, extend the definition: add ${first}.` : null;
 }
 

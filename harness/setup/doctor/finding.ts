@@ -20,16 +20,25 @@ const MARKS: Readonly<Record<Finding["state"], string>> = {
 };
 const MARK_WIDTH = 9;
 const NAME_WIDTH = 15;
-const INDENT = " ".repeat(MARK_WIDTH + NAME_WIDTH);
 
 /** Formats one line per finding, followed by its fix and its unavailable faults. */
-export function asText(findings: readonly Finding[]): string {
+export function asText(findings: readonly Finding[], failure = MARKS.missing): string {
+  const marks = { ...MARKS, missing: failure };
+  const width = Math.max(NAME_WIDTH, ...findings.map(({ name }) => name.length + 1));
+  const indent = " ".repeat(MARK_WIDTH + width);
   const lines = findings.flatMap(({ name, state, message, fix, faults }) => [
-    `${MARKS[state].padEnd(MARK_WIDTH)}${name.padEnd(NAME_WIDTH)}${message}`,
-    ...(fix === undefined ? [] : [`${INDENT}${fix}`]),
-    ...(faults === undefined ? [] : whyNot(faults).map((line) => `${INDENT}${line}`)),
+    `${marks[state].padEnd(MARK_WIDTH)}${name.padEnd(width)}${message.replaceAll("\n", `\n${indent}`)}`,
+    ...(fix === undefined ? [] : [`${indent}${fix}`]),
+    ...(faults === undefined ? [] : whyNot(faults).map((line) => `${indent}${line}`)),
   ]);
   return `${lines.join("\n")}\n`;
+}
+
+/** Formats only the findings that need attention, and counts the others. */
+export function asSummary(findings: readonly Finding[]): string {
+  const open = findings.filter(({ state }) => state !== "ok");
+  const passed = `${findings.length - open.length} checks passed. To see them, add --all.\n`;
+  return open.length === 0 ? `All ${passed}` : `${asText(open)}${passed}`;
 }
 
 /** Groups the unavailable faults by reason, one line per reason. */

@@ -1,29 +1,26 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { expect, onTestFinished } from "vitest";
 import { type OwnProject, ownProject } from "./own-project.ts";
 
 export const CONFIG = "faultline.config.ts";
-const PAGE = readFileSync(
-  fileURLToPath(new URL("../../../../docs/test-your-own-service.md", import.meta.url)),
-  "utf8",
-);
-/** The files on the page. Each is a file name on its own line, followed by a code block. */
+/** A small HTTP store whose replicas serve stale reads. */
 export const files = new Map(
-  [...PAGE.matchAll(/^`([\w.]+)`\n\n```\w+\n([\s\S]*?)^```$/gm)].map(
-    ([, name = "", content = ""]) => [name, content],
-  ),
+  ["server.mjs", "Dockerfile", CONFIG].map((name) => [
+    name,
+    readFileSync(new URL(`../fixtures/stale-store/${name}`, import.meta.url), "utf8"),
+  ]),
 );
-/** The commands on the page, in order. */
-const commands = [...PAGE.matchAll(/^ {4}npx faultline (.*)$/gm)].map(([, args = ""]) =>
-  args.split(" "),
-);
-export const [listed = [], wrongHere = [], wrongInContainers = [], right = [], plan = []] =
-  commands;
+const RUN = "run my-kv -w sessions --node-count 3";
+export const listed = ["list", "systems"];
+export const wrongHere = `${RUN} --time-limit 8 --faults none`.split(" ");
+export const wrongInContainers =
+  `${RUN} --on docker --time-limit 12 --faults partition --fault-interval 3`.split(" ");
+export const right = [...wrongHere, "--set", "reads=primary"];
+export const plan = ["suite", "plan", "nightly"];
 
-/** Creates a project with the page's files, which is removed when the test ends. */
-export function projectOfPage(change: (config: string) => string = (it) => it): OwnProject {
+/** Creates a project with the store's files, which is removed when the test ends. */
+export function storeProject(change: (config: string) => string = (it) => it): OwnProject {
   const own = ownProject(new Map([...files, [CONFIG, change(files.get(CONFIG) ?? "")]]));
   onTestFinished(() => own.remove());
   return own;

@@ -1,0 +1,106 @@
+import type { Session } from "../../../client/client.ts";
+import { completionOfErrorReply } from "../../../client/outcomes.ts";
+import type { Server, ServerEndpoint } from "../../../cluster/server/server.ts";
+import { requestsOf } from "../../../cluster/server/server-requests.ts";
+import { mapRoles } from "../../../cluster/server/tracked-endpoints.ts";
+import { messageOf } from "../../../core/errors.ts";
+import { wasExecuted } from "../../../core/history/served.ts";
+import { POLL_STREAM } from "../../../core/history/watch-stream.ts";
+import { oneLine } from "../../../core/text/visible.ts";
+import type { Body } from "../../../node/message.ts";
+import type { Finding } from "../finding.ts";
+
+/** Faultline calls these by itself. */
+const NO_REQUESTS = ["close", "sessionToken"];
+/** How `callClient` reports a result of the wrong type. */
+const WRONG_RESULT = /^client\.\w+ (returned|must)/;
+
+interface Outcomes {
+  hasWorked: boolean;
+  error?: string;
+  /** An unknown outcome after the first success. Earlier ones may be due to the cluster's start. */
+  unknown?: string;
+}
+
+/** Observes which methods a server's clients have, and how their calls end. */
+export class ClientCalls {
+  /** The server to start. The methods of an `open` function show only when it is called. */
+  readonly server: Server;
+  /** The latest read that found a value. */
+  lastRead: Body | undefined;
+  readonly #methods = new Set<string>();
+  readonly #outcomes = new Map<string, Outcomes>();
+
+  constructor(server: Server) {
+    this.server = mapRoles(server, (role) => {
+      const { client } = role;
+      if (typeof client !== "object") {
+        for (const name of requestsOf(client)) this.#methods.add(name);
+        return role;
+      }
+      const open = async (endpoint: ServerEndpoint) => {
+        const opened = await client.open(endpoint);
+        for (const [name, member] of Object.entries(opened))
+          if (typeof member === "function") this.#methods.add(name);
+        return opened;
+      };
+      return { ...role, client: { open } };
+    });
+  }
+
+  watch(session: Session): Session {
+    return {
+      ...session,
+      call: (node, request, ...rest) => {
+        const reply = session.call(node, request, ...rest);
+        void reply
+          .catch((thrown) => ({ type: "error", text: messageOf(thrown) }))
+          .then((it) => this.#add(request, it));
+        return reply;
+      },
+    };
+  }
+
+  findings(): readonly Finding[] {
+    const called = [...this.#outcomes].map(([name, outcomes]) => findingOf(name, outcomes));
+    const working = called.filter(({ state }) => state === "ok").map(({ name }) => name);
+    const unused = [...this.#methods].filter(
+      (it) => !this.#outcomes.has(it) && !NO_REQUESTS.includes(it),
+    );
+    const fix = "Check their spelling, or add a workload that calls them: faultline list workloads";
+    const lists: readonly Finding[] = [
+      { name: "client", state: "ok", message: working.sort().join(", ") },
+      { name: "never called", state: "limited", message: unused.join(", "), fix },
+    ];
+    return [
+      ...lists.filter(({ message }) => message !== ""),
+      ...called.filter(({ state }) => state !== "ok"),
+    ];
+  }
+
+  #add(request: Body, reply: Body): void {
+    const method = request.type === POLL_STREAM ? "openWatchStream" : request.type;
+    if (method === "init" || method.startsWith("faultline.")) return;
+    const outcomes = this.#outcomes.get(method) ?? { hasWorked: false };
+    this.#outcomes.set(method, outcomes);
+    if (reply.type === "read_ok") this.lastRead = request;
+    const failure = reply.type === "error" && completionOfErrorReply(reply, true);
+    const text = oneLine(String(reply.text), 300);
+    if (!failure || wasExecuted(failure)) outcomes.hasWorked = true;
+    else if (failure.type === "info" && outcomes.hasWorked) outcomes.unknown = text;
+    // A follower's refusal must not hide the leader's error.
+    else if (reply.leader === undefined || !outcomes.error) outcomes.error = text;
+  }
+}
+
+function findingOf(name: string, { error, hasWorked, unknown }: Outcomes): Finding {
+  if (!hasWorked) return { name, state: "missing", message: `no call succeeded: ${error}` };
+  if (unknown === undefined) return { name, state: "ok", message: "" };
+  if (WRONG_RESULT.test(unknown)) return { name, state: "missing", message: unknown };
+  return {
+    name,
+    state: "limited",
+    message: `an unknown outcome, without any fault: ${unknown}`,
+    fix: "If such a request has no effect, report a definite failure. If the node is not the leader, also set leader.",
+  };
+}
