@@ -23,6 +23,7 @@ import { monotonic } from "./monotonic/monotonic.ts";
 import { nondeterministic } from "./nondeterministic/nondeterministic.ts";
 import { pnCounter } from "./pn-counter/pn-counter.ts";
 import { queue } from "./queue/queue.ts";
+import { ranges } from "./ranges/ranges.ts";
 import { configuration } from "./recipes/configuration.ts";
 import { group } from "./recipes/group.ts";
 import { smallestNode } from "./recipes/smallest-node.ts";
@@ -42,11 +43,12 @@ import { writeSkew } from "./write-skew/write-skew.ts";
 
 export { WORKLOAD_REQUESTS } from "./requests.ts";
 export type { Workload, WorkloadOptions } from "./workload.ts";
-export { register, writeOnce };
+export { ranges, register, writeOnce };
 
 export const WORKLOADS: readonly Workload[] = [
   register,
   sessions,
+  ranges,
   echo,
   broadcast,
   uniqueIds,

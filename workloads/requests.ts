@@ -3,6 +3,7 @@ export const WORKLOAD_REQUESTS = {
   register: ["read", "write", "cas"],
   "lin-kv": ["read", "write", "cas"],
   sessions: ["read", "write"],
+  ranges: ["read", "write", "delete"],
   echo: ["echo"],
   broadcast: ["topology", "broadcast", "read"],
   "unique-ids": ["generate"],

@@ -52,7 +52,7 @@ export interface WorkloadOptions {
   readonly topology?: TopologyName;
   /** The shape of generated transactions. Default: `DEFAULT_TRANSACTION_SHAPE`. */
   readonly transactions?: TransactionShape;
-  /** The methods of the system's own client. Undefined if the nodes speak Maelstrom's protocol. */
+  /** The methods of the system's own client. Nodes that speak Maelstrom's protocol have at most their `optionalRequests`. */
   readonly clientMethods?: readonly string[] | undefined;
   /** Set for the clients of a run. */
   readonly run?: RunningTest;
@@ -88,7 +88,7 @@ export interface Workload extends OldWorkloadMembers<RequiredOperations> {
   readonly lookInstead?: (op: OpTemplate) => OpTemplate;
   /** A message sent to each node after every start, before any client request. Default: none. */
   introduction?(options: Pick<WorkloadOptions, "nodes" | "topology">): Body;
-  /** For the audit: the operation that stores a number for good, as a key's only value or in a set. Default: none. */
+  /** For the audit: the operation that stores a number for good, as a key's last value or in a set. Default: none. */
   readonly writesOnce?: "write" | "add";
   /**
    * Whether a hunt may run other workloads on the same cluster. `any`: all keys are in its operations, so it can run

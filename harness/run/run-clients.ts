@@ -48,7 +48,7 @@ export function clientsOf(
   const clientNodes = traits.clientNodes(plan.nodes);
   const workloadOptions: WorkloadOptions = {
     ...workloadOptionsOf({ ...plan, nodes: clientNodes }),
-    clientMethods: traits.clientMethods,
+    clientMethods: traits.clientMethods ?? system.optionalRequests,
     run: {
       clock,
       interrupt: observers.interrupt,

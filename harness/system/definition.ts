@@ -116,7 +116,7 @@ export interface NodeDefinition<
     | {
         readonly open: (
           endpoint: ServerEndpoint<Name, Key>,
-        ) => Awaitable<(Methods & ServerClient) | ServerClient>;
+        ) => Awaitable<(Methods & Omit<ServerClient, "create" | "delete" | "scan">) | ServerClient>;
       };
   /** Called once, when all nodes are ready and before any client starts. Use it to form a cluster or load a schema. */
   readonly setup?: (cluster: ServerCluster<Name, Key>) => unknown;

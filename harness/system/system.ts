@@ -22,6 +22,8 @@ export interface PlantedBug {
   readonly settings?: Settings;
   /** The workload that exposes the bug. Default: the system's first workload. */
   readonly workload?: string;
+  /** Other workloads that expose the bug, each with the settings that replace `settings`. Default: none. */
+  readonly otherWorkloads?: Readonly<Record<string, Settings>>;
   /** The anomaly that the checker reports from the history alone, without invariants. Default: unspecified. */
   readonly seenAs?: string;
   /**
@@ -199,6 +201,8 @@ export interface System {
   readonly canAudit?: (settings: Settings) => boolean;
   /** Whether a built-in program serves the audit's `readReplica` request. */
   readonly readsReplicas?: boolean;
+  /** The requests that a built-in program supports beyond those that its workloads need. Default: none. */
+  readonly optionalRequests?: readonly string[];
   /** How long a node may take to work again after a fault. Default: a minute, and longer at the end of a simulation. */
   readonly recoveryTimeoutMs?: number;
   /** The longest fault under which the guarantees hold. Default: any. */

@@ -34,7 +34,12 @@ export interface Definition<Values, Bug extends string, Node extends NodeProgram
   extends Pick<System, "name" | "summary" | "administration" | "hasLeaders" | "readsReplicas">,
     Pick<
       System,
-      "deduplicatesRequests" | "nodeCount" | "nodeCounts" | "votersOf" | "servesWhenWhole"
+      | "deduplicatesRequests"
+      | "nodeCount"
+      | "nodeCounts"
+      | "votersOf"
+      | "servesWhenWhole"
+      | "optionalRequests"
     >,
     Pick<Program, "notesBlocking"> {
   /** The folder under systems-under-test/ that holds the folder of this system. */
@@ -52,7 +57,10 @@ export interface Definition<Values, Bug extends string, Node extends NodeProgram
   readonly neededToServe?: (voterCount: number, settings: Values) => number;
   readonly answersWanted?: (nodeCount: number, settings: Values) => number | null;
   /** `tolerates` defaults to {@link DEFAULT_TOLERATED_FAULTS}. */
-  readonly claimOf: (settings: Values) => Omit<Claim, "tolerates"> & Partial<Claim>;
+  readonly claimOf: (
+    settings: Values,
+    workload?: string,
+  ) => Omit<Claim, "tolerates"> & Partial<Claim>;
   readonly configurations?: readonly ConfigurationSpec[];
   /** The settings that hunts vary. They must not affect the system's guarantee. */
   readonly draws?: SettingSamples;
@@ -100,7 +108,10 @@ export function programSystem<Values, Bug extends string, Node extends NodeProgr
     },
     settings: settings.list,
     checkSettings: settings.read,
-    claimOf: (given) => ({ tolerates: DEFAULT_TOLERATED_FAULTS, ...claimOf(settings.read(given)) }),
+    claimOf: (given, workload) => ({
+      tolerates: DEFAULT_TOLERATED_FAULTS,
+      ...claimOf(settings.read(given), workload),
+    }),
     ...(configurations && { configurations: configurations.map((it) => ({ ...defaults, ...it })) }),
     ...(workloadsFor && { workloadsFor: (given) => workloadsFor(settings.read(given)) }),
     ...(neededToServe && {

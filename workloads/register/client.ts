@@ -3,11 +3,11 @@ import { type Exchange, errorIn, leaderClient } from "../../harness/client/excha
 import type { LeaderSeekerOptions } from "../../harness/client/leader-seeker.ts";
 import { UsageError } from "../../harness/core/errors.ts";
 import type { Completion, Invocation } from "../../harness/core/history/op.ts";
-import type { Json } from "../../harness/core/values/json.ts";
+import { isJsonObject, type Json } from "../../harness/core/values/json.ts";
 import type { Body } from "../../harness/node/message.ts";
 
 /**
- * A client for Maelstrom's lin-kv: `read`, `write` and `cas`. If a definite error names a `leader`, the client retries
+ * A client for Maelstrom's lin-kv: `read`, `write` and `cas`, and for the requests of `ranges`. If a definite error names a `leader`, the client retries
  * at that node.
  */
 export function openRegisterClient(options: LeaderSeekerOptions): Client {
@@ -18,6 +18,11 @@ function exchangeOf({ f, key = null, value }: Invocation): Exchange {
   switch (f) {
     case "read":
       return { request: { type: f, key }, changesState: false, result: valueIn, ifMissing: null };
+    case "scan":
+      return { request: { type: f, key }, changesState: false, result: entriesIn };
+    case "delete":
+      return { request: { type: f, key }, changesState: true, onReply: answeredDelete };
+    case "create":
     case "write":
       return { request: { type: f, key, value }, changesState: true };
     case "cas": {
@@ -31,6 +36,18 @@ function exchangeOf({ f, key = null, value }: Invocation): Exchange {
 
 function valueIn({ value }: Body): Json | undefined {
   return value;
+}
+
+function entriesIn({ value = null }: Body): Json | undefined {
+  return isJsonObject(value) ? value : undefined;
+}
+
+function answeredDelete(reply: Body): Completion | undefined {
+  if (errorIn(reply) === "key-does-not-exist") return { type: "ok", observed: false };
+  const { found, type } = reply;
+  return type === "delete_ok" && typeof found === "boolean"
+    ? { type: "ok", observed: found }
+    : undefined;
 }
 
 /** A failed cas counts as a read of the value that it found. */

@@ -55,7 +55,7 @@ export const register: Workload = {
 };
 
 /** Linearizability is the default, unless the system claims only weaker models. */
-function mustBeLinearizable(claimed: readonly ClaimedModel[] | null): boolean {
+export function mustBeLinearizable(claimed: readonly ClaimedModel[] | null): boolean {
   const models = objectModelsIn(claimed) ?? [];
   return models.length === 0 || models.includes("linearizable");
 }

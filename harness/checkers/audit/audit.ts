@@ -35,6 +35,8 @@ export function audit(plan: Audit, claimed: readonly ClaimedModel[] | null): Che
     anomalies: {
       "replica-hole":
         "A replica lacks acknowledged writes that another replica has. It has applied later writes, so it is not just behind.",
+      "replica-missed-delete":
+        "A replica has a key whose delete was acknowledged. It has applied later writes, so it is not just behind.",
       "replica-mismatch": "A replica has a value that was never written to that key.",
     },
     async check(history) {
@@ -55,7 +57,9 @@ export function audit(plan: Audit, claimed: readonly ClaimedModel[] | null): Che
         return writes.length === 0 ? [] : [renderFinding({ anomaly, message, ops }, history)];
       };
       const damage = replicas.flatMap(({ found, node, writes }) => {
-        const holes = writes.hole.filter((write) => present.has(write));
+        const holes = writes.hole.filter((write) => present.has(write) && write.value !== null);
+        const kept = writes.hole.filter((write) => present.has(write) && write.value === null);
+        const keeps = `Node ${node} still has ${plural(kept.length, "deleted key")}, although it has later writes`;
         const lacks = `Node ${node} lacks ${plural(holes.length, "acknowledged write")}, although it has later ones`;
         const differs = `Node ${node} has a wrong value, such as ${found}, for ${plural(writes.wrong.length, "key")}`;
         return [
@@ -63,6 +67,7 @@ export function audit(plan: Audit, claimed: readonly ClaimedModel[] | null): Che
             ...it,
             group: holeGroup(node, holes, history),
           })),
+          ...findingOn("replica-missed-delete", kept, keeps),
           ...findingOn("replica-mismatch", writes.wrong, differs),
         ];
       });
@@ -177,7 +182,9 @@ function consecutive(writes: readonly Write[]): readonly (readonly [Write, Write
 
 function rangesText(ranges: ReturnType<typeof consecutive>, { operation }: Audit): Text {
   const nameOf = ({ key, value }: Write) =>
-    operation === "add" ? `element ${value} of set ${key}` : String(key);
+    operation === "add"
+      ? `element ${value} of set ${key}`
+      : `${value === null ? "the delete of " : ""}${key}`;
   const shown = ranges.slice(0, SHOWN_RANGES).map(([first, last]) => {
     const names = [...new Set([first, last])].map(nameOf).join(" to ");
     return text`${names} (${opRange(first.acknowledged, last.acknowledged)})`;

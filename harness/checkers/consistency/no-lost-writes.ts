@@ -60,7 +60,7 @@ function returnOf(history: RegisterHistory, { reads }: RegisterOp): number {
   return writtenBy(history, reads ?? INITIAL);
 }
 
-/** Acknowledged writes that follow all versions read in the end, the last one first. */
+/** Acknowledged writes that follow all versions read in the end, the last one first. A delete that found no key promised nothing. */
 function lostWrites(
   history: RegisterHistory,
   { writes }: SettledKey,
@@ -69,6 +69,7 @@ function lostWrites(
   const newestLine = newest === null ? -1 : returnOf(history, newest);
   return writes
     .filter(({ callLine, returnLine }) => callLine > newestLine && returnLine !== Infinity)
+    .filter(({ callLine }) => history.deleteResults?.get(callLine) !== false)
     .sort((a, b) => b.callLine - a.callLine);
 }
 

@@ -68,13 +68,13 @@ export function commandNames(
   for (let row = 0; row < columns.count; row++) names.add(columns.f(row));
   const has = (pattern: RegExp) => [...names].some((name) => pattern.test(name));
   const needsRegisters =
-    has(/^cas$/) &&
+    has(/^(?:cas|create|scan|range)$/) &&
     has(/^(?:get|put)$/) &&
     !has(/^append$/) &&
     (model ? model !== "kv" : !history.ops.some(expectsEmptyString));
   if (
     !(needsRegisters || has(/^(?:set|del)$/i)) ||
-    has(/^(?!(?:set|get|del|delete|read|write|cas|put|append)$)/i)
+    has(/^(?!(?:set|get|del|delete|read|write|cas|put|append|create|scan|range)$)/i)
   )
     return null;
   const meant: Record<string, string> =

@@ -73,7 +73,8 @@ export function selectionFor(
 
 /** Whether the selection reads the history as plain registers. */
 export function isOfRegisters({ checker, model }: Omit<Selection, "chosen">): boolean {
-  if (checker === LINEARIZABLE) return model === "register" || model === "cas-register";
+  if (checker === LINEARIZABLE)
+    return ["register", "cas-register", "atomic-scans"].includes(model ?? "");
   return REGISTER_CHECKERS.includes(checker);
 }
 

@@ -3,6 +3,7 @@ import { shellWord } from "../../core/text/shell-word.ts";
 import { elementsOf, wholeNumberOf, wordOf } from "../../core/values/exact.ts";
 import type { Json } from "../../core/values/json.ts";
 import type { LinearizableModelName } from "../linearizability/models.ts";
+import { SCANS } from "../linearizability/scans.ts";
 import { type Disguised, isTransaction, RegisterShape } from "./register-shape.ts";
 
 /** What the operations of a history work on, and how to check them. */
@@ -24,7 +25,14 @@ export const REGISTERS: DataType = {
   model: "cas-register",
 };
 
-const REGISTER_OPERATIONS: readonly string[] = ["read", "write", "cas", "delete"];
+const REGISTER_OPERATIONS: readonly string[] = [
+  "read",
+  "write",
+  "cas",
+  "delete",
+  "create",
+  ...SCANS,
+];
 
 /** The first row with an operation of the history applies: a lock history also has `write`. */
 const BY_OPERATION: readonly (readonly [readonly string[], DataType])[] = [

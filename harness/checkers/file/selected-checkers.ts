@@ -12,6 +12,7 @@ import { withoutNilReads } from "../consistency/register-history/nil-reads.ts";
 import { explained } from "../explained.ts";
 import { checkWithinLimits } from "../limits.ts";
 import { uncheckedDeletes } from "../linearizability/delete-results.ts";
+import { onSingleKeys, refuseKeysOutsidePrefix } from "../linearizability/scans.ts";
 import type { NamedChecker } from "../named-checker.ts";
 import { CHECKERS } from "../registry.ts";
 import {
@@ -99,6 +100,7 @@ export async function selectCheckers(
     if (typeof it !== "string") return withSkipped(await checkSafely(it, read, budget), setAside);
     const selection = selections.find(({ checker }) => checker.name === it);
     const hasRegisters = selection !== undefined && isOfRegisters(selection);
+    if (hasRegisters || selection?.model === "kv") refuseKeysOutsidePrefix(read);
     const checkFrom = async (initial: Json) => {
       const dropsNilReads = hasRegisters && options.nilReads !== "value";
       const history = dropsNilReads ? withoutNilReads(read, initial) : read;
@@ -111,7 +113,13 @@ export async function selectCheckers(
       return withLines(withSkipped(result, [...history.facts.setAside, ...deletes]), history);
     };
     const mayInfer = hasRegisters && given.initial === undefined;
-    return withInitialState(await checkFrom(choice.initial), read, it, mayInfer ? checkFrom : null);
+    const ofKeys = mayInfer ? onSingleKeys(read, null) : read;
+    return withInitialState(
+      await checkFrom(choice.initial),
+      ofKeys,
+      it,
+      mayInfer ? checkFrom : null,
+    );
   };
   const report = (found: Results, operationCount: number): HistoryReport => {
     const isEmpty = operationCount === 0;

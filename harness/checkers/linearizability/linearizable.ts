@@ -7,7 +7,7 @@ import {
 } from "porcupine-ts";
 import { assertNever } from "../../core/assert.ts";
 import { largerHeapHint } from "../../core/heap.ts";
-import type { History } from "../../core/history/history.ts";
+import { groupBy, type History } from "../../core/history/history.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import type { Json } from "../../core/values/json.ts";
@@ -24,6 +24,7 @@ import type { NamedChecker } from "../named-checker.ts";
 import { unlessUnread } from "../no-read-succeeded.ts";
 import { whyNothingIsProven } from "../nothing-succeeded.ts";
 import { whyRealTimeIsUnknown } from "../real-time.ts";
+import { atomicScanSubject } from "./atomic-scans.ts";
 import { counterSubject } from "./counters.ts";
 import { type AnyModel, customSubject } from "./custom-model.ts";
 import { deleteResults, withDeleteResults } from "./delete-results.ts";
@@ -41,10 +42,11 @@ import {
 } from "./queues.ts";
 import { viewForInitial } from "./register-rows.ts";
 import { registerSubject } from "./registers.ts";
+import { onSingleKeys } from "./scans.ts";
 import { setSubject } from "./sets.ts";
 import { StepClock } from "./step-clock.ts";
 import type { Subject } from "./subject.ts";
-import { deletedValue, nameOfKey, textOfStep } from "./translate.ts";
+import { deletedValue, keyText, nameOfKey, textOfStep } from "./translate.ts";
 import { type Remainder, unprovenRegisters, whole } from "./unproven-registers.ts";
 import { versionedRegisterSubject } from "./versioned-registers.ts";
 
@@ -60,6 +62,8 @@ export interface LinearizableOptions {
   /** The initial value of every key, or null for empty. Model kv always starts with "". */
   readonly initial: Json;
 }
+
+const MODELS_WITH_SCANS: readonly unknown[] = ["register", "cas-register", "kv", "atomic-scans"];
 
 /** The search budget for ordering a counterexample, which has only a few operations. */
 const STEPS_TO_PLACE = 10_000;
@@ -79,19 +83,32 @@ export function linearizable(options: LinearizableOptions): Checker {
 
 /** The check of {@link linearizable}, for callers that cannot wait for a promise. */
 export function checkLinearizable(
-  history: History,
+  recorded: History,
   { model, initial }: LinearizableOptions,
   budget: CheckBudget,
 ): CheckerResult {
   if (typeof model !== "string")
-    return checkSubject(history, customSubject(history, model), budget);
+    return checkSubject(recorded, customSubject(recorded, model), budget);
+  const history = MODELS_WITH_SCANS.includes(model) ? onSingleKeys(recorded, initial) : recorded;
   const deadline = new Deadline(budget.timeoutMs);
   const result = unlessUnread(history, checkModel(history, model, initial, budget));
-  if (result.valid === false || deleteResults(history).size === 0) return result;
-  // The fast algorithms take a delete for a write, so its result needs a search of its own.
-  const rest = { ...budget, timeoutMs: deadline.leftMs };
+  if (result.valid === false) return result;
+  const rest = () => ({ ...budget, timeoutMs: deadline.leftMs });
+  const ofKeys = checkDeleteResults(history, model, initial, rest()) ?? result;
+  if (model !== "atomic-scans" || ofKeys.valid !== true) return ofKeys;
+  return checkSubject(history, atomicScanSubject(history, initial), rest());
+}
+
+/** The fast algorithms take a delete for a write, so its result needs a search of its own. */
+function checkDeleteResults(
+  history: History,
+  model: LinearizableModelName,
+  initial: Json,
+  budget: CheckBudget,
+): CheckerResult | null {
+  if (deleteResults(history).size === 0) return null;
   const again = <State, Input, Output>(subject: Subject<State, Input, Output>) =>
-    checkSubject(history, withDeleteResults(history, subject, initial), rest);
+    checkSubject(history, withDeleteResults(history, subject, initial), budget);
   return model === "kv"
     ? again(kvSubject(history))
     : again(registerSubject(history, "cas-register", initial));
@@ -107,6 +124,8 @@ function checkModel(
     case "register":
     case "cas-register":
       return checkRegisters(history, model, initial, budget);
+    case "atomic-scans":
+      return checkRegisters(history, "cas-register", initial, budget);
     case "kv":
       return checkSubject(history, kvSubject(history), budget);
     case "versioned-register":
@@ -207,23 +226,23 @@ function findingsOf<State, Input, Output>(
   { partitions }: CheckResult<State, Input, Output>,
   timeoutMs: number,
 ): readonly DraftFinding[] {
-  const byIndex = new Map(
-    history.operations.map((operation) => [operation.invoke.index, operation]),
-  );
-  return partitions.flatMap(({ counterexample }) => {
+  // The reads of a scan share its index.
+  const byIndex = groupBy(history.operations, ({ invoke }) => invoke.index);
+  return partitions.flatMap(({ counterexample, key: partition }) => {
     if (!counterexample) return [];
     const { operations, steps, violation } = counterexample;
     const involved = operations.flatMap(({ id }) => byIndex.get(id) ?? []);
     const ops = involved.flatMap(({ invoke, completion }) =>
       completion === null ? [invoke.index] : [invoke.index, completion.index],
     );
-    const key = involved[0]?.invoke.key;
+    const own = involved.find(({ invoke }) => keyText(invoke) === partition) ?? involved[0];
+    const key = own?.invoke.key;
     const [alone, another] = operations;
     const remarks = alone && !another ? subject.remarks(alone) : [];
     return {
       anomaly: violation === undefined ? "nonlinearizable" : QUEUE_ANOMALIES[violation],
       message: joinText([...steps.map(textOfStep), ...remarks], "\n"),
-      ops: ops.sort((a, b) => a - b),
+      ops: [...new Set(ops)].sort((a, b) => a - b),
       ...(key !== undefined && { key }),
       ...placementOf(subject, counterexample, timeoutMs / MOST_FINDINGS),
     };

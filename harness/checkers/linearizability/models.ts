@@ -3,6 +3,7 @@ export const MODELS = [
   { name: "register", summary: "one value per key: read, write, delete" },
   { name: "cas-register", summary: "one value per key: read, write, cas [from, to], delete" },
   { name: "kv", summary: 'one string per key, initially "": get, put, append, delete, cas' },
+  { name: "atomic-scans", summary: "like cas-register, and a scan reads its keys at one instant" },
   { name: "versioned-register", summary: "one [version, value] per key: read, write, cas" },
   { name: "multi-register", summary: "one value per key: atomic txn of [r, k, v] and [w, k, v]" },
   { name: "counter", summary: "one number per key, initially 0: add, add-and-get, read" },

@@ -17,6 +17,7 @@ import type { Json } from "../../core/values/json.ts";
 import { JsonNumbers } from "../../core/values/json-numbers.ts";
 import { opRef, type Text, text } from "../../core/verdicts/text.ts";
 import { missingKeyText, ZERO_VALUES } from "../never-written.ts";
+import type { SingleKeyOp } from "./scans.ts";
 import { type Subject, translateAll } from "./subject.ts";
 import {
   casValues,
@@ -27,7 +28,11 @@ import {
   unknownOperation,
 } from "./translate.ts";
 
-type Keyed = { readonly key: string | undefined; readonly isDelete?: true };
+type Keyed = {
+  readonly key: string | undefined;
+  readonly isDelete?: true;
+  readonly recordedAs?: string | undefined;
+};
 type RegisterInput = (ReadInput | WriteInput | CasInput) & Keyed;
 type RegisterOperation = Operation<RegisterInput, RegisterOutput>;
 
@@ -53,7 +58,11 @@ export function registerSubject(
       name,
       partition: (input: RegisterInput) => input.key,
       describeOperation: (input: RegisterInput, output) =>
-        input.isDelete ? "delete" : registers.describeOperation(input, output),
+        input.isDelete
+          ? "delete"
+          : registers
+              .describeOperation(input, output)
+              .replace(/^\w+/, (f) => input.recordedAs ?? f),
     },
     operations: translateAll(history, (operation) => {
       const known: readonly string[] = KNOWN[name];
@@ -76,9 +85,14 @@ function translate(
   const { invoke, completion } = operation;
   const outcome = outcomeOf(operation);
   const key = keyText(invoke);
+  const { recordedAs }: SingleKeyOp = invoke;
   if (invoke.f === "read") {
     if (outcome !== "ok" || completion === null) return null;
-    return registerOperation(operation, { f: "read", key }, values.numberOf(completion.value));
+    return registerOperation(
+      operation,
+      { f: "read", key, recordedAs },
+      values.numberOf(completion.value),
+    );
   }
   if (invoke.f === "write") {
     if (outcome === "fail") return null;
@@ -94,7 +108,7 @@ function translate(
   const [from, to] = casValues(invoke);
   return registerOperation(
     operation,
-    { f: "cas", from: values.numberOf(from), to: values.numberOf(to), key },
+    { f: "cas", from: values.numberOf(from), to: values.numberOf(to), key, recordedAs },
     outcome !== "fail" || whatItFound(completion, values),
   );
 }
@@ -127,8 +141,8 @@ function failedWrites(
     )
     .filter(({ invoke }) => written(invoke, values) === read)
     .map(
-      ({ invoke }) =>
-        text`${invoke.f} (${opRef(invoke.index)}) would have written it, but definitely failed`,
+      ({ invoke }: { invoke: SingleKeyOp }) =>
+        text`${invoke.recordedAs ?? invoke.f} (${opRef(invoke.index)}) would have written it, but definitely failed`,
     );
 }
 

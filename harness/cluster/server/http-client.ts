@@ -124,11 +124,24 @@ const REFUSALS: Readonly<Record<string, { statuses: readonly number[]; result: J
   read: { statuses: [404], result: null },
   dequeue: { statuses: [404], result: null },
   cas: { statuses: [404, 409, 412], result: false },
+  "ranges create": { statuses: [409, 412], result: false },
+  "ranges delete": { statuses: [404], result: false },
   reserve: { statuses: [409, 410, 422], result: false },
 };
 
 /** The requests of built-in workloads that change state, even if they are sent as GET. */
-const UPDATES = ["submit", "enqueue", "stock", "reserve", "write", "cas", "add", "remove"];
+const UPDATES = [
+  "submit",
+  "enqueue",
+  "stock",
+  "reserve",
+  "write",
+  "cas",
+  "add",
+  "remove",
+  "ranges create",
+  "ranges delete",
+];
 /** These only hand work over, so the status 202 confirms them. */
 const SUBMISSIONS = ["submit", "enqueue"];
 const ACCEPTED = 202;
@@ -137,13 +150,16 @@ const MISDIRECTED = 421;
 const REDIRECTS = [307, 308];
 
 async function call(
-  name: string,
+  route: string,
   request: HttpRequest,
   options: HttpClientOptions,
   endpoint: ServerEndpoint,
   agent: http.Agent,
 ): Promise<unknown> {
-  assertKnown(`field of the request ${name}`, request, REQUEST_OPTIONS);
+  assertKnown(`field of the request ${route}`, request, REQUEST_OPTIONS);
+  // Users' own workloads often have requests named create and delete, with other meanings.
+  const inWorkload = `${endpoint.workload} ${route}`;
+  const name = UPDATES.includes(inWorkload) ? inWorkload : route;
   const { errorOutcome = options.errorOutcome, outcome = options.outcome, path } = request;
   const { body, type } = bodyOf(request);
   const method = request.method?.toUpperCase() ?? (body === undefined ? "GET" : "POST");
@@ -211,10 +227,12 @@ function resultOf(
   if (status === ACCEPTED && !SUBMISSIONS.includes(name) && !isVouchedFor) return undefined;
   const answer = answerIn(json === undefined ? text : json, status);
   const isNegative = answer === "no" || answer === "error";
-  const isYesOrNo = name === "cas" || name === "reserve";
+  // Many stores confirm the delete of a missing key too, so only a denial says whether the key existed.
+  if (name === "ranges delete" && typeof body === "boolean") return body && null;
+  const isYesOrNo = ["cas", "reserve", "ranges create"].includes(name);
   if (!isYesOrNo) return isNegative && !isVouchedFor ? undefined : body;
   // A false `cas` claims that nothing changed, which an error does not prove. A false `reserve` is just not counted.
-  const isOpen = answer === "unclear" || (answer === "error" && name === "cas");
+  const isOpen = answer === "unclear" || (answer === "error" && name !== "reserve");
   return isOpen ? undefined : !isNegative;
 }
 

@@ -1,8 +1,10 @@
+import { inspect } from "node:util";
 import { errorMeaning } from "../../client/outcomes.ts";
 import type { Json, JsonObject } from "../../core/values/json.ts";
 import type { Body } from "../../node/message.ts";
 import type { MicroOperation, ServerClient, ServerClients } from "./server.ts";
 
+const RANGE_REQUESTS = ["delete", "create", "scan"] as const;
 /** The standard request types. Any other request is passed to the client method of the same name. */
 const REQUEST_NAMES = [
   "read",
@@ -17,9 +19,10 @@ const REQUEST_NAMES = [
   "acquire",
   "release",
   "watch",
+  ...RANGE_REQUESTS,
 ] as const;
 /** Standard requests of these types always have a key. Without a key, they come from a user-defined workload. */
-const ALWAYS_KEYED: readonly string[] = ["acquire", "release", "watch"];
+const ALWAYS_KEYED: readonly string[] = ["acquire", "release", "watch", ...RANGE_REQUESTS];
 type RequestName = (typeof REQUEST_NAMES)[number];
 /**
  * The requests to a log, each with a field that tells it from a user-defined request of the same name. Their methods take
@@ -41,12 +44,14 @@ const NO_REQUESTS: readonly string[] = ["constructor", "close"];
 
 const NOT_SUPPORTED = 10;
 const KEY_DOES_NOT_EXIST = 20;
+const KEY_ALREADY_EXISTS = 21;
 const PRECONDITION_FAILED = 22;
 
 /** The request types that a client supports, determined without opening one. */
 export function requestsOf(clients: ServerClients | undefined): readonly string[] {
   if (clients === undefined) return [];
-  if ("open" in clients) return ["read", "write", "cas"];
+  if ("open" in clients)
+    return ["read", "write", "cas", ...namedIn(String(clients.open), RANGE_REQUESTS)];
   const names: string[] = [];
   for (
     let methods: object | null = clients.prototype;
@@ -64,15 +69,16 @@ export function requestsOf(clients: ServerClients | undefined): readonly string[
 export function evidentRequestsOf(clients: ServerClients | undefined): readonly string[] {
   if (clients === undefined || !("open" in clients)) return requestsOf(clients);
   const source = String(clients.open);
-  const named = REQUEST_NAMES.filter((name) =>
-    new RegExp(`[{,]\\s*(async\\s+)?${name}\\s*[(:,}]`).test(source),
-  );
+  const named = namedIn(source, REQUEST_NAMES);
   return named.includes("cas") || /[{,]\s*\.\.\./.test(source) ? requestsOf(clients) : named;
+}
+
+function namedIn(source: string, methods: readonly string[]): readonly string[] {
+  return methods.filter((name) => new RegExp(`[{,]\\s*(async\\s+)?${name}\\s*[(:,}]`).test(source));
 }
 
 /** Calls the client method for a request and turns its result into a reply. @throws whatever the client throws. */
 export async function callClient(client: ServerClient, body: Body): Promise<Body> {
-  const key = String(body.key);
   const { type } = body;
   const method = methodOf(client, type);
   if (method === null) {
@@ -88,7 +94,12 @@ export async function callClient(client: ServerClient, body: Body): Promise<Body
   }
   if (isUserDefined(client, body))
     return { type: `${type}_ok`, value: (await method.call(client, operand(body.value))) ?? null };
-  switch (type as RequestName) {
+  return callStandard(client, method, body);
+}
+
+async function callStandard(client: ServerClient, method: Method, body: Body): Promise<Body> {
+  const [key, type] = [String(body.key), body.type as RequestName];
+  switch (type) {
     case "generate": {
       const id = (await method.call(client, operand(body.value))) ?? null;
       return { type: "generate_ok", id, ...("value" in body && { value: id }) };
@@ -118,6 +129,12 @@ export async function callClient(client: ServerClient, body: Body): Promise<Body
         ? errorReply(KEY_DOES_NOT_EXIST, "the key does not exist")
         : errorReply(PRECONDITION_FAILED, "the key has a different value");
     }
+    case "delete":
+ return deleteReply(await client.delete?.(key));
+ case "create":
+ return createReply(await client.create?.(key, operand(body.value)));
+    case "scan":
+      return { type: "scan_ok", value: scanned(await client.scan?.(key)) };
     case "txn": {
       const txn = await client.txn?.(body.txn as readonly MicroOperation[]);
       if (!Array.isArray(txn)) throw new TypeError("client.txn must return an array");
@@ -151,6 +168,26 @@ export async function callClient(client: ServerClient, body: Body): Promise<Body
       return { type: "watch_ok", value: changes };
     }
   }
+}
+
+function deleteReply(found: unknown): Body {
+  return { type: "delete_ok", ...(typeof found === "boolean" && { found }) };
+}
+
+function createReply(isNew: unknown): Body {
+  if (typeof isNew !== "boolean")
+    throw new TypeError(`client.create returned ${String(isNew)}: expected true or false`);
+  return isNew ? { type: "create_ok" } : errorReply(KEY_ALREADY_EXISTS, "the key exists");
+}
+
+/** A Map would arrive as an empty object, and "5" as a value that was never written. */
+function scanned(result: JsonObject | undefined): JsonObject {
+  const isObject = Object.prototype.toString.call(result) === "[object Object]";
+  if (result && isObject && Object.values(result).every((it) => it === null || Number.isFinite(it)))
+    return result;
+  throw new TypeError(
+    `client.scan returned ${inspect(result).slice(0, 100)}: expected a plain object of keys and their numbers`,
+  );
 }
 
 /** `defineWorkload` sends a value and no key, which no standard request does. */

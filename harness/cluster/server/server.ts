@@ -105,6 +105,12 @@ export interface ServerClient {
    * @param createIfMissing also set the key if it does not exist.
    */
   cas?(key: string, from: Json, to: Json, createIfMissing: boolean): Promise<boolean>;
+  /** Deletes the key, if it exists. A result of true or false says whether it did, and is checked. */
+  delete?(key: string): Promise<unknown>;
+  /** Writes the value if the key does not exist. Otherwise changes nothing and returns false. */
+  create?(key: string, value: Json): Promise<boolean>;
+  /** Returns all keys that start with the prefix, with their values. */
+  scan?(prefix: string): Promise<Readonly<Record<string, Json>>>;
   /** Executes the operations as one transaction, and returns them with the values of the reads filled in. */
   txn?(operations: readonly MicroOperation[]): Promise<readonly MicroOperation[]>;
   /** Adds an element to a set, or a number to a counter. */

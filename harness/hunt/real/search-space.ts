@@ -1,6 +1,6 @@
 // What a hunt on real nodes may vary: whatever the system's definition allows and the user has not given.
 
-import { WORKLOADS, type Workload, writeOnce } from "../../../workloads/registry.ts";
+import { ranges, WORKLOADS, type Workload, writeOnce } from "../../../workloads/registry.ts";
 import type { Capabilities } from "../../cluster/cluster.ts";
 import { UsageError } from "../../core/errors.ts";
 import { maintenanceNames } from "../../core/faults/administration.ts";
@@ -147,12 +147,14 @@ function possibleWorkloads({ run, subject }: RealHunt, usual: Plan) {
   const { ownWorkloads = [], readsReplicas } = subject.system;
   const first = caseFor(usual, subject).workload;
   const given = listedWorkloads({ ...run, audit: false }, subject, usual.settings);
+  const { clientMethods = [], server } = traitsOf(subject.system);
+  const hasMethod = readsReplicas || clientMethods.includes("readReplica");
+  const canAudit = hasMethod && subject.system.canAudit?.(usual.settings) !== false;
   if (given === null)
     return {
       workloads: [subject.workload || usual.hasOwnWorkload ? alone(first) : first],
-      audited: usual.audit && first,
+      audited: canAudit && first === ranges ? first : usual.audit && first,
     };
-  const { clientMethods = [], server } = traitsOf(subject.system);
   const names = given.length > 0 ? given : [first.name];
   const known = [...ownWorkloads.map(alone), ...WORKLOADS];
   const listed = names.flatMap((name) => known.find((it) => it.name === name) ?? []);
@@ -160,15 +162,11 @@ function possibleWorkloads({ run, subject }: RealHunt, usual: Plan) {
   const fresh = listed.filter(
     (it) => !server?.existing || it.keys === "any" || !WORKLOADS.includes(it),
   );
-  const hasMethod = readsReplicas || clientMethods.includes("readReplica");
   const canWrite = readsReplicas || clientMethods.includes("write");
   const audited = canWrite ? writeOnce : listed.find((it) => it.writesOnce && it.keys);
   return {
     workloads: fresh.length > 0 ? fresh : listed,
-    audited:
-      hasMethod && subject.system.canAudit?.(usual.settings) !== false
-        ? audited
-        : usual.audit && first,
+    audited: canAudit ? audited : usual.audit && first,
   };
 }
 

@@ -1,5 +1,6 @@
 // Chooses the runs of a hunt on real nodes, and learns from them. It starts no node, and knows no server and no bug.
 
+import { ranges } from "../../../workloads/registry.ts";
 import type { Capabilities } from "../../cluster/cluster.ts";
 import type { Phase } from "../../core/faults/episodes.ts";
 import type { FaultName } from "../../core/faults/faults.ts";
@@ -145,7 +146,7 @@ export class Search {
       const models = run.consistencyModels
         ? plan.consistencyModels
         : subject.system.claimOf(plan.settings, load.workload, plan.serverVersion).models;
-      const isAudited = plan.audit && load.workload === plan.workload;
+      const isAudited = plan.audit && [plan.workload, ranges.name].includes(load.workload);
       return {
         ...load,
         firstKey: at * KEYS_PER_GROUP,

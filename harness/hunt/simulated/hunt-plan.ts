@@ -116,7 +116,8 @@ export function huntedSystem({ subject }: Pick<HuntFlags, "subject">): System {
 
 /** Takes settings, workload and faults from the first planted bug that specifies each, unless the user set them. */
 export function withBugDefaults(run: RunFlags, planted: readonly PlantedBug[]): RunFlags {
-  const settings = planted.find((bug) => bug.settings)?.settings ?? {};
+  const first = planted.find((bug) => bug.settings);
+  const settings = first?.otherWorkloads?.[run.workload ?? ""] ?? first?.settings ?? {};
   const workload = run.workload ?? planted.find((bug) => bug.workload !== undefined)?.workload;
   const faults = planted.find((bug) => bug.faults)?.faults;
   return {

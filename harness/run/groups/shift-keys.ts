@@ -32,8 +32,10 @@ export function shifted<Op extends Keyed>(op: Op, offset: number): Op {
   return { ...op, value: steps };
 }
 
-/** A text key ends with its number. */
+/** The last number in a text key is shifted. */
 function shiftedKey(key: Json, offset: number): Json {
   if (typeof key === "number") return key + offset;
-  return typeof key === "string" ? key.replace(/\d+$/, (it) => String(Number(it) + offset)) : key;
+  return typeof key === "string"
+    ? key.replace(/\d+(?=\D*$)/, (it) => String(Number(it) + offset))
+    : key;
 }

@@ -33,7 +33,7 @@ export function auditOf(
     });
   if (writesOnce === undefined)
     throw new UsageError(`--audit does not work with the workload ${name}`, {
-      hint: "The audit needs data that is written only once. Pass -w write-once or -w set.",
+      hint: "The audit needs data that later writes do not replace. Pass -w write-once, -w ranges or -w set.",
     });
   return {
     audit: {

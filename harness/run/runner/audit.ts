@@ -78,7 +78,7 @@ export async function auditReplicas(options: Options, journal: Journal): Promise
 
 /** Gives a new key, or a new element of a set. A running cluster has the markers of earlier runs, so keys shift with those of the writes. */
 function markersAfter(writes: readonly AuditedWrite[]) {
-  const offset = Number(/\d*$/.exec(String(writes[0]?.key))?.[0]);
+  const offset = Number(/\d+(?=\D*$)/.exec(String(writes[0]?.key))?.[0] ?? 0);
   let count = 0;
   return (set: Json) => {
     const value = FIRST_MARKER - count++;

@@ -43,7 +43,9 @@ export async function readCopies(
       latest.set(log, Math.max(reached, write.invoked));
       return { write, found, state: "present" };
     }
-    if (!isSet && found !== null) return { write, found, state: "wrong" };
+    const { all = [], last = [write.value] } = write.versions ?? {};
+    if (last.includes(found)) return { write, found, state: "present" };
+    if (!isSet && found !== null && !all.includes(found)) return { write, found, state: "wrong" };
     return { write, found, state: reached > write.acknowledged ? "hole" : "behind" };
   });
   return copies.reverse();

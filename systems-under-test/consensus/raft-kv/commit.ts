@@ -39,9 +39,13 @@ export class Commit {
 
   /** Restores a snapshot, unless this node has already committed that far. */
   restore(snapshot: Snapshot): void {
-    const { state } = this.#raft;
+    const { bugs, state } = this.#raft;
     if (snapshot.lastIndex <= state.commitIndex) return;
-    this.#machine.restore(snapshot.state, snapshot.changeCount);
+    const old = bugs.has("snapshot-keeps-deleted") ? [...this.#machine.records()] : [];
+    this.#machine.restore(
+      [...old.filter((it) => "key" in it), ...snapshot.state],
+      snapshot.changeCount,
+    );
     state.commitIndex = snapshot.lastIndex;
     state.appliedIndex = snapshot.lastIndex;
   }

@@ -34,11 +34,11 @@ export class Reads {
 
   /** Accepts a read. This node must be the leader. */
   add(request: Request, key: Json): void {
-    const { bugs, env, state } = this.#raft;
+    const { bugs, state } = this.#raft;
     const { leadership } = state;
     if (!leadership) return;
     if (bugs.has("stale-read")) {
-      env.reply(request, this.#machine.read(key));
+      this.#reply(request, key);
       return;
     }
     // The commit index is unreliable until the leader's first entry is committed.
@@ -66,7 +66,7 @@ export class Reads {
     if (!this.#pending.some(isDue)) return;
     const due = this.#pending.filter(isDue);
     this.#pending = this.#pending.filter((read) => !isDue(read));
-    for (const { request, key } of due) this.#raft.env.reply(request, this.#machine.read(key));
+    for (const { request, key } of due) this.#reply(request, key);
   }
 
   /** Fails all pending reads when leadership is lost. Reads have no effect, so a definite failure is safe. */
@@ -76,6 +76,14 @@ export class Reads {
       this.#raft.env.reply(request, { type: "error", code: 11, text });
     }
     this.#pending = [];
+  }
+
+  #reply(request: Request, key: Json): void {
+    const isScan = request.body.type === "scan";
+    this.#raft.env.reply(
+      request,
+      isScan ? this.#machine.scan(String(key)) : this.#machine.read(key),
+    );
   }
 
   /** The latest round that a majority acknowledged. Starts the next round if a read needs it. */

@@ -22,12 +22,14 @@ export interface MemberChange {
 
 const ADMINISTRATION = ["raft.members", "raft.change", "raft.transfer"];
 
+const RANGE_REQUESTS = ["create", "delete", "scan"];
+
 const nodes = z.array(z.string()).readonly().default([]);
 const replicaReadSchema = z.tuple([z.array(z.string())]);
 const memberChangeSchema = z.object({ add: nodes, remove: nodes }).readonly();
 
 /**
- * Parses a Maelstrom `lin-kv` request, an admin request or the audit's read. Anything else is rejected with error 10
+ * Parses a Maelstrom `lin-kv` request, one of `ranges`, an admin request or the audit's read. Anything else is rejected with error 10
  * (unknown type) or 12 (missing or malformed field).
  */
 export function parseRequest(request: Request): ParsedRequest {
@@ -36,10 +38,19 @@ export function parseRequest(request: Request): ParsedRequest {
     const [keys] = replicaReadSchema.safeParse(request.body.arguments).data ?? [];
     return keys ? { kind: "replica", keys } : malformed("'readReplica' takes a list of keys");
   }
-  const command = commandOf(request, "raft-kv", ADMINISTRATION);
+  if (RANGE_REQUESTS.includes(request.body.type)) return parseRangeRequest(request);
+  const command = commandOf(request, "raft-kv", [...RANGE_REQUESTS, ...ADMINISTRATION]);
   if ("refused" in command) return { kind: "refused", reply: command.refused };
   if (command.op === "read") return { kind: "read", key: command.key };
   return { kind: "change", command };
+}
+
+function parseRangeRequest({ body: { key, type, value }, client, id }: Request): ParsedRequest {
+  if (key === undefined) return malformed(`'${type}' needs a field 'key'`);
+  if (type === "scan") return { kind: "read", key };
+  if (type === "delete") return { kind: "change", command: { op: type, client, id, key } };
+  if (value === undefined) return malformed("'create' needs a field 'value'");
+  return { kind: "change", command: { op: "create", client, id, key, value } };
 }
 
 function parseAdministration(body: Body): ParsedRequest {

@@ -17,13 +17,14 @@ export const raftKv = programSystem({
   start: (env, setup) => new RaftNode(env, setup),
   invariants: createInvariants,
   clockDriftPpm: ({ maxClockDriftPpm }) => maxClockDriftPpm,
-  workloads: ["register", "queue"],
+  workloads: ["register", "queue", "ranges"],
+  optionalRequests: ["create", "scan"],
   administration: RAFT_ADMINISTRATION,
   votersOf: RAFT_ADMINISTRATION.membersAtStart,
   deduplicatesRequests: true,
   readsReplicas: true,
-  claimOf: () => ({
-    models: ["linearizable"],
+  claimOf: (_, workload) => ({
+    models: workload === "ranges" ? ["linearizable", "strict-serializable"] : ["linearizable"],
     tolerates: [...DEFAULT_TOLERATED_FAULTS, "corruption"],
     assumptions:
       "Synced data is never lost, or a minority of nodes detect corruption and refuse to start: a node that silently " +

@@ -4,18 +4,20 @@ import { DEFAULT_TOLERATED_FAULTS } from "../../kit/program-system.ts";
 import { isStrict, type QuorumSettings } from "./settings.ts";
 
 /** The guarantee that theory predicts for these settings. README.md explains each case. */
-export function claimOf(settings: QuorumSettings): Claim {
+export function claimOf(settings: QuorumSettings, workload?: string): Claim {
   return {
-    models: modelsOf(settings),
+    models: modelsOf(settings, workload === "ranges"),
     tolerates: DEFAULT_TOLERATED_FAULTS.filter((fault) => isTolerated(fault, settings)),
     assumptions: `Synced data is never lost. ${assumptionsOf(settings)}`,
   };
 }
 
-function modelsOf(settings: QuorumSettings): readonly ConsistencyModel[] {
+function modelsOf(settings: QuorumSettings, hasDeletes: boolean): readonly ConsistencyModel[] {
   const { conflict, value } = settings;
   const eventual = convergesByItself(settings) ? (["convergence"] as const) : [];
   if (value === "register" && conflict === "abd") return ["linearizable", ...eventual];
+  // A delete lasts only as long as its tombstone.
+  if (hasDeletes && settings.tombstoneMs > 0) return eventual;
   if (value === "register" && conflict === "lww-hlc" && isStrict(settings))
     return ["regular", "no-lost-writes", ...eventual];
   if (value === "register" && conflict !== "siblings") return eventual;

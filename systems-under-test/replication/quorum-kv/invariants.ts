@@ -4,7 +4,7 @@ import { ChangeRegistry } from "./invariants/change-registry.ts";
 import { eventCounts } from "./invariants/changes-in.ts";
 import { ClientGuarantees } from "./invariants/client-guarantees.ts";
 import { NodeStateTracker } from "./invariants/node-state-tracker.ts";
-import { isForgettable, knows, type Rules, rulesOf } from "./invariants/rules.ts";
+import { knows, type Rules, rulesOf } from "./invariants/rules.ts";
 import type { QuorumNode } from "./quorum-node.ts";
 import { hintName } from "./storage.ts";
 import type { Key, State } from "./values.ts";
@@ -75,6 +75,7 @@ class Invariants {
         const before = tracker.current.get(key) ?? null;
         this.#report(this.#changes.put(node, key, before, state));
         tracker.put(key, state);
+        if (state === null) this.#clients.collected.add(key);
         if (state !== null) this.#report(this.#unknownEvents(tracker, key, state));
       },
       onHint: (to, key, state) => {
@@ -106,7 +107,7 @@ class Invariants {
     const { kept, keptHints, node } = tracker;
     const { storage } = program.quorum;
     for (const [key, state] of kept)
-      if (!isForgettable(this.#rules, state) && !knows(this.#rules, storage.get(key), state))
+      if (!this.#clients.collected.has(key) && !knows(this.#rules, storage.get(key), state))
         return `synced-forgotten: ${node} had synced ${JSON.stringify(state)} for key ${key} but restarted with ${JSON.stringify(storage.get(key))}`;
     for (const [name, { key, state, to }] of keptHints)
       if (!tracker.isOpen(name) && !knows(this.#rules, storage.hintFor(to, key), state))

@@ -11,10 +11,12 @@ import { QuorumNode } from "./quorum-node.ts";
 import { QUORUM_SETTINGS, type QuorumSettings } from "./settings.ts";
 
 /** The workloads that are compatible with these settings. The first is the default. */
-function workloadsFor({ conflict, value }: QuorumSettings): readonly string[] {
+function workloadsFor(settings: QuorumSettings): readonly string[] {
+  const { conflict, value } = settings;
   switch (value) {
     case "register":
-      return conflict === "siblings" ? ["siblings"] : ["sessions"];
+      if (conflict === "siblings") return ["siblings"];
+      return claimOf(settings, "ranges").models?.length ? ["sessions", "ranges"] : ["sessions"];
     case "g-counter":
     case "pn-counter":
       return ["crdt", "counter"];
@@ -49,7 +51,7 @@ export const quorumKv = programSystem({
   bugs: QUORUM_BUGS,
   start: (env, setup) => new QuorumNode(env, setup),
   invariants: createQuorumInvariants,
-  workloads: ["sessions", "siblings", "crdt", "set", "counter"],
+  workloads: ["sessions", "siblings", "crdt", "set", "counter", "ranges"],
   workloadsFor,
   hasLeaders: false,
   servesWhenWhole: "all",

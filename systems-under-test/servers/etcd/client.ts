@@ -9,7 +9,7 @@ import type { WatchListener, WatchStream } from "../../../harness/core/history/w
 import type { Json } from "../../../harness/core/values/json.ts";
 import { call, compact } from "./call.ts";
 import type { EtcdConnection } from "./grpc.ts";
-import { decoded, encoded, type KeyValue } from "./keys.ts";
+import { boundsOf, decoded, encoded, type KeyValue } from "./keys.ts";
 import { EtcdLocks } from "./locks.ts";
 import { changesBetween } from "./watching.ts";
 
@@ -64,8 +64,24 @@ export class EtcdClient implements ServerClient {
   async cas(key: string, from: Json, to: Json, createIfMissing: boolean): Promise<boolean> {
     const isFrom = { key: encoded(key), target: "VALUE", value: encoded(from, this.#load) };
     if (await this.#putIf(isFrom, key, to)) return true;
-    const isMissing = { key: encoded(key), target: "CREATE", createRevision: ABSENT };
-    return createIfMissing && this.#putIf(isMissing, key, to);
+    return createIfMissing && this.create(key, to);
+  }
+
+  create(key: string, value: Json): Promise<boolean> {
+    return this.#putIf({ key: encoded(key), target: "CREATE", createRevision: ABSENT }, key, value);
+  }
+
+  async delete(key: string): Promise<boolean> {
+    const { deleted } = await this.#call<{ deleted?: string }>("deleterange", {
+      key: encoded(key),
+    });
+    return deleted === "1";
+  }
+
+  async scan(prefix: string): Promise<Record<string, Json>> {
+    const request = { ...boundsOf(prefix), serializable: this.#serializable };
+    const { kvs = [] } = await this.#call<RangeResponse>("range", request);
+    return Object.fromEntries(kvs.map(({ key, value }) => [decoded(key), decoded(value)]));
   }
 
   async add(key: string, element: Json): Promise<void> {

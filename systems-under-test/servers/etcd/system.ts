@@ -93,6 +93,7 @@ export const etcd: DefinedSystem = defineSystem({
   checkSettings: SETTINGS.read,
   workloads: [
     "register",
+    "ranges",
     "list-append",
     "rw-register",
     "set",

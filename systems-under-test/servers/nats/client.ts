@@ -7,6 +7,7 @@ import {
 } from "../../../harness/cluster/server/server.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
 import { paddedJson } from "../load-shapes.ts";
+import { nestedKey } from "../range-keys.ts";
 import { BUCKET, connectTo, managerOf, openBucket, replicasFor } from "./connection.ts";
 import { apiCodeOf } from "./library.ts";
 import { Queues } from "./queues.ts";
@@ -58,12 +59,12 @@ export class NatsClient implements ServerClient {
 
   async readReplica(keys: readonly string[]): Promise<readonly Json[]> {
     const values = await bucketOn((await this.#open()).connection, this.#endpoint.name);
-    return keys.map((key) => values !== null && (values.get(key) ?? null));
+    return keys.map((key) => values !== null && (values.get(subjectOf(key)) ?? null));
   }
 
   async write(key: string, value: Json): Promise<void> {
     const { bucket } = await this.#open();
-    await bucket.put(key, paddedJson(value, this.#endpoint)).catch(failed);
+    await bucket.put(subjectOf(key), paddedJson(value, this.#endpoint)).catch(failed);
   }
 
   async cas(key: string, from: Json, to: Json, createIfMissing: boolean): Promise<boolean> {
@@ -72,6 +73,39 @@ export class NatsClient implements ServerClient {
     const isFrom = found ? found.string() === paddedJson(from, this.#endpoint) : createIfMissing;
     if (isFrom) await replace(bucket, key, found, paddedJson(to, this.#endpoint));
     return isFrom;
+  }
+
+  /** Takes the steps of the library's `create`, whose error does not tell an existing key from a race with a delete. */
+  async create(key: string, value: Json): Promise<boolean> {
+    const { bucket } = await this.#open();
+    const putAfter = (previousSeq: number) =>
+      bucket.put(subjectOf(key), paddedJson(value, this.#endpoint), { previousSeq }).catch(failed);
+    try {
+      await putAfter(0);
+    } catch (thrown) {
+      if (!(thrown instanceof DefiniteFailure)) throw thrown;
+      const found = await this.#get(key).catch(notWritten);
+      if (valueIn(found) !== null) return false;
+      await putAfter(found?.revision ?? 0);
+    }
+    return true;
+  }
+
+  async delete(key: string): Promise<void> {
+    const { bucket } = await this.#open();
+    await bucket.delete(subjectOf(key)).catch(failed);
+  }
+
+  /** Lists the subjects of the range, and then reads each. */
+  async scan(prefix: string): Promise<Record<string, Json>> {
+    const { streams } = await managerOf((await this.#open()).connection);
+    const start = `$KV.${BUCKET}.${subjectOf(prefix)}`;
+    const { cluster, state } = await streams.info(`KV_${BUCKET}`, { subjects_filter: `${start}*` });
+    // Any replica responds then, even one that is still recovering.
+    if (!cluster?.leader) throw new DefiniteFailure("the bucket has no leader");
+    const keys = Object.keys(state.subjects ?? {}).map((it) => prefix + it.slice(start.length));
+    const entries = await Promise.all(keys.map(async (key) => [key, await this.read(key)]));
+    return Object.fromEntries(entries.filter(([, value]) => value !== null));
   }
 
   async add(key: string, element: Json): Promise<void> {
@@ -109,7 +143,7 @@ export class NatsClient implements ServerClient {
   async #get(key: string): Promise<Entry | null> {
     const { bucket, connection } = await this.#open();
     const isDirect = SETTINGS.read(this.#endpoint.settings).reads === "direct";
-    return isDirect ? bucket.get(key) : lastEntry(connection, key);
+    return isDirect ? bucket.get(subjectOf(key)) : lastEntry(connection, subjectOf(key));
   }
 
   async #open(): Promise<Opened> {
@@ -147,6 +181,11 @@ function notWritten(thrown: unknown): never {
   throw new DefiniteFailure(`nothing was written: ${thrown}`);
 }
 
+function subjectOf(key: string): string {
+  return nestedKey(key, ".");
+}
+
+/** A delete leaves an empty entry. */
 function valueIn(found: Entry | null): Json {
-  return found ? JSON.parse(found.string()) : null;
+  return found?.string() ? JSON.parse(found.string()) : null;
 }

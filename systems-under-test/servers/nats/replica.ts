@@ -27,7 +27,9 @@ export async function bucketOn(
       if (max === 0) return values;
       let count = 0;
       for await (const message of connection.subscribe(inbox, { max, timeout: 3 * TIMEOUT_MS })) {
-        values.set(message.subject.slice(`$KV.${BUCKET}.`.length), message.json());
+        // A delete leaves an empty message.
+        const value = message.data.length === 0 ? null : message.json<Json>();
+        values.set(message.subject.slice(`$KV.${BUCKET}.`.length), value);
         if (++count === max) return values;
       }
     } finally {

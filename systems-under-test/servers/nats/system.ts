@@ -11,7 +11,7 @@ import { connectTo, openBucket } from "./connection.ts";
 import { CLIENT_PACKAGES } from "./library.ts";
 import { SETTINGS, TUNING } from "./settings.ts";
 
-const WORKLOADS = ["set", "register", "queue", "sessions", "messages"];
+const WORKLOADS = ["set", "register", "queue", "sessions", "messages", "ranges"];
 
 /** Debian's version is the default. A JetStream key-value bucket is a stream that a Raft group replicates. */
 export const nats: DefinedSystem = defineSystem({

@@ -17,6 +17,12 @@ if found ~= ARGV[1] and not (ARGV[3] == "true" and not found) then return 0 end
 redis.call("set", KEYS[1], ARGV[2])
 return 1
 `;
+/** A script runs atomically, which SCAN does not. */
+const READ_MATCHING = `
+local found = {}
+for _, key in ipairs(redis.call("keys", ARGV[1])) do found[key] = redis.call("get", key) end
+return cjson.encode(found)
+`;
 /** How long a client waits for replicas. */
 const WAIT_MS = 500;
 
@@ -57,9 +63,23 @@ export class RedisClient implements ServerClient {
         String(createIfMissing),
       ),
     );
-    if (Number(isSet) === 0) return false;
-    await this.#waitForReplicas();
-    return true;
+    return this.#hasChanged(isSet);
+  }
+
+  async create(key: string, value: Json): Promise<boolean> {
+    const [count] = await this.#request((all) => all.setnx(key, paddedJson(value, this.#endpoint)));
+    return this.#hasChanged(count);
+  }
+
+  async delete(key: string): Promise<boolean> {
+    const [count] = await this.#request((all) => all.del(key));
+    return this.#hasChanged(count);
+  }
+
+  async scan(prefix: string): Promise<Record<string, Json>> {
+    const [found = ""] = await this.#request((all) => all.eval(READ_MATCHING, 0, `${prefix}*`));
+    const texts = Object.entries<string>(JSON.parse(found));
+    return Object.fromEntries(texts.map(([key, text]) => [key, valueOfText(text)]));
   }
 
   async add(key: string, element: Json): Promise<void> {
@@ -111,6 +131,12 @@ export class RedisClient implements ServerClient {
     this.close();
     throw thrown.name === "ReplyError" ? new DefiniteFailure(thrown.message) : thrown;
   };
+
+  async #hasChanged(count: string | undefined): Promise<boolean> {
+    if (Number(count) === 0) return false;
+    await this.#waitForReplicas();
+    return true;
+  }
 
   /** Uses the same connection, because `WAIT` covers only that connection's writes. */
   async #waitForReplicas(): Promise<void> {

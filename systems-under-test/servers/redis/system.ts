@@ -36,7 +36,7 @@ export const redis: DefinedSystem = defineSystem({
   loadShapes: ["valueSize"],
   settings: SETTINGS.list,
   checkSettings: SETTINGS.read,
-  workloads: ["set", "register", "sessions", "list-append", "rw-register", "queue"],
+  workloads: ["set", "register", "sessions", "list-append", "rw-register", "queue", "ranges"],
   claims,
   configurations: [
     {

@@ -1,3 +1,4 @@
+import { posix } from "node:path";
 import {
   DefiniteFailure,
   type ServerClient,
@@ -5,8 +6,9 @@ import {
 } from "../../../harness/cluster/server/server.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
 import { paddedJson } from "../load-shapes.ts";
+import { nestedKey } from "../range-keys.ts";
 import { ZookeeperConnection, ZookeeperError } from "./connection.ts";
-import type { JuteWriter } from "./jute.ts";
+import type { JuteReader, JuteWriter } from "./jute.ts";
 import { SETTINGS } from "./settings.ts";
 
 const NO_NODE = -101;
@@ -55,17 +57,37 @@ export class ZookeeperClient implements ServerClient {
   async write(key: string, value: Json): Promise<void> {
     for (let tries = 1; tries <= MAX_TRIES; tries++) {
       if (await this.#set(key, value, ANY_VERSION)) return;
-      if (await this.#create(key, value)) return;
+      if (await this.create(key, value)) return;
     }
     throw new DefiniteFailure("too many conflicting writes");
   }
 
   async cas(key: string, from: Json, to: Json, createIfMissing: boolean): Promise<boolean> {
     const found = await this.#find(key);
-    if (found === null) return createIfMissing && this.#create(key, to);
+    if (found === null) return createIfMissing && this.create(key, to);
     if (found.text !== paddedJson(from, this.#endpoint)) return false;
     if (await this.#set(key, to, found.version)) return true;
     throw new DefiniteFailure("conflict with a concurrent write");
+  }
+
+  create(key: string, value: Json): Promise<boolean> {
+    return this.#createAt(pathOf(key), paddedJson(value, this.#endpoint));
+  }
+
+  async delete(key: string): Promise<boolean> {
+    const connection = await this.#connected();
+    return isDone(
+      connection.ask("delete", (to) => to.text(pathOf(key)).int(ANY_VERSION)),
+      [NO_NODE],
+    );
+  }
+
+  /** Lists the children of the range's znode, and then reads each. */
+  async scan(prefix: string): Promise<Record<string, Json>> {
+    const list = await this.#look("getChildren", pathOf(prefix).slice(0, -1));
+    const keys = list ? Array.from({ length: list.int() }, () => prefix + list.text()) : [];
+    const entries = await Promise.all(keys.map(async (key) => [key, await this.read(key)]));
+    return Object.fromEntries(entries.filter(([, value]) => value !== null));
   }
 
   async add(key: string, element: Json): Promise<void> {
@@ -74,7 +96,7 @@ export class ZookeeperClient implements ServerClient {
       const elements = [...(found === null ? [] : JSON.parse(found.text)), element];
       const isDone = found
         ? await this.#set(key, elements, found.version)
-        : await this.#create(key, elements);
+        : await this.create(key, elements);
       if (isDone) return;
     }
     throw new DefiniteFailure("too many conflicting writes");
@@ -96,13 +118,19 @@ export class ZookeeperClient implements ServerClient {
   }
 
   async #find(key: string): Promise<Found | null> {
+    const response = await this.#look("getData", pathOf(key));
+    if (response === null) return null;
+    const text = response.text();
+    for (let times = 0; times < 4; times++) response.long();
+    return { text, version: response.int() };
+  }
+
+  /** Returns null if the znode does not exist. */
+  async #look(request: "getData" | "getChildren", path: string): Promise<JuteReader | null> {
     const connection = await this.#connected();
     try {
-      if (this.#isSynced) await connection.ask("sync", (to) => to.text(pathOf(key)));
-      const response = await connection.ask("getData", (to) => to.text(pathOf(key)).bool(false));
-      const text = response.text();
-      for (let times = 0; times < 4; times++) response.long();
-      return { text, version: response.int() };
+      if (this.#isSynced) await connection.ask("sync", (to) => to.text(path));
+      return await connection.ask(request, (to) => to.text(path).bool(false));
     } catch (thrown) {
       if (codeOf(thrown) === NO_NODE) return null;
       throw new DefiniteFailure(`nothing was written: ${thrown}`);
@@ -119,14 +147,19 @@ export class ZookeeperClient implements ServerClient {
     );
   }
 
-  /** Returns false if the znode already exists. */
-  async #create(key: string, value: Json): Promise<boolean> {
+  /** Returns false if the znode already exists. Creates its parent if necessary. */
+  async #createAt(path: string, text: string): Promise<boolean> {
     const connection = await this.#connected();
-    const text = paddedJson(value, this.#endpoint);
-    return isDone(
-      connection.ask("create", (to) => OPEN_TO_ALL(to.text(pathOf(key)).text(text)).int(0)),
-      [NODE_EXISTS],
-    );
+    const create = () =>
+      isDone(
+        connection.ask("create", (to) => OPEN_TO_ALL(to.text(path).text(text)).int(0)),
+        [NODE_EXISTS],
+      );
+    return create().catch(async (thrown) => {
+      if (codeOf(thrown) !== NO_NODE) throw thrown;
+      await this.#createAt(posix.dirname(path), "");
+      return create();
+    });
   }
 
   async #connected(): Promise<ZookeeperConnection> {
@@ -156,5 +189,5 @@ function codeOf(thrown: unknown): number {
 }
 
 function pathOf(key: string): string {
-  return `/${key}`;
+  return `/${nestedKey(key, "/")}`;
 }

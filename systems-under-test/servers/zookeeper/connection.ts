@@ -8,7 +8,16 @@ const TIMEOUT_MS = 900;
 /** The server expires a session that is silent for this long. */
 const SESSION_MS = 4_000;
 /** The subset of ZooKeeper's request types that this client uses. */
-const OPCODES = { create: 1, getData: 4, setData: 5, sync: 9, reconfig: 16, auth: 100 } as const;
+const OPCODES = {
+  create: 1,
+  delete: 2,
+  getData: 4,
+  setData: 5,
+  getChildren: 8,
+  sync: 9,
+  reconfig: 16,
+  auth: 100,
+} as const;
 type Request = keyof typeof OPCODES;
 
 /** An error response, which means that the server did not apply the request. */

@@ -87,7 +87,7 @@ export const zookeeper: DefinedSystem = defineSystem({
   loadShapes: ["valueSize"],
   settings: SETTINGS.list,
   checkSettings: SETTINGS.read,
-  workloads: ["register", "set", "queue", "sessions"],
+  workloads: ["register", "set", "queue", "sessions", "ranges"],
   claims,
   configurations: [
     {
@@ -135,11 +135,10 @@ function configurationOf({ dataFolder, nodes, ports, settings }: ServerNode): st
 function claims(given: Settings, workload?: string): ClaimDefinition {
   const isSynced = SETTINGS.read(given).reads === "synced";
   return {
-    // Only data that is written once shows every lost write. For registers, the model would stay undecided.
-    models:
-      workload === "set" || workload === "write-once"
-        ? ["sequential", "no-lost-writes"]
-        : ["sequential"],
+    // Only data that stays untouched shows every lost write. For registers, the model would stay undecided.
+    models: ["set", "write-once", "ranges"].includes(workload ?? "")
+      ? ["sequential", "no-lost-writes"]
+      : ["sequential"],
     sources: [
       "https://zookeeper.apache.org/doc/r3.10.0/developer/programmers-guide/consistency-guarantees/",
     ],

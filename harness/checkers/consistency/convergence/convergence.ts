@@ -105,7 +105,8 @@ function versionsOf(history: RegisterHistory, key: SettledKey): SettledVersions 
 /** The versions that had been read before the quiet period began. */
 function earlySightings({ ops, quietNs }: SettledKey): ReadonlySet<number> {
   const seen = new Set<number>();
-  for (const { reads, returnNs } of ops) if (reads !== null && returnNs <= quietNs) seen.add(reads);
+  for (const { isOpen, reads, returnNs } of ops)
+    if (!isOpen && reads !== null && returnNs <= quietNs) seen.add(reads);
   return seen;
 }
 

@@ -11,6 +11,7 @@ import type { SettledOptions } from "../convergence/settled-reads.ts";
 import { noLostWrites } from "../no-lost-writes.ts";
 import { pram } from "../pram/pram.ts";
 import { type ModelResult, undecided } from "../register-history/model-result.ts";
+import { checkOpenReads } from "../register-history/open-reads.ts";
 import type { RegisterHistory } from "../register-history/register-history.ts";
 import { regular, safe } from "../regular/regular.ts";
 import { sequential } from "../sequential/sequential.ts";
@@ -41,6 +42,8 @@ const CHECKS: readonly {
 export interface CheckAllOptions {
   /** Whether to skip the models whose result follows from earlier results. */
   readonly skipsKnown: boolean;
+  /** See `LadderOptions`. */
+  readonly byKey?: boolean;
   /** Default: none. */
   readonly limit?: {
     readonly source: History;
@@ -54,13 +57,19 @@ export function checkAllModels(
   history: RegisterHistory,
   settled: SettledOptions,
   begin: Results,
-  { limit, skipsKnown }: CheckAllOptions,
+  { byKey = false, limit, skipsKnown }: CheckAllOptions,
 ): Results {
   const own = new Map(begin);
   for (const [at, { check, models }] of CHECKS.entries()) {
     const known = skipsKnown ? concluded(own) : null;
     if (known !== null && models.every((model) => isKnown(known, model))) continue;
-    const work = () => check(history, settled);
+    const wanted = models.filter((model) => !byKey || limit?.claimed.includes(model));
+    const resultsOf = new WeakMap<RegisterHistory, readonly ModelResult[]>();
+    const checkerOf = (model: ConsistencyModel) => (part: RegisterHistory) => {
+      if (!resultsOf.has(part)) resultsOf.set(part, check(part, settled));
+      return resultsOf.get(part)?.find((it) => it.model === model) as ModelResult;
+    };
+    const work = () => wanted.map((it) => checkOpenReads(history, it, checkerOf(it), byKey));
     // A model that is not claimed leaves time for the later ones.
     const isClaimed = models.some((model) => limit?.claimed.includes(model));
     const shares = isClaimed ? 1 : Math.min(3, CHECKS.length - at);

@@ -15,12 +15,12 @@ import {
   worst,
 } from "../../../core/verdicts/verdict.ts";
 import { Deadline } from "../../limits.ts";
+import { onSingleKeys } from "../../linearizability/scans.ts";
 import type { NamedChecker } from "../../named-checker.ts";
 import { whyUnread } from "../../no-read-succeeded.ts";
 import { whyNothingIsProven } from "../../nothing-succeeded.ts";
 import { healedAtNs, SETTLE_MS } from "../convergence/settling.ts";
 import { REGISTER_ANOMALIES } from "../register-history/anomalies.ts";
-import { refutesWhole } from "../register-history/model-result.ts";
 import { isAmbiguous } from "../register-history/register-history.ts";
 import { registerHistoryOf } from "../register-history/register-history-of.ts";
 import { resolvedRows } from "../register-history/resolve.ts";
@@ -44,6 +44,11 @@ export interface LadderOptions {
   readonly initial?: Json;
   /** How long after the last change and the last heal replicas may differ. Default: {@link SETTLE_MS}. */
   readonly settleMs?: number;
+  /**
+   * For long histories with deletes or scans: searches only the claimed models, and confirms models of sessions for each
+   * key by itself. Default: false.
+   */
+  readonly byKey?: boolean;
 }
 
 /**
@@ -55,12 +60,13 @@ export function ladder(options: LadderOptions): Checker {
   return {
     name: LADDER_CHECKER,
     anomalies: REGISTER_ANOMALIES,
-    async check(history, budget) {
+    async check(recorded, budget) {
+      const history = onSingleKeys(recorded, options.initial ?? null);
       const own = ownResults(history, options, budget);
       const results = concluded(own);
       const { claimed } = options;
       const inconclusive = contradictionsIn(own)[0];
-      const verdict = verdictOf(results, ladderOf(results, claimed));
+      const verdict = { ...verdictOf(results, ladderOf(results, claimed)), ...limitsOf(own) };
       if (whyUnread(history)) return { ...verdict, details: { ...verdict.details, isIdle: true } };
       if (inconclusive === undefined || verdict.valid === false) return verdict;
       return {
@@ -74,7 +80,7 @@ export function ladder(options: LadderOptions): Checker {
 
 function ownResults(
   history: History,
-  { claimed, initial = null, settleMs = SETTLE_MS }: LadderOptions,
+  { byKey = false, claimed, initial = null, settleMs = SETTLE_MS }: LadderOptions,
   budget: CheckBudget,
 ): Results {
   const limit = { source: history, deadline: new Deadline(budget.timeoutMs), claimed };
@@ -94,17 +100,16 @@ function ownResults(
     registerHistoryOf(history, initial),
   );
   if (typeof registers === "string") return new Map([...allUnknown(registers), ...begin]);
-  if (isAmbiguous(registers)) {
-    const { ambiguous, withoutDeletedReads } = registers;
-    const partial = withoutDeletedReads
-      ? checkAllModels(withoutDeletedReads, settled, begin, { skipsKnown: true, limit })
-      : [];
-    const refuted = [...partial].filter(([, result]) => refutesWhole(result));
-    return new Map([...allUnknown(ambiguous), ...refuted, ...begin]);
-  }
+  if (isAmbiguous(registers)) return new Map([...allUnknown(registers.ambiguous), ...begin]);
   const inconclusive = whyNothingIsProven(history) ?? whyUnread(history);
   if (inconclusive !== null) return new Map([...allUnknown(inconclusive), ...begin]);
-  return checkAllModels(registers, settled, begin, { skipsKnown: true, limit });
+  return checkAllModels(registers, settled, begin, { skipsKnown: true, limit, byKey });
+}
+
+function limitsOf(results: Results): Pick<CheckerResult, "notTested"> {
+  const models = [...results.values()].flatMap((it) => (it.isByKey ? it.model : []));
+  const message = `Scans and reads of deleted keys satisfy ${models.join(", ")} for each key. Their order across keys was not checked.`;
+  return models.length === 0 ? {} : { notTested: [{ kind: "operation", message }] };
 }
 
 function verdictOf(results: Results, ladder: Ladder): CheckerResult {

@@ -5,6 +5,8 @@ export const REGISTER_ANOMALIES: Anomalies = {
   nonlinearizable:
     "No order of these operations, each taking effect between its invocation and its completion, explains their results.",
   nonsequential: "No total order that preserves each session's program order explains the reads.",
+  "unexplained-absence":
+    "A key was missing, which neither its initial state nor any of its deletes can explain.",
   CyclicCO: "Program order and reads-from form a cycle in causal order.",
   WriteCOInitRead:
     "A read returned the initial value, although a write to its key is in its causal past.",

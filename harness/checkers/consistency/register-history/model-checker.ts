@@ -2,6 +2,7 @@ import type { Json } from "../../../core/values/json.ts";
 import type { Checker } from "../../../core/verdicts/checker.ts";
 import type { ConsistencyModel } from "../../../core/verdicts/consistency.ts";
 import type { CheckerResult } from "../../../core/verdicts/verdict.ts";
+import { onSingleKeys } from "../../linearizability/scans.ts";
 import { unlessUnread } from "../../no-read-succeeded.ts";
 import { whyNothingIsProven } from "../../nothing-succeeded.ts";
 import type { SettledOptions } from "../convergence/settled-reads.ts";
@@ -9,7 +10,8 @@ import { healedAtNs, SETTLE_MS } from "../convergence/settling.ts";
 import { checkLinearizableModel } from "../ladder/check-models.ts";
 import { concluded } from "../ladder/conclude.ts";
 import { REGISTER_ANOMALIES } from "./anomalies.ts";
-import { type ModelResult, refutesWhole } from "./model-result.ts";
+import type { ModelResult } from "./model-result.ts";
+import { checkOpenReads } from "./open-reads.ts";
 import { isAmbiguous, type RegisterHistory } from "./register-history.ts";
 import { registerHistoryOf } from "./register-history-of.ts";
 
@@ -25,19 +27,17 @@ export function modelChecker(
   return {
     name: model,
     anomalies: REGISTER_ANOMALIES,
-    async check(history, budget) {
+    async check(recorded, budget) {
+      const history = onSingleKeys(recorded, initial);
       const registers = registerHistoryOf(history, initial);
       const settled = { healedNs: healedAtNs(history), settleMs: SETTLE_MS };
-      if (isAmbiguous(registers)) {
-        const unknown = { valid: "unknown", reason: registers.ambiguous } as const;
-        if (registers.withoutDeletedReads === undefined) return unknown;
-        const partial = checkModel(registers.withoutDeletedReads, settled);
-        if (refutesWhole(partial)) return resultOf(partial);
+      if (isAmbiguous(registers)) return { valid: "unknown", reason: registers.ambiguous };
+      const found = checkOpenReads(registers, model, (it) => checkModel(it, settled));
+      if (found.holds === "unknown") {
         const strongest = checkLinearizableModel(history, initial, budget);
         const implied = concluded(new Map([[strongest.model, strongest]])).get(model);
-        return implied?.holds === true ? resultOf({ ...implied, anomalies: [] }) : unknown;
+        if (implied?.holds === true) return resultOf({ ...implied, anomalies: [] });
       }
-      const found = checkModel(registers, settled);
       const inconclusive = found.holds === true ? whyNothingIsProven(history) : null;
       return inconclusive === null
         ? unlessUnread(history, resultOf(found))

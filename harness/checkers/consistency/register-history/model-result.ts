@@ -16,6 +16,8 @@ export interface ModelResult {
   readonly anomalies: readonly Finding[];
   /** The number of reads that could not be checked because the order of two versions is unknown. */
   readonly undetermined?: number;
+  /** The model was confirmed only for each key by itself. */
+  readonly isByKey?: true;
 }
 
 /** Checks one model. A pure function that returns unknown instead of guessing. */
@@ -27,14 +29,6 @@ export function holding(model: ConsistencyModel): ModelResult {
 
 export function undecided(model: ConsistencyModel, reason: string): ModelResult {
   return { model, holds: "unknown", reason, anomalies: [] };
-}
-
-/**
- * Whether a violation that was found in a history without some of its reads is a violation of the whole history. It is not for
- * models in which a read can excuse another read.
- */
-export function refutesWhole({ holds, model }: ModelResult): boolean {
-  return holds === false && model !== "no-lost-writes" && model !== "safe";
 }
 
 /** The model holds if there are no findings. Otherwise the first finding supplies the reason. */

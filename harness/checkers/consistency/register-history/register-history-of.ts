@@ -2,6 +2,7 @@ import { NEVER, REGISTER_KINDS } from "porcupine-ts";
 import { requireHeap } from "../../../core/heap.ts";
 import type { History } from "../../../core/history/history.ts";
 import { canonicalJson, type Json } from "../../../core/values/json.ts";
+import { deleteResults } from "../../linearizability/delete-results.ts";
 import { type HistoryRows, viewForInitial } from "../../linearizability/register-rows.ts";
 import { NO_READ } from "./columns.ts";
 import {
@@ -11,9 +12,9 @@ import {
   THIN_AIR,
   type ThinAirRead,
 } from "./register-history.ts";
-import { isWriter, type ResolvedRows, resolve, resolvedRows, valueReadBy } from "./resolve.ts";
+import { isWriter, type ResolvedRows, resolvedRows, valueReadBy } from "./resolve.ts";
 
-const { differs, nothing, read } = REGISTER_KINDS;
+const { differs, nothing } = REGISTER_KINDS;
 
 /** The heap for a {@link RegisterOp}, and for what the checkers of all models keep about it. */
 const OP_HEAP_BYTES = 700;
@@ -32,30 +33,11 @@ export function registerHistoryOf(
 }
 
 const sharedRegisterHistory = viewForInitial((history, initial): RegisterHistory | Ambiguous => {
-  const all = resolvedRows(history, initial);
-  const { ambiguous } = all;
-  if (ambiguous === null) return objectsOf(history, all);
-  const rows = withoutDeletedReads(history, all);
-  const rest = rows && resolve(history, rows);
-  if (rest === null || rest.ambiguous !== null) return { ambiguous };
-  return { ambiguous, withoutDeletedReads: objectsOf(history, rest) };
+  const resolved = resolvedRows(history, initial);
+  const { ambiguous } = resolved;
+  if (ambiguous !== null) return { ambiguous };
+  return { ...objectsOf(history, resolved), initial, deleteResults: deleteResults(history) };
 });
-
-/** All deletes of a key write the same value, so a read of a missing key does not identify one of them. */
-function withoutDeletedReads(
-  { columns }: History,
-  { key, rows }: ResolvedRows,
-): HistoryRows | null {
-  const deletedValues = new Map<number | undefined, number | undefined>();
-  for (let row = 0; row < rows.count; row++)
-    if (isWriter(rows, row) && columns.f(row) === "delete")
-      deletedValues.set(key[row], rows.value[row]);
-  if (deletedValues.size === 0) return null;
-  const kind = rows.kind.map((own, row) =>
-    own === read && deletedValues.get(key[row]) === rows.value[row] ? nothing : own,
-  );
-  return { ...rows, kind };
-}
 
 function objectsOf(history: History, resolved: ResolvedRows): RegisterHistory {
   const { isKept, keys, rows, sessionCount, source } = resolved;
@@ -78,7 +60,7 @@ function objectsOf(history: History, resolved: ResolvedRows): RegisterHistory {
 
 function registerOp(
   history: History,
-  { key, rows, session }: ResolvedRows,
+  { hasRival, key, rows, session }: ResolvedRows,
   row: number,
   id: number,
   reads: number | null,
@@ -105,6 +87,7 @@ function registerOp(
     callNs: lines.time(invoke),
     returnNs: isOpen ? Number.POSITIVE_INFINITY : lines.time(completion),
   };
+  if (hasRival[row] === 1) Object.assign(op, { isOpen: true });
   return node === undefined ? op : Object.assign(op, { node });
 }
 

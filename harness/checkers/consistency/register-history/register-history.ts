@@ -21,6 +21,8 @@ export interface RegisterOp {
   readonly f: "read" | "write" | "cas" | "delete";
   /** The write that this operation observed, or null if it does not read. */
   readonly reads: WriterId | null;
+  /** It found its key missing, which has several possible sources. `reads` is then void: see `checkOpenReads`. */
+  readonly isOpen?: boolean;
   readonly writes: boolean;
   /** Null when it does not read. */
   readonly valueRead: Json;
@@ -39,7 +41,7 @@ export interface RegisterOp {
 
 /**
  * A register history in the form that the consistency checkers use. It omits failed operations and incomplete reads. It
- * includes an indeterminate write or cas if and only if some operation read its value.
+ * includes an indeterminate write or cas if and only if some operation may have read its value.
  */
 export interface RegisterHistory {
   /** Keys by number. A history without keys has one: null. */
@@ -53,6 +55,10 @@ export interface RegisterHistory {
   readonly ops: readonly RegisterOp[];
   /** Reads of values that no operation can have written. */
   readonly thinAir: readonly ThinAirRead[];
+  /** The initial value of every key. Default: null. */
+  readonly initial?: Json;
+  /** Whether a delete found its key, by its `callLine`. */
+  readonly deleteResults?: ReadonlyMap<number, boolean>;
   /** Where the operations are in their file. */
   readonly positions: Positions;
 }
@@ -68,8 +74,6 @@ export interface ThinAirRead {
 export interface Ambiguous {
   /** The reason, in one sentence. */
   readonly ambiguous: string;
-  /** Present when only reads of deleted keys are ambiguous: the history without those reads. It can still refute a model. */
-  readonly withoutDeletedReads?: RegisterHistory;
 }
 
 export function isAmbiguous(outcome: RegisterHistory | Ambiguous): outcome is Ambiguous {

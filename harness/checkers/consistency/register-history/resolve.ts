@@ -30,7 +30,9 @@ export interface ResolvedRows {
   /** The session of each kept row. */
   readonly session: Int32Array;
   readonly sessionCount: number;
-  /** If a kept row read a value that has more than one possible writer, a sentence that says so. */
+  /** 1 if the row read a value that has more than one possible writer. */
+  readonly hasRival: Uint8Array;
+  /** If a kept row did, and it did not just find a deleted key missing, a sentence that says so. */
   readonly ambiguous: string | null;
 }
 
@@ -39,13 +41,28 @@ export const resolvedRows = viewForInitial((history, initial) =>
   resolve(history, historyRows(history, initial)),
 );
 
-export function resolve(history: History, rows: HistoryRows): ResolvedRows {
+function resolve(history: History, rows: HistoryRows): ResolvedRows {
   const { key, keys } = keysOf(history);
   const { source, hasRival } = sourcesOf(rows, key, keys.length);
   const isKept = keepWhatIsSeen(rows, source);
-  const doubtful = history.columns.find((row) => hasRival[row] === 1 && isKept[row] === 1);
+  const missing = missingValue(history, rows);
+  // Any read of a missing key may have seen a delete with an unknown outcome.
+  for (let row = 0; row < rows.count; row++)
+    if (rows.kind[row] === write && rows.value[row] === missing) isKept[row] = 1;
+  const doubtful = history.columns.find(
+    (row) => hasRival[row] === 1 && isKept[row] === 1 && numberRead(rows, row) !== missing,
+  );
   const ambiguous = doubtful === -1 ? null : ambiguity(history, rows, key, doubtful);
-  return { rows, keys, key, source, isKept, ...sessionsOf(history, isKept), ambiguous };
+  return { rows, keys, key, source, hasRival, isKept, ...sessionsOf(history, isKept), ambiguous };
+}
+
+/** The number of the value that deletes write. Undefined if an indeterminate cas writes it too, because keeping that asserts its read. */
+function missingValue({ columns, lines }: History, { kind, returnAt, value }: HistoryRows) {
+  if (!lines.fNames.includes("delete")) return undefined;
+  const missing = value[columns.find((row) => kind[row] === write && columns.f(row) === "delete")];
+  const mayDelete = (row: number) =>
+    kind[row] === cas && returnAt[row] === NEVER && value[row] === missing;
+  return columns.some(mayDelete) ? undefined : missing;
 }
 
 /** Whether the row is a write, a delete or a cas that may have succeeded. */
@@ -129,12 +146,16 @@ function keepWhatIsSeen(rows: HistoryRows, source: Int32Array): Uint8Array {
 }
 
 /** An indeterminate operation ends its session. Sessions without a kept operation get no number. */
-function sessionsOf({ columns, lines }: History, isKept: Uint8Array) {
+function sessionsOf(history: History, isKept: Uint8Array) {
+  const { columns, lines } = history;
+  const indexOf = (row: number): number => history.indexAt(columns.invoke(row));
   const session = new Int32Array(columns.count);
   const current = new Int32Array(lines.processCodes).fill(-1);
   const isUsed: boolean[] = [];
-  for (let row = 0; row < columns.count; row++) {
-    const process = lines.processCode(columns.invoke(row));
+  for (let row = 0, process = 0; row < columns.count; row++) {
+    // The reads of a scan share its index, and only the first has its process.
+    if (row === 0 || indexOf(row) !== indexOf(row - 1))
+      process = lines.processCode(columns.invoke(row));
     if (current[process] === -1) current[process] = isUsed.push(false) - 1;
     const own = current[process] as number;
     session[row] = own;

@@ -3,6 +3,7 @@ import type { Json } from "../../../core/values/json.ts";
 import { plural } from "../../../core/values/plural.ts";
 import type { Checker } from "../../../core/verdicts/checker.ts";
 import { provenRegisters } from "../../linearizability/register-rows.ts";
+import { onSingleKeys } from "../../linearizability/scans.ts";
 import type { NamedChecker } from "../../named-checker.ts";
 import { NO_READ } from "../register-history/columns.ts";
 import { type Ambiguous, isAmbiguous } from "../register-history/register-history.ts";
@@ -31,7 +32,7 @@ export function staleness({ initial, isRemark = false }: StalenessOptions): Chec
   return {
     name: "staleness",
     async check(history) {
-      const measured = measure(history, initial);
+      const measured = measure(onSingleKeys(history, initial), initial);
       if ("ambiguous" in measured)
         return { valid: isRemark || "unknown", reason: `Not measured: ${measured.ambiguous}` };
       const { worst, ...figures } = measured;
@@ -42,8 +43,10 @@ export function staleness({ initial, isRemark = false }: StalenessOptions): Chec
 }
 
 function measure(history: History, initial: Json): Staleness | Ambiguous {
-  const { ambiguous, isKept, source } = resolvedRows(history, initial);
+  const { ambiguous, hasRival, isKept, source } = resolvedRows(history, initial);
   if (ambiguous !== null) return { ambiguous };
+  if (hasRival.some((it, row) => it === 1 && isKept[row] === 1))
+    return { ambiguous: "Reads of missing keys do not show which delete they saw." };
   if (!provenRegisters(history, initial).areAllProven) {
     const registers = registerHistoryOf(history, initial);
     return isAmbiguous(registers) ? registers : measureStaleness(registers);

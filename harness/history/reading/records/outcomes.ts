@@ -50,7 +50,7 @@ export function errorMeaning(error: Json | undefined): "none" | "no-key" | "refu
 }
 
 const READS = new Set(
-  "read final-read strong-read get r txn dequeue drain pop poll generate".split(" "),
+  "read final-read strong-read get r txn dequeue drain pop poll generate scan range".split(" "),
 );
 const WRITES = new Set("write put w cas append add enqueue push transfer send txn".split(" "));
 

@@ -18,7 +18,7 @@ export type Stated = ReturnType<FileRecord["statedType"]>;
 
 export const LOWER_A = 0x61;
 const USUAL =
-  /^(?:read|write|cas|get|put|append|delete|add|remove|txn|enqueue|dequeue|drain|push|pop|acquire|release|transfer|send|poll)$/;
+  /^(?:read|write|cas|get|put|append|delete|create|scan|range|add|remove|txn|enqueue|dequeue|drain|push|pop|acquire|release|transfer|send|poll)$/;
 /** Operations for which a result of false means that nothing happened. */
 const CONDITIONAL = ["cas", "write", "put", "acquire", "release", "transfer"];
 const PLAIN_WRITES = ["write", "put", "append", "add", "delete", "enqueue", "push", "transfer"];

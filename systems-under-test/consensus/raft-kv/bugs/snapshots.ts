@@ -32,4 +32,12 @@ export const SNAPSHOT_BUGS = [
     summary: "a restarted node replays its log without deduplicating client requests",
     found: { seed: 3, as: "state-machine-safety" },
   },
+  /** Raft paper, Figure 13: a follower resets its state machine with the snapshot. Without deletes, a merge has the same effect. */
+  {
+    name: "snapshot-keeps-deleted",
+    summary: "an installed snapshot is merged into the old state, so deleted keys return",
+    found: { seed: 1, as: "nonlinearizable" },
+    settings: FREQUENT_SNAPSHOTS,
+    workload: "ranges",
+  },
 ] as const;

@@ -11,6 +11,8 @@ export const CHANGES = [
   z.object({ op: z.literal("cas"), ...swap }),
   /** Like `cas`, but creates a missing key with the value `to`. */
   z.object({ op: z.literal("cas-or-create"), ...swap }),
+  z.object({ op: z.literal("create"), ...origin, key: jsonSchema, value: jsonSchema }),
+  z.object({ op: z.literal("delete"), ...origin, key: jsonSchema }),
 ] as const;
 
 /** All store commands, including reads, which can also go through a log. */

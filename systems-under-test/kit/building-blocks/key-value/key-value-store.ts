@@ -12,7 +12,7 @@ export class KeyValueStore {
   readonly #sessions = new Sessions();
   #changeCount = 0;
 
-  /** The number of applied writes and cas commands. It is equal on nodes that applied the same log. */
+  /** The number of applied commands other than reads. It is equal on nodes that applied the same log. */
   get changeCount(): number {
     return this.#changeCount;
   }
@@ -31,9 +31,21 @@ export class KeyValueStore {
   applyAgain(command: StoreCommand): Body {
     if (command.op === "read") return this.read(command.key);
     this.#changeCount++;
-    if (command.op !== "write") return this.#compareAndSet(command);
-    this.#values.set(canonicalJson(command.key), command.value);
-    return { type: "write_ok" };
+    if ("from" in command) return this.#compareAndSet(command);
+    const name = canonicalJson(command.key);
+    if (command.op === "delete") return { type: "delete_ok", found: this.#values.delete(name) };
+    if (command.op === "create" && this.#values.has(name))
+      return { type: "error", code: 21, text: `key ${name} exists` };
+    this.#values.set(name, command.value);
+    return { type: command.op === "write" ? "write_ok" : "create_ok" };
+  }
+
+  /** The string keys that start with the prefix, with their values. */
+  scan(prefix: string): Body {
+    const start = canonicalJson(prefix).slice(0, -1);
+    const found = [...this.#values].filter(([name]) => name.startsWith(start));
+    const value = Object.fromEntries(found.map(([name, it]) => [JSON.parse(name), it]));
+    return { type: "scan_ok", value };
   }
 
   read(key: Json): Body {

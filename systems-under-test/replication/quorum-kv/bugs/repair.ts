@@ -25,6 +25,7 @@ export const REPAIR_BUGS = [
     found: { seed: 12, as: "state-goes-back" },
     settings: { value: "or-set" },
     workload: "crdt",
+    otherWorkloads: { ranges: { "tombstone-ms": "0" } },
   },
   /**
    * Differences in the skipped ranges are never repaired. FerrosaDB's Merkle trees missed rows whose hashes canceled

@@ -13,6 +13,8 @@ export class ClientGuarantees {
   readonly #acknowledged = new Map<Key, State>();
   /** For each request, the acknowledged state when the request started. */
   readonly #floors = new Map<string, State | null>();
+  /** The keys of which a tombstone was collected. Replicas may then forget their timestamps. */
+  readonly collected = new Set<Key>();
 
   constructor(rules: Rules) {
     this.#rules = rules;
@@ -33,7 +35,7 @@ export class ClientGuarantees {
     if (readsAreWritten && state !== null) this.#record(key, state);
     if (!readsMeetWrites || !isSettled || floor === null || isForgettable(this.#rules, floor))
       return null;
-    if (knows(this.#rules, state, floor)) return null;
+    if (this.collected.has(key) || knows(this.#rules, state, floor)) return null;
     const found = state === null ? "nothing" : JSON.stringify(state);
     return `read-misses-write: ${node} read ${found} for key ${key} after clients had already observed ${JSON.stringify(floor)}`;
   }
@@ -50,7 +52,9 @@ export class ClientGuarantees {
     this.#record(key, state);
     return (
       this.#tooFew(trackers, coordinator, key, state, isSettled) ??
-      (isSettled ? this.#inThePast(coordinator.node, key, state, floor) : null)
+      (isSettled && !this.collected.has(key)
+        ? this.#inThePast(coordinator.node, key, state, floor)
+        : null)
     );
   }
 

@@ -1,0 +1,28 @@
+import { type Random, random } from "../../harness/core/random.ts";
+import type { OpTemplate } from "../../harness/generator/generator.ts";
+import type { WorkloadOptions } from "../workload.ts";
+
+/** The keys of a range, by weight. The first is reused at once, and the last ones change only a few times. */
+const SUFFIXES = [..."aaaabbcd"];
+/** Ranges are short-lived, which bounds the unknown outcomes that a checker must order. */
+const OPERATIONS_PER_RANGE = 40;
+const MIX = ["read", "scan", "scan", "write", "create", "create", "delete", "delete"];
+const FALLBACKS: Readonly<Record<string, string>> = { scan: "read", create: "write" };
+
+/** The n-th operation. `keyCount` ranges are active at a time, and written values are unique. */
+export function rangeOp({ clientMethods, keyCount, seed }: WorkloadOptions, n: number): OpTemplate {
+  const stream = random(seed, "range op", n);
+  const firstActive = Math.floor(n / OPERATIONS_PER_RANGE);
+  const isOld = firstActive > 0 && stream.chance(1, 5);
+  const range = firstActive + (isOld ? -ageUpTo(firstActive, stream) : stream.below(keyCount));
+  // Every second range never changes again, so that no later write covers a loss or a return.
+  const drawn = stream.pick(isOld && range % 2 === 0 ? ["read", "scan"] : MIX);
+  const f = clientMethods?.includes(drawn) ? drawn : (FALLBACKS[drawn] ?? drawn);
+  const key = `r${range}-${f === "scan" ? "" : stream.pick(SUFFIXES)}`;
+  return { f, key, value: f === "write" || f === "create" ? n + 1 : null };
+}
+
+/** About log-uniform: data moves to snapshots and older files at every time scale. */
+function ageUpTo(most: number, stream: Random): number {
+  return stream.between(1, Math.min(most, 2 ** stream.between(1, 32 - Math.clz32(most))));
+}
