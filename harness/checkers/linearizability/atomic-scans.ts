@@ -38,7 +38,9 @@ export function atomicScanSubject(history: History, initial: Json): Subject<Stat
     return { ...span(operation), input: { accesses, text }, output: null };
   });
   // Prefixes nest, so the widest scan of a key covers all keys that it is connected to.
-  const widestLast = operations.map(({ input }) => input.accesses).sort((a, b) => a.length - b.length);
+  const widestLast = operations
+    .map(({ input }) => input.accesses)
+    .sort((a, b) => a.length - b.length);
   const rangeOf = new Map(widestLast.flatMap((all) => all.map(({ key }) => [key, all[0]?.key])));
   const model: Model<State, Input, null> = {
     name: "atomic-scans",

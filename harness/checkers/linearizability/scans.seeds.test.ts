@@ -17,7 +17,7 @@ const turn = fc.record({
 });
 
 /** A store whose results can be stale, or come from the next state, for each key by itself. */
-const histories = fc.noBias(fc.array(turn, { minLength: 10, maxLength: 20 })).map((turns) => {
+function historyOf([turns, moments]) {
   const states = [{}];
   const busy = new Set();
   const planned = turns.map(({ f, isApplied, key, lags, process, type }, value) => {
@@ -45,8 +45,18 @@ const histories = fc.noBias(fc.array(turn, { minLength: 10, maxLength: 20 })).ma
       };
     };
   });
-  return interleaved(planned.map((make) => make()));
-});
+  // This scan is concurrent with everything, and reads each key at another moment.
+  const result = KEYS.map((it, at) => [it, states[moments[at] % states.length][it] ?? null]);
+  const action = {
+    f: "scan",
+    key: "k/",
+    value: null,
+    type: "ok",
+    result: Object.fromEntries(result),
+  };
+  const slow = moments[0] % 3 === 0 ? [] : [{ process: 3, action }];
+  return interleaved([...slow, ...planned.map((make) => make()), ...slow]);
+}
 
 /** The atomic steps of a history. Each needs a state, and may change it. */
 function stepsOf(history, { isAtomic = false, usesResults = true }) {
@@ -92,7 +102,11 @@ function hasOrder(steps, precedes, state = {}) {
   );
 }
 
-const samples = fc.sample(histories, 2 * LADDER_CASES);
+const drawn = fc.tuple(
+  fc.array(turn, { minLength: 10, maxLength: 18 }),
+  fc.tuple(fc.nat(), fc.nat()),
+);
+const samples = fc.sample(fc.noBias(drawn), 2 * LADDER_CASES).map(historyOf);
 
 test("linearizability agrees with a search of all orders, for plain and atomic scans", () => {
   const seen = new Set();

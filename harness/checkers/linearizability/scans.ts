@@ -3,7 +3,7 @@ import { History, OPERATION_HEAP_BYTES, type Operation } from "../../core/histor
 import { errorName, type Op } from "../../core/history/op.ts";
 import { wrongLine } from "../../core/history/wrong-line.ts";
 import { elementsOf, pairsOf } from "../../core/values/exact.ts";
-import { canonicalJson, isPair, type Json } from "../../core/values/json.ts";
+import { canonicalJson, isPair, type Json, jsonEqual } from "../../core/values/json.ts";
 import { flagIn } from "../../history/reading/records/outcomes.ts";
 import { viewForInitial } from "./register-rows.ts";
 import { deletedValue } from "./translate.ts";
@@ -88,14 +88,15 @@ function scansIn(history: History): readonly Scan[] {
   const all = history.operationsWhere((row) => SCANS.includes(history.columns.f(row)));
   return all.flatMap(({ completion, invoke }) =>
     completion?.type === "ok"
-      ? { invoke, completion, prefix: prefixOf(invoke), found: entriesOf(completion) }
+      ? { invoke, completion, prefix: prefixOf(invoke, completion), found: entriesOf(completion) }
       : [],
   );
 }
 
-function prefixOf(invoke: Op): string {
+/** A file with one record for each operation can repeat the result as the argument. */
+function prefixOf(invoke: Op, end: Op): string {
   const { f, key = null, value } = invoke;
-  if (typeof key === "string" && value === null) return key;
+  if (typeof key === "string" && (value === null || jsonEqual(value, end.value))) return key;
   throw wrongLine(
     invoke,
     `a ${f} has the key ${canonicalJson(key)} and the argument ${canonicalJson(value)}`,

@@ -144,3 +144,18 @@ test.each([
   await expect(client.buy()).rejects.toMatchObject({ definite: true, served });
   client.close();
 });
+
+test.each([
+  ["ranges", "delete", "/404", false],
+  ["ranges", "delete", "/200?body=true", null],
+  ["ranges", "create", "/201?body=", true],
+  ["ranges", "create", "/409", false],
+  ["orders", "create", "/201?body=7", 7],
+])(
+  "in the workload %s, %s with the response %s returns %s",
+  async (workload, name, path, result) => {
+    const Client = httpClient({ [name]: () => ({ method: "POST", path }) });
+    const client = new Client({ host: "127.0.0.1", port: server.address().port, workload });
+    expect(await client[name]().finally(() => client.close())).toBe(result);
+  },
+);

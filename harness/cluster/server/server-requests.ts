@@ -130,9 +130,9 @@ async function callStandard(client: ServerClient, method: Method, body: Body): P
         : errorReply(PRECONDITION_FAILED, "the key has a different value");
     }
     case "delete":
- return deleteReply(await client.delete?.(key));
- case "create":
- return createReply(await client.create?.(key, operand(body.value)));
+      return deleteReply(await client.delete?.(key));
+    case "create":
+      return createReply(await client.create?.(key, operand(body.value)));
     case "scan":
       return { type: "scan_ok", value: scanned(await client.scan?.(key)) };
     case "txn": {

@@ -13,7 +13,7 @@ import { parseOptions } from "../../options/parse-options.ts";
 import { ALL_CAPABILITIES } from "../../run/plan/plan.ts";
 import { defineSystem } from "../../system/define-system.ts";
 import { Tally } from "../tally.ts";
-import { coverageLines } from "./coverage.ts";
+import { adviceOf, coverageLines } from "./coverage.ts";
 import { NOTHING_OBSERVED } from "./observe.ts";
 import { realHuntOf } from "./real-request.ts";
 import { Search } from "./search.ts";
@@ -366,4 +366,25 @@ it("sums up what a hunt tried, what it did not, and what the definition lacks", 
   expect(text).toMatch(/never happened: one, .*ring, one-way.*\nCluster sizes that never ran: 1/);
   expect(text).toContain("add administration");
   expect(await linesOf(plain)).toContain("add isLeader");
+});
+
+describe("a client that can delete", () => {
+  const deleting = plain.with({
+    client: class extends Client {
+      async delete() {}
+    },
+  });
+
+  it("gets a hint if its definition lists no workloads", async () => {
+    const [{ plan: usual }] = await runsOf(deleting, {}, { count: 1 });
+    const adviceFor = (system) => adviceOf({ hunt: { subject: { system } }, usual });
+    expect(adviceFor(deleting)).toContain("ranges");
+    expect(adviceFor(plain)).not.toContain("ranges");
+  });
+
+  it.each([{}, { workload: "ranges" }])("has its ranges audited with %o", async (options) => {
+    const listing = deleting.with({ workloads: ["register", "ranges"] });
+    const [{ plan }] = await runsOf(listing, options, { count: 1 });
+    expect(plan.groups.find((it) => it.workload === "ranges").isAudited).toBe(true);
+  });
 });

@@ -30,7 +30,7 @@ const folder = writeProject({
     })();
     function local(key) {
       const entries = log.filter((it) => it.key === key);
-      return entries[0]?.f === "add" ? entries.map((it) => it.value) : entries[0]?.value;
+      return entries[0]?.f === "add" ? entries.map((it) => it.value) : entries.findLast((it) => "value" in it || MODE !== "no-deletes" || NODE === "n1")?.value;
     }
     async function serve(request) {
       const { f, key, keys } = request;
@@ -57,6 +57,9 @@ class Plain {
   }
   write(key, value) {
     return this.send({ f: "write", key, value });
+  }
+  delete(key) {
+    return this.send({ f: "delete", key });
   }
   add(key, value) {
     return this.send({ f: "add", key, value });
@@ -102,6 +105,7 @@ test.each([
   ["tail", "set", "replica-hole"],
   ["tail", "write-once", "replica-hole"],
   ["wrong", "write-once", "replica-mismatch"],
+  ["no-deletes", "ranges", "replica-missed-delete"],
   ["lost", "write-once", "lost-write"],
 ])("the defect '%s' under %s is a %s", async (mode, workload, anomaly) => {
   expect(await audited(mode, {}, { workload })).toMatchObject({
@@ -113,6 +117,7 @@ test.each([
 test.each([
   ["correct", "write-once"],
   ["correct", "set"],
+  ["correct", "ranges"],
   ["slow", "write-once"],
   ["read-repair", "write-once"],
 ])("a %s replica passes under %s", async (mode, workload) => {

@@ -253,8 +253,7 @@ function shapeOf(record: FileRecord, stated: Stated): "events" | "spans" {
 
 /** What a read asked for, from its record's input or else from what it returned. */
 function requestOf(value: Json | undefined, record: FileRecord, f: string): Json {
-  const isScan = f === "scan" || f === "range";
-  if (f === "txn" || (!isScan && Array.isArray(value) && Array.isArray(value[0])))
+  if (f === "txn" || (Array.isArray(value) && Array.isArray(value[0])))
     return requestFromResult(value ?? null);
   const input = record.get("input");
   if (!isEmpty(input)) return input;
