@@ -29,16 +29,6 @@ export function listedWorkloads(
   return system.workloadsFor?.(settings) ?? ((!system.guessesWorkloads && system.workloads) || []);
 }
 
-/** What to add to a definition whose client could run `ranges`, which hunts use only if it is listed. */
-export function rangesAddition(
-  { guessesWorkloads, workloads }: System,
-  given?: string,
-): string | null {
-  return guessesWorkloads && workloads?.includes("ranges") && given !== "ranges"
-    ? `workloads: ["${workloads[0]}", "ranges"], so that keys are also deleted`
-    : null;
-}
-
 /** Loads the configuration that the plan names, if any. @throws UsageError if it lacks the system. */
 export async function subjectOf(plan: Plan, registry: Registry): Promise<Subject> {
   const { service, system } = plan;

@@ -15,14 +15,14 @@ export function additionsFor(system: System, nodeCount: number): readonly string
     (it) => !(it in administration),
   );
   return [
+    unlisted.length > 0 &&
+      `${unlisted.join(" or ")} to workloads, so that hunts call more of the client's methods`,
     isCluster &&
       system.hasLeaders === false &&
       "isLeader, if the system has a leader, so that faults can follow it",
     !existing &&
       !system.settings.some((it) => it.stress?.length) &&
       "stress values to its settings, such as a short timeout and frequent snapshots",
-    unlisted.length > 0 &&
-      `${unlisted.join(" or ")} to workloads, so that hunts call more of the client's methods`,
     isCluster &&
       !has("readReplica") &&
       "the client method readReplica, so that each node's copy is checked",
@@ -41,12 +41,14 @@ export function additionsFor(system: System, nodeCount: number): readonly string
 
 /** The built-in workloads that suit the client, and call a method that no workload of a hunt calls. */
 function unlistedWorkloads(system: System, has: (method: string) => boolean): readonly string[] {
-  if (typeof traitsOf(system).server?.client !== "function") return [];
+  const isClass = typeof traitsOf(system).server?.client === "function";
   const listed = system.workloadsFor?.({}) ?? system.workloads ?? [];
   const hunted = system.guessesWorkloads ? listed.slice(0, 1) : listed;
   const known = [...(system.ownWorkloads ?? []), ...WORKLOADS];
   const called = [
     "readReplica",
+    // These methods of an `open` function are only assumed.
+    ...(isClass ? [] : ["read", "write", "cas"]),
     ...known.flatMap((it) => (hunted.includes(it.name) ? it.requests : [])),
   ];
   return WORKLOADS.filter(

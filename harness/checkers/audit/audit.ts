@@ -54,7 +54,8 @@ export function audit(plan: Audit, claimed: readonly ClaimedModel[] | null): Che
         const ranges = consecutive(writes);
         const message = text`${summary}: ${rangesText(ranges, plan)}.`;
         const ops = [...new Set(ranges.slice(0, SHOWN_RANGES).flat())].map((it) => it.acknowledged);
-        return writes.length === 0 ? [] : [renderFinding({ anomaly, message, ops }, history)];
+        const draft = { anomaly, message, ops, ...groupOfReused(writes) };
+        return writes.length === 0 ? [] : [renderFinding(draft, history)];
       };
       const damage = replicas.flatMap(({ found, node, writes }) => {
         const holes = writes.hole.filter((write) => present.has(write) && write.value !== null);
@@ -64,8 +65,8 @@ export function audit(plan: Audit, claimed: readonly ClaimedModel[] | null): Che
         const differs = `Node ${node} has a wrong value, such as ${found}, for ${plural(writes.wrong.length, "key")}`;
         return [
           ...findingOn("replica-hole", holes, lacks).map((it) => ({
-            ...it,
             group: holeGroup(node, holes, history),
+            ...it,
           })),
           ...findingOn("replica-missed-delete", kept, keeps),
           ...findingOn("replica-mismatch", writes.wrong, differs),
@@ -156,6 +157,13 @@ function ifStuck(
   const { length } = writes.behind.filter((write) => present.has(write));
   const reason = `Node ${node} is ${plural(length, "write")} behind, and gained none in ${timeoutMs / 1_000} s. If it needs longer, raise --audit-timeout.`;
   return length === 0 ? [] : [{ name: "audit/stuck-replica", node, reason }];
+}
+
+/** A missing stretch of the log would also affect keys that were written once. */
+function groupOfReused(writes: readonly Write[]): { readonly group?: string } {
+  return writes.every((it) => it.versions && it.value !== null)
+    ? { group: "only reused keys" }
+    : {};
 }
 
 /** A node that fails to catch up has another bug than one that loses what it had. The middle of a hole is the least ambiguous. */

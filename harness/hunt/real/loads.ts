@@ -1,7 +1,7 @@
 // Chooses the workloads of a run and their load. A few workloads run throughout, so that every fault meets all of them.
 // Each phase adds one more with an extreme load.
 
-import { type Workload, writeOnce } from "../../../workloads/registry.ts";
+import { ranges, type Workload, writeOnce } from "../../../workloads/registry.ts";
 import type { ClientGroup } from "../../core/plans/client-groups.ts";
 import type { LoadShape } from "../../core/plans/load.ts";
 import { DEFAULT_TRANSACTION_SHAPE, type Plan } from "../../core/plans/plan.ts";
@@ -43,6 +43,8 @@ export function steadyLoads(at: LoadSituation, main: Workload): readonly GroupLo
   const arriving = shared.find((it) => it.name === "register") ?? shared.find(isStateless);
   const chosen = new Set([main, audited, arriving ?? main]);
   for (const workload of shared) if (workload.keepsSessions) chosen.add(workload);
+  // Any fault can bring a deleted key back, long after its delete.
+  if (shared.includes(ranges)) chosen.add(ranges);
   const left = () => shared.filter((it) => !chosen.has(it));
   for (let count = 0; count < ROTATING_WORKLOADS && left().length > 0; count++)
     chosen.add(inTurn(at, "steady workload", left()));

@@ -15,7 +15,6 @@ import {
   totalsOf,
 } from "../report.ts";
 import type { SavedRun } from "../save-run.ts";
-import { rangesAddition } from "../subject.ts";
 import type { Find, HuntResult } from "./hunt.ts";
 import { huntedWorkloads } from "./hunt-plan.ts";
 import { lengthOf, outageOf } from "./outages.ts";
@@ -44,8 +43,9 @@ export function huntIntroduction(flags: HuntFlags): string {
     ...(timeLimitMs === null ? [] : [`${timeLimitMs / 1_000} s`]),
   ];
   const workloads = huntedWorkloads(flags);
-  const addition = rangesAddition(flags.subject.system, run.workload);
-  const hint = addition ? ` To test more, extend the definition: add ${addition}.` : "";
+  const { guessesWorkloads, workloads: suitable } = flags.subject.system;
+  const omitsRanges = guessesWorkloads && suitable?.includes("ranges") && !run.workload;
+  const hint = omitsRanges ? " To test deletes too, list ranges in workloads." : "";
   const turns = workloads.length > 1 ? ` Workloads take turns: ${workloads.join(", ")}.` : "";
   return `${run.system}${settings}${bugs}: ${limits.join(" or ")} starting at seed ${firstSeed}, ${countOf(jobs, "process", "processes")}${flags.remote ? " on workers" : ""}.${turns}${hint}`;
 }

@@ -36,7 +36,7 @@ export const SNAPSHOT_BUGS = [
   {
     name: "snapshot-keeps-deleted",
     summary: "an installed snapshot is merged into the old state, so deleted keys return",
-    found: { seed: 1, as: "nonlinearizable" },
+    found: { seed: 8, as: "nonlinearizable" },
     settings: FREQUENT_SNAPSHOTS,
     workload: "ranges",
   },
