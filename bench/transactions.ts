@@ -31,12 +31,15 @@ const CASES = {
     count: 100_000,
     stale: 0,
   },
+  "predicates, 10,000 transactions": { kind: "rows", count: 10_000, stale: 0 },
+  "predicates, 100,000 transactions": { kind: "rows", count: 100_000, stale: 0 },
+  "predicates, 1,000,000 transactions": { kind: "rows", count: 1_000_000, stale: 0 },
   "list-append, 1,000,000 transactions": { kind: "append", count: 1_000_000, stale: 0 },
 } as const;
 type CaseName = keyof typeof CASES;
 
 interface Shape {
-  readonly kind: "append" | "w" | "rw";
+  readonly kind: "append" | "w" | "rw" | "rows";
   readonly count: number;
   /** One in this many reads returns an older version. 0 disables stale reads. */
   readonly stale: number;
@@ -45,6 +48,7 @@ interface Shape {
 const CLIENTS = 20;
 const ACTIVE_KEYS = 10;
 const WRITES_PER_KEY = 128;
+const ROWS_PER_GROUP = 8;
 
 async function main(): Promise<void> {
   const [requested, isChild] = process.argv.slice(2);
@@ -94,6 +98,7 @@ function isForElle({ count, kind }: Shape): boolean {
 function checkerFor(name: CaseName) {
   if (name.startsWith("list-append")) return listAppend();
   if (name.startsWith("rw-register")) return rwRegister({ linearizableKeys: true });
+  if (name.startsWith("predicates")) return rwRegister();
   return isolation({ initial: null, consistencyModels: ["strict-serializable"] });
 }
 
@@ -111,7 +116,7 @@ function cpuMsSince(begin: NodeJS.CpuUsage): number {
 /** Writes the history of a store that executes each transaction atomically between its invocation and completion. */
 function writeHistory(path: string, shape: Shape): void {
   const chance = random(1, "transactions");
-  const store = new Store(shape, chance);
+  const store = shape.kind === "rows" ? new RowStore(chance) : new Store(shape, chance);
   const file = openSync(path, "w");
   const open: (readonly Json[] | null)[] = Array.from({ length: CLIENTS }, () => null);
   let lines: string[] = [];
@@ -140,12 +145,12 @@ function writeHistory(path: string, shape: Shape): void {
   closeSync(file);
 }
 
-type MicroOperation = readonly [f: string, key: number, value: Json];
+type MicroOperation = readonly [f: string, key: Json, value: Json];
 
 class Store {
   readonly #shape: Shape;
   readonly #rng: Random;
-  readonly #versions = new Map<number, number[]>();
+  readonly #versions = new Map<Json, number[]>();
   readonly #active = Array.from({ length: ACTIVE_KEYS }, (_, key) => key);
   readonly #counts = new Map<number, number>();
 
@@ -186,6 +191,51 @@ class Store {
     const seen = isStale ? this.#rng.below(versions.length) : versions.length;
     if (kind === "append") return versions.slice(0, seen);
     return versions[seen - 1] ?? null;
+  }
+}
+
+/**
+ * Half of the micro-operations are reads, and half of those are predicate reads. The others insert, update and delete rows
+ * without reading them first. Each active group reuses a few ids, so most absent rows fit several versions.
+ */
+class RowStore {
+  readonly #rng: Random;
+  readonly #rows = new Map<Json, Json>();
+  readonly #active = Array.from({ length: ACTIVE_KEYS }, (_, group) => ({ group, writes: 0 }));
+
+  constructor(chance: Random) {
+    this.#rng = chance;
+  }
+
+  ask(): readonly MicroOperation[] {
+    return Array.from({ length: this.#rng.between(1, 4) }, (): MicroOperation => {
+      const active = this.#rng.pick(this.#active);
+      if (active.writes === WRITES_PER_KEY)
+        Object.assign(active, { group: active.group + ACTIVE_KEYS, writes: 0 });
+      const id = active.group * ROWS_PER_GROUP + this.#rng.below(ROWS_PER_GROUP);
+      if (this.#rng.chance(1, 2))
+        return this.#rng.chance(1, 2) ? ["r", id, null] : ["rp", ["group", active.group], null];
+      const value = [active.group, ++active.writes];
+      if (!this.#rows.get(id)) return ["insert", id, value];
+      return this.#rng.chance(1, 2) ? ["w", id, value] : ["delete", id, null];
+    });
+  }
+
+  run(requested: readonly MicroOperation[]): readonly Json[] {
+    return requested.map(([f, subject, value]): Json => {
+      if (f === "r") return [f, subject, this.#rows.get(subject) ?? null];
+      if (f !== "rp") {
+        this.#rows.set(subject, value);
+        return [f, subject, value];
+      }
+      const first = (subject as [string, number])[1] * ROWS_PER_GROUP;
+      const ids = Array.from({ length: ROWS_PER_GROUP }, (_, at) => first + at);
+      return [
+        f,
+        subject,
+        ids.map((id) => [id, this.#rows.get(id) ?? null]).filter(([, row]) => row),
+      ];
+    });
   }
 }
 

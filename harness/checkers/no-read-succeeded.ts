@@ -7,6 +7,7 @@ import { hasOtherValue } from "./linearizability/translate.ts";
 const READS = ["read", "get", "contains", "dequeue", "pop", "poll"];
 /** Their success says nothing about the state, unless they are transactions that also read. */
 const BLIND = ["write", "put", "append", "add", "remove", "delete", "enqueue", "push", "txn"];
+const SETUP = ["init", "preload", "drop"];
 
 const NO_READ = "No read succeeded, so nothing could have shown a violation.";
 
@@ -30,7 +31,7 @@ export function whyUnread(history: History): string | null {
     const [f, outcome, end] = [columns.f(row), columns.outcome(row), columns.completion(row)];
     const value = (outcome === "ok" && lines.value(end)) || lines.value(columns.invoke(row));
     const isRead = READS.includes(f) || hasRead(value);
-    if (outcome === "ok" && (isRead || !BLIND.includes(f))) return null;
+    if (outcome === "ok" && (isRead || !(BLIND.includes(f) || SETUP.includes(f)))) return null;
     if (
       outcome === "fail" &&
       f === "cas" &&
@@ -45,6 +46,8 @@ export function whyUnread(history: History): string | null {
 function hasRead(value: Json): boolean {
   return (
     Array.isArray(value) &&
-    value.some((step) => Array.isArray(step) && ["r", "read", ":r", ":read"].includes(step[0]))
+    value.some(
+      (step) => Array.isArray(step) && ["r", "rp", "read", ":r", ":read"].includes(step[0]),
+    )
   );
 }

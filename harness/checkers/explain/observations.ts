@@ -101,7 +101,7 @@ function offsetOf(result: Json | undefined): number | null {
 /** Follows the first of the transaction's writes that the witness missed. */
 function transactionObserver(txn: Json, witness: Operation): Observer | null {
   const observers = microOperations(txn).flatMap(([f, key = null, value = null]): Observer[] => {
-    if (f === "r") return [];
+    if (f === "r" || f === "rp") return [];
     const witnessed = readOf(witness, key);
     return [
       (operation) => {

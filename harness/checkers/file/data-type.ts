@@ -169,6 +169,8 @@ function transactionType({ operations }: History): DataType {
       has: "transactions with both appends to lists and writes to registers",
       hint: "Split the history: --checker list-append checks appends, and --checker rw-register checks writes.",
     };
+  if (!kinds.has("append") && ["insert", "delete", "rp"].some((kind) => kinds.has(kind)))
+    return { has: "transactions with inserts, deletes or predicate reads", checker: "rw-register" };
   if (kinds.has("append") || (readsLists && !kinds.has("w")))
     return { has: "transactions that append to lists", checker: "list-append" };
   return { has: "transactions on registers", checker: "rw-register", model: "multi-register" };

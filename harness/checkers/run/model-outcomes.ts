@@ -8,15 +8,21 @@ import {
 import { LADDER_CHECKER, ladderIn } from "../../core/verdicts/ladder.ts";
 import type { CheckerResult, Validity } from "../../core/verdicts/verdict.ts";
 import { weakerThan } from "../consistency/ladder/lattice.ts";
-import { type AnomalyName, PLAIN_ANOMALIES } from "../transactions/anomalies/anomaly.ts";
-import { CYCLE_NAMES } from "../transactions/cycles/classify.ts";
+import {
+  type AnomalyName,
+  PLAIN_ANOMALIES,
+  ROW_ANOMALIES,
+} from "../transactions/anomalies/anomaly.ts";
+import { CYCLE_NAMES, PREDICATE_CYCLE_NAMES } from "../transactions/cycles/classify.ts";
 import { modelsBrokenBy, modelsImpliedBy } from "../transactions/models.ts";
 
 /** Anomalies that are defined in the literature come first, because they are more informative. */
 const ANOMALIES: readonly AnomalyName[] = [
   ...PLAIN_ANOMALIES.filter((name) => name.startsWith("G")),
   ...CYCLE_NAMES,
+  ...PREDICATE_CYCLE_NAMES,
   ...PLAIN_ANOMALIES,
+  ...ROW_ANOMALIES,
 ];
 
 /** The details of a checker that reports a result per model. */

@@ -8,7 +8,7 @@ import type { Analysis } from "./analysis.ts";
 import { type AnomalyName, PLAIN_ANOMALIES } from "./anomalies/anomaly.ts";
 import { type Decider, ModelDecisions } from "./complete/decide-models.ts";
 import type { WorkBudget } from "./complete/work-budget.ts";
-import { CYCLE_NAMES } from "./cycles/classify.ts";
+import { CYCLE_NAMES, PREDICATE_CYCLE_NAMES } from "./cycles/classify.ts";
 import {
   forbiddenFirst,
   isForbidden,
@@ -118,7 +118,9 @@ function counterexampleTo(
  * proves less than its name suggests, so it is counted under a name that implies nothing.
  */
 function countedName({ finding: { anomaly } }: Proven, decisions: ModelDecisions): string {
-  const implied = modelsBrokenBy(ANOMALY_NAMES.filter((name) => name === anomaly));
+  const implied = modelsBrokenBy(
+    [...ANOMALY_NAMES, ...PREDICATE_CYCLE_NAMES].filter((name) => name === anomaly),
+  );
   return [...implied].every((model) => decisions.of(model) === false)
     ? anomaly
     : "no-order-of-writes";

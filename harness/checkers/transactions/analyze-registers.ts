@@ -11,9 +11,9 @@ import { graphOf } from "./graph/graph.ts";
 import { type Overwrites, overwritesOf, registerEdges } from "./graph/register-edges.ts";
 import { processEdges, realtimeEdges } from "./graph/time-edges.ts";
 import { showJson } from "./input/show.ts";
-import type { TransactionHistory } from "./input/transaction-history.ts";
+import { isOmission, type TransactionHistory } from "./input/transaction-history.ts";
 import { type Reads, resolveReads } from "./levels/resolve-reads.ts";
-import { registerReason } from "./proof/register-reasons.ts";
+import { readBehind, registerReason } from "./proof/register-reasons.ts";
 import { registerAccesses } from "./versions/register-accesses.ts";
 import {
   keyOfVertex,
@@ -52,11 +52,15 @@ export function analyzeRegisters(
     reasons: { ...evidence, reasonOf: (edge, names) => registerReason(evidence, edge, names) },
     plain: [
       ...findWrongShapes(history),
+      ...(history.rows?.anomalies ?? []),
       ...findRegisterReads(history, reads),
-      ...findLostUpdates(history, reads.ops),
+      ...findLostUpdates(
+        history,
+        reads.ops.filter((op) => !isOmission(history, op)),
+      ),
       ...findCyclicVersions(history, order),
     ],
-    cycles: findCycles(graph),
+    cycles: findCycles(graph, (edge) => isOmission(history, readBehind(evidence, edge))),
     doubt: whyInconclusive(history, overwrites),
   };
 }

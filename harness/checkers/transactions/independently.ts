@@ -35,8 +35,10 @@ export function independently(checker: Checker): Checker {
         valid === true
           ? results.findIndex((result) => result.details?.incomplete !== undefined)
           : -1;
+      const withFindings = results.findIndex((it) => it.valid === valid && it.findings?.length);
       const at =
-        unfinished >= 0 ? unfinished : results.findIndex((result) => result.valid === valid);
+        [unfinished, withFindings].find((each) => each >= 0) ??
+        results.findIndex((result) => result.valid === valid);
       const { details, reason } = results[at] as CheckerResult;
       const name = `Key ${canonicalJson(parts[at]?.operations[0]?.invoke.key ?? null)}`;
       const setAside = results.flatMap((result) => result.setAside ?? []);
@@ -45,7 +47,10 @@ export function independently(checker: Checker): Checker {
         valid,
         ...(doubts.length > 0 && { doubts }),
         ...(reason !== undefined && { reason: valid === true ? reason : `${name}: ${reason}` }),
-        findings: results.flatMap((result) => result.findings ?? []),
+        // In an invalid result, the anomalies that other keys are allowed would read as failures.
+        findings: results.flatMap((it) =>
+          valid === false && it.valid !== false ? [] : (it.findings ?? []),
+        ),
         ...(setAside.length > 0 && { setAside }),
         ...(details !== undefined && { details: withAllModels(details, results) }),
       });
@@ -70,7 +75,7 @@ function withAllModels(details: JsonObject, results: readonly CheckerResult[]): 
 }
 
 /** One history per key with a successful operation, or just the first key's if none succeeded. Null without keys. */
-function partsOf(history: History): readonly History[] | null {
+export function partsOf(history: History): readonly History[] | null {
   const groups = [...history.byKey()];
   if (groups.every(([key]) => key === undefined)) return null;
   const succeeded = groups.filter(([, operations]) =>

@@ -39,6 +39,20 @@ export const IMPLIED: Readonly<
   "G2-item": ["G2-item-process"],
   "G2-item-process": ["G2-item-realtime"],
   "G2-item-realtime": [],
+  "predicate-read-miss": [],
+  "predicate-mismatch": [],
+  "missing-row": [],
+  "duplicate-row": [],
+  phantom: ["G-single-predicate"],
+  "G-single-predicate": ["G-nonadjacent-predicate"],
+  "G-single-predicate-process": ["G-nonadjacent-predicate-process"],
+  "G-single-predicate-realtime": ["G-nonadjacent-predicate-realtime"],
+  "G-nonadjacent-predicate": [],
+  "G-nonadjacent-predicate-process": [],
+  "G-nonadjacent-predicate-realtime": [],
+  G2: [],
+  "G2-process": [],
+  "G2-realtime": [],
 };
 
 interface Model {
@@ -55,26 +69,26 @@ export const LATTICE: Readonly<Record<TransactionModel, Model>> = {
   "strict-serializable": {
     alsoCalled: ["strong-serializable", "PL-SS"],
     implies: ["strong-session-serializable", "strong-snapshot-isolation"],
-    forbids: ["G1c-realtime", "G2-item-realtime"],
+    forbids: ["G1c-realtime", "G2-item-realtime", "G2-realtime"],
   },
   "strong-session-serializable": {
     alsoCalled: ["session-serializable"],
     implies: ["serializable", "strong-session-snapshot-isolation"],
-    forbids: ["G1-process", "G2-item-process"],
+    forbids: ["G1-process", "G2-item-process", "G2-process"],
   },
   "strong-snapshot-isolation": {
     implies: ["strong-session-snapshot-isolation", "strong-read-committed"],
-    forbids: ["G-nonadjacent-realtime"],
+    forbids: ["G-nonadjacent-realtime", "G-nonadjacent-predicate-realtime"],
   },
   serializable: {
     // Values identify versions here, so view serializability and conflict serializability coincide.
     alsoCalled: ["PL-3", "conflict-serializable", "view-serializable", "1SR"],
     implies: ["repeatable-read", "snapshot-isolation", "update-serializable"],
-    forbids: ["internal"],
+    forbids: ["internal", "G2"],
   },
   "strong-session-snapshot-isolation": {
     implies: ["snapshot-isolation", "strong-session-read-committed"],
-    forbids: ["G-nonadjacent-process"],
+    forbids: ["G-nonadjacent-process", "G-nonadjacent-predicate-process"],
   },
   "snapshot-isolation": {
     alsoCalled: ["PL-SI"],
@@ -84,7 +98,7 @@ export const LATTICE: Readonly<Record<TransactionModel, Model>> = {
       "parallel-snapshot-isolation",
       "prefix",
     ],
-    forbids: ["G-nonadjacent"],
+    forbids: ["G-nonadjacent", "G-nonadjacent-predicate"],
   },
   "repeatable-read": {
     alsoCalled: ["PL-2.99"],
@@ -98,7 +112,7 @@ export const LATTICE: Readonly<Record<TransactionModel, Model>> = {
   },
   "parallel-snapshot-isolation": {
     implies: ["causal-cerone", "update-atomic"],
-    forbids: ["G-single"],
+    forbids: ["G-single", "G-single-predicate"],
   },
   /**
    * Under prefix, transactions see a prefix of the commit order (Cerone, Bernardi and Gotsman, CONCUR 2015). It forbids
@@ -112,7 +126,7 @@ export const LATTICE: Readonly<Record<TransactionModel, Model>> = {
   "consistent-view": {
     alsoCalled: ["PL-2+"],
     implies: ["cursor-stability", "monotonic-view"],
-    forbids: ["G-single", "internal"],
+    forbids: ["G-single", "G-single-predicate", "internal"],
   },
   "update-atomic": {
     alsoCalled: ["ROLA"],
@@ -122,7 +136,7 @@ export const LATTICE: Readonly<Record<TransactionModel, Model>> = {
   "causal-cerone": { implies: ["read-atomic"], forbids: [] },
   "read-atomic": {
     implies: ["monotonic-atomic-view"],
-    forbids: ["internal", "future-read", "fractured-read"],
+    forbids: ["internal", "future-read", "fractured-read", "phantom"],
   },
   "monotonic-snapshot-read": {
     alsoCalled: ["PL-MSR"],
@@ -167,6 +181,10 @@ export const LATTICE: Readonly<Record<TransactionModel, Model>> = {
       "garbage-read",
       "missing-null",
       "wrong-shape",
+      "predicate-read-miss",
+      "predicate-mismatch",
+      "missing-row",
+      "duplicate-row",
     ],
   },
 };

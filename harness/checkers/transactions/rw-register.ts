@@ -10,6 +10,8 @@ import { WorkBudget } from "./complete/work-budget.ts";
 import { independently } from "./independently.ts";
 import { OK, type TransactionHistory } from "./input/transaction-history.ts";
 import { transactionHistoryOf } from "./input/transaction-history-of.ts";
+import { checkPredicates } from "./rows/check-predicates.ts";
+import { hasRows, RowHistory } from "./rows/row-history.ts";
 import { assumptionsOf, strongAnalysis } from "./serial/strong-analysis.ts";
 import { STRONG_MODELS } from "./serial/strong-models.ts";
 import type { RegisterAssumptions } from "./versions/register-order.ts";
@@ -24,6 +26,11 @@ export const RW_REGISTER: NamedChecker = {
     rwRegister({ ...assumptions, consistencyModels, initial }),
 };
 
+const NOTHING_COMMITTED = {
+  valid: "unknown",
+  reason: "No transaction is known to have committed, so there is nothing to check.",
+} as const;
+
 export interface RwRegisterOptions extends RegisterAssumptions {
   /**
    * The models that must hold. Default: strict-serializable, or strong-session-serializable without real-time order.
@@ -34,7 +41,7 @@ export interface RwRegisterOptions extends RegisterAssumptions {
 }
 
 /**
- * Checks transactions that read and write registers. It searches for Elle's anomalies, and then runs a complete check of the
+ * Checks transactions that read and write registers, also with inserts, deletes and predicate reads. It searches for Elle's anomalies, and then runs a complete check of the
  * requested models. The options add assumptions about the order of each key's versions. The details are
  * those of `listAppend`. The result is unknown if nothing committed, if a model is undecided, or if a value was written twice and nothing else is wrong.
  *
@@ -50,13 +57,14 @@ export function rwRegister({
     anomalies: TRANSACTION_ANOMALIES,
     async check(history, limits) {
       const budget = WorkBudget.of(limits);
-      const transactions = transactionHistoryOf(history, "rw-register");
-      if (!transactions.outcomes.includes(OK))
-        return {
-          valid: "unknown",
-          reason: "No transaction is known to have committed, so there is nothing to check.",
-        };
       const models = consistencyModels ?? defaultTransactionModels(history);
+      if (hasRows(history, initial)) {
+        const rows = new RowHistory(history);
+        if (!rows.transactions.some(({ outcome }) => outcome === OK)) return NOTHING_COMMITTED;
+        return checkPredicates(rows, { ...limits, assumptions, budget, models });
+      }
+      const transactions = transactionHistoryOf(history, "rw-register");
+      if (!transactions.outcomes.includes(OK)) return NOTHING_COMMITTED;
       const analysis =
         cleanAnalysis(transactions, models, assumptions, initial) ??
         analyzeRegisters(transactions, assumptions, initial);

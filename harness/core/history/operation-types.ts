@@ -7,7 +7,9 @@ import { wasServed } from "./served.ts";
 /** An operation's `f`. Read-only transactions are a type of their own, because they can hide an outage of writes. */
 export function operationType({ f, value }: Pick<Op, "f" | "value">): string {
   const readsOnly =
-    f === "txn" && Array.isArray(value) && value.every((it) => Array.isArray(it) && it[0] === "r");
+    f === "txn" &&
+    Array.isArray(value) &&
+    value.every((it) => Array.isArray(it) && (it[0] === "r" || it[0] === "rp"));
   return readsOnly ? "read-only txn" : f;
 }
 

@@ -7,6 +7,9 @@ const NAMES: Readonly<Record<string, string>> = {
   "G-single": "read skew",
   "G-nonadjacent": "long fork",
   "G2-item": "write skew",
+  "G-single-predicate": "read skew through a predicate",
+  "G-nonadjacent-predicate": "long fork through a predicate",
+  G2: "write skew through a predicate",
   internal: "internal inconsistency",
 };
 

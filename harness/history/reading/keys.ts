@@ -2,6 +2,7 @@ import { UsageError } from "../../core/errors.ts";
 import { NEMESIS } from "../../core/ids.ts";
 import { canonicalJson, isJsonObject, isPair, type Json } from "../../core/values/json.ts";
 import type { NamedEntry } from "./processes.ts";
+import { isStep } from "./transaction-steps.ts";
 
 export const KEY_PLACES = ["field", "value"] as const;
 /** `value`: values are `[key value]`, the tuples of Jepsen's independent keys. */
@@ -92,11 +93,7 @@ function isTuple(value: Json): boolean {
 
 /** `[[:r 1 nil] [:w 2 3]]` is a transaction, not a key and a value. */
 function isTransaction(value: Json): boolean {
-  return (
-    Array.isArray(value) &&
-    value.length > 0 &&
-    value.every((part) => Array.isArray(part) && typeof part[0] === "string" && part.length === 3)
-  );
+  return Array.isArray(value) && value.length > 0 && value.every(isStep);
 }
 
 function notKeyed({ line, value }: NamedEntry, file: string): UsageError {

@@ -5,6 +5,7 @@ import { wordOf } from "../../core/values/exact.ts";
 import { isJsonArray, isPair, type Json } from "../../core/values/json.ts";
 import type { Entry } from "./format.ts";
 import type { NamedEntry } from "./processes.ts";
+import { isStep } from "./transaction-steps.ts";
 
 const MISSING_INVOCATION = {
   what: "completion without an invocation",
@@ -84,11 +85,10 @@ export function requestOfCompletion({ f, line, type, value = null }: Entry): Jso
 /** Derives a transaction's request from its result by removing what it read, and the offsets of its sends. Other values are unchanged. */
 export function requestFromResult(value: Json): Json {
   if (isJsonArray(value) && value.every(isKafkaStep)) return value.map(kafkaRequest);
-  if (!isJsonArray(value) || !value.every((part) => isJsonArray(part) && part.length === 3))
-    return value;
+  if (!isJsonArray(value) || !value.every(isStep)) return value;
   return value.map((part) => {
     const [name = null, key = null] = part as readonly Json[];
-    return name === "r" ? [name, key, null] : part;
+    return name === "r" || name === "rp" ? [name, key, null] : part;
   });
 }
 

@@ -2,8 +2,9 @@ import { UsageError } from "../../core/errors.ts";
 import { NEMESIS } from "../../core/ids.ts";
 import { shellWord } from "../../core/text/shell-word.ts";
 import { wordOf } from "../../core/values/exact.ts";
-import type { Json } from "../../core/values/json.ts";
+import { isPair, type Json } from "../../core/values/json.ts";
 import type { Entry, EntrySink, SkipReason } from "./format.ts";
+import { isStep } from "./transaction-steps.ts";
 
 /** Applies `--op increment=add` to operations, and to the micro-operations of transactions. */
 export class RenamingSink implements EntrySink {
@@ -54,9 +55,10 @@ export class RenamingSink implements EntrySink {
   }
 
   #within(value: Json): Json {
-    const isStep = (part: Json) =>
-      Array.isArray(part) && part.length === 3 && typeof part[0] === "string";
-    if (!Array.isArray(value) || !value.every(isStep)) return value;
+    const isDelete = (part: Json) =>
+      isPair(part) && this.#ops.get(String(wordOf(part[0]))) === "delete";
+    if (!Array.isArray(value) || !value.every((part) => isDelete(part) || isStep(part)))
+      return value;
     return value.map(([name, ...more]) => [this.#renamed(wordOf(name as string)), ...more]);
   }
 }

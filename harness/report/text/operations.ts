@@ -38,7 +38,7 @@ export function invocationValueText(value: Json, maxChars = VALUE_CHARS): string
 }
 
 /** Omits the value of a read, which is still null at invocation. */
-function invokedMicroText([f, key, value]: MicroOperation): string {
+function invokedMicroText([f, key, value = null]: MicroOperation): string {
   return value === null ? `${nameText(f, 12)} ${nameText(key, 40)}` : microText([f, key, value]);
 }
 
@@ -69,7 +69,7 @@ export function resultText(operation: Operation, maxChars = VALUE_CHARS): string
 
 /** Formats only the reads of a transaction, because the invocation already shows its writes. */
 function readsText(micro: readonly MicroOperation[], maxChars: number): string {
-  const reads = micro.filter(([f]) => f === "r");
+  const reads = micro.filter(([f]) => f === "r" || f === "rp");
   return reads.length === 0 ? "ok" : oneLine(reads.map((op) => microText(op)).join(", "), maxChars);
 }
 

@@ -21,7 +21,15 @@ export const PLAIN_ANOMALIES = [
   "lost-update",
   "cyclic-versions",
 ] as const;
-export type PlainAnomalyName = (typeof PLAIN_ANOMALIES)[number];
+/** Non-cycle anomalies that need deletes or predicate reads. `predicate-read-miss` is Elle's name. */
+export const ROW_ANOMALIES = [
+  "predicate-read-miss",
+  "predicate-mismatch",
+  "missing-row",
+  "duplicate-row",
+  "phantom",
+] as const;
+export type PlainAnomalyName = (typeof PLAIN_ANOMALIES | typeof ROW_ANOMALIES)[number];
 export type AnomalyName = PlainAnomalyName | CycleName;
 
 /** An anomaly that can be detected without a dependency cycle. */

@@ -18,6 +18,12 @@ const PLAIN: Anomalies = {
   "causality-violation":
     "A transaction was visible while a transaction that it depends on was not.",
   "no-order-of-writes": "No order of the writes explains what all transactions read.",
+  "predicate-read-miss":
+    "A predicate read omitted a row, although every version of that row matches.",
+  "predicate-mismatch": "A predicate read returned a row that does not match the predicate.",
+  "missing-row": "A read did not return a row that existed throughout the read.",
+  "duplicate-row": "A read returned the same row twice.",
+  phantom: "A row appeared or vanished between two reads of one transaction.",
   G1a: "Aborted read: a transaction read a write of a transaction that never committed.",
   G1b: "Intermediate read: a transaction read a value that its writer overwrote before committing.",
 };
@@ -31,6 +37,10 @@ const CYCLES: Anomalies = {
   "G-nonadjacent": "Transactions saw writes in orders that contradict each other.",
   "G2-item":
     "Transactions acted on values that others were overwriting: each missed a write of the next.",
+  "G-single-predicate":
+    "A transaction depends on another one, but its predicate read missed a row that the other wrote.",
+  "G-nonadjacent-predicate": "Predicate reads saw writes in orders that contradict each other.",
+  G2: "Each transaction missed a write of the next, and at least one missed a row that matches its predicate.",
 };
 
 /** Elle's suffixes for cycles that include process order or real-time order. */

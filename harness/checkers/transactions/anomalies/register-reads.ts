@@ -1,8 +1,9 @@
 import { assertNever } from "../../../core/assert.ts";
 import type { Json } from "../../../core/values/json.ts";
 import { missingKeyText } from "../../never-written.ts";
-import { showJson, showReturned } from "../input/show.ts";
+import { showReading, showReturned } from "../input/show.ts";
 import {
+  isOmission,
   NO_WRITE,
   OK,
   READ,
@@ -10,6 +11,7 @@ import {
   UNKNOWN,
 } from "../input/transaction-history.ts";
 import type { BadRead, Reads } from "../levels/resolve-reads.ts";
+import { fits, Predicate } from "../rows/predicate.ts";
 import type { PlainAnomaly } from "./anomaly.ts";
 
 /**
@@ -33,7 +35,10 @@ function badRead(history: TransactionHistory, bad: BadRead): PlainAnomaly {
     key: keyOf(history, read),
     explain: (name) => {
       const value = (op: number) => showReturned(history, op);
-      const found = `${name(reader)} read ${keyText(history, read)} as ${value(read)}`;
+      const found = `${name(reader)} ${showReading(history, read)}`;
+      const isAbsent = history.rows && fits(history.rows.observed[read] ?? null, null);
+      if (isAbsent && anomaly !== "internal")
+        return `${found}, so it saw ${value(read)}, ${whyForbidden(bad, name(writer), value)}.`;
       return `${found}, ${whyForbidden(bad, name(writer), value)}.`;
     },
   };
@@ -71,31 +76,43 @@ function findUnrepeated(history: TransactionHistory): readonly PlainAnomaly[] {
     for (let op = firstOps[transaction] as number; op < end; op++) {
       const key = opKeys[op] as number;
       const earlier = latest.get(key);
-      if (opKinds[op] === READ && opVersions[op] === UNKNOWN) continue;
+      if (opKinds[op] === READ && opVersions[op] === UNKNOWN && !history.rows) continue;
       if (opKinds[op] === READ && earlier !== undefined && opKinds[earlier] === READ)
-        if (opVersions[op] !== opVersions[earlier]) found.push(unrepeated(history, earlier, op));
-      if (opKinds[op] !== READ || earlier === undefined || opKinds[earlier] === READ)
+        if (disagree(history, earlier, op)) found.push(unrepeated(history, earlier, op));
+      if (
+        opKinds[op] !== READ ||
+        earlier === undefined ||
+        (opKinds[earlier] === READ && !isOmission(history, op))
+      )
         latest.set(key, op);
     }
   }
   return found;
 }
 
+function disagree(
+  { opVersions, rows }: TransactionHistory,
+  earlier: number,
+  later: number,
+): boolean {
+  if (rows === undefined) return opVersions[earlier] !== opVersions[later];
+  const [first = null, second = null] = [rows.observed[earlier], rows.observed[later]];
+  if (!(second instanceof Predicate)) return !fits(first, second);
+  return !(first instanceof Predicate) && !fits(second, first);
+}
+
 function unrepeated(history: TransactionHistory, earlier: number, later: number): PlainAnomaly {
   const transaction = history.opTransactions[later] as number;
+  const second = history.rows ? showReading(history, later) : `as ${showReturned(history, later)}`;
   return {
-    name: "internal",
+    name: isOmission(history, earlier) || isOmission(history, later) ? "phantom" : "internal",
     transactions: [transaction],
     key: keyOf(history, later),
     explain: (name) =>
-      `${name(transaction)} read ${keyText(history, later)} as ${showReturned(history, earlier)} and then as ${showReturned(history, later)}, and wrote nothing to it in between.`,
+      `${name(transaction)} ${showReading(history, earlier)} and then ${second}, and wrote nothing to it in between.`,
   };
 }
 
 function keyOf({ keys, opKeys }: TransactionHistory, op: number): Json {
   return keys[opKeys[op] as number] as Json;
-}
-
-function keyText(history: TransactionHistory, op: number): string {
-  return showJson(keyOf(history, op));
 }

@@ -11,7 +11,7 @@ import { modelsImpliedBy } from "../models.ts";
 import { decideOrder, STEPS_PER_OPERATION } from "../order/decide.ts";
 import { provePlain } from "../proof/prove.ts";
 import { checkStrongModel } from "../serial/check-strong-model.ts";
-import { STRONG_MODELS } from "../serial/strong-models.ts";
+import { STRONG_MODELS, type StrongModel } from "../serial/strong-models.ts";
 import type { Decider, Decision } from "./decide-models.ts";
 import { type Dependencies, listDependencies, registerDependencies } from "./dependencies.ts";
 import { RULES, type Rule } from "./rules.ts";
@@ -68,11 +68,7 @@ export function registerDecider(analysis: RegisterAnalysis, initial: Json): Deci
       // Without a cycle of reads, the writes of registers can be put in any order that follows the reads.
       if (rule === null || isReadCommitted(rule)) return true;
       const strong = strongModelOf(model);
-      if (strong !== undefined) {
-        if (!budget.spend(onePass)) return "unknown";
-        const verdict = checkStrongModel(history, strong, { initial, budget });
-        return verdict.holds === false ? (verdict.proofs[0] ?? "unknown") : verdict.holds;
-      }
+      if (strong !== undefined) return decideStrong(history, strong, initial, budget);
       const level = LEVELS[model];
       // Without sessions, the vector clocks of causal consistency have one entry per transaction.
       const clocks =
@@ -95,6 +91,17 @@ export function registerDecider(analysis: RegisterAnalysis, initial: Json): Deci
   };
 }
 
+export function decideStrong(
+  history: TransactionHistory,
+  strong: StrongModel,
+  initial: Json,
+  budget: WorkBudget,
+): Decision {
+  if (!budget.spend(STEPS_PER_OPERATION * history.opKinds.length)) return "unknown";
+  const verdict = checkStrongModel(history, strong, { initial, budget });
+  return verdict.holds === false ? (verdict.proofs[0] ?? "unknown") : verdict.holds;
+}
+
 function isReadCommitted(rule: Rule): boolean {
   return "cycles" in rule && rule.cycles === "dependencies";
 }
@@ -104,7 +111,8 @@ function strongModelOf(model: TransactionModel) {
   return STRONG_MODELS.find((strong) => strong.model === name);
 }
 
-function searcher(history: TransactionHistory, create: () => Dependencies) {
+/** The general search, which creates its dependencies at first use. */
+export function searcher(history: TransactionHistory, create: () => Dependencies) {
   let dependencies: Dependencies | undefined;
   const search = (model: TransactionModel, budget: WorkBudget): Decision => {
     if (!budget.has(STEPS_PER_OPERATION * history.opKinds.length)) return "unknown";
@@ -116,7 +124,7 @@ function searcher(history: TransactionHistory, create: () => Dependencies) {
     dependencies ??= create();
     const { committed } = dependencies;
     const named = proof.nodes.map(({ index }) => history.invokedAt.indexOf(index ?? -1));
-    const among = named.filter((each) => committed[each] === 1).sort((a, b) => a - b);
+    const among = [...new Set(named)].filter((each) => committed[each] === 1).sort((a, b) => a - b);
     const decision = decideOrder(dependencies, model, budget, among);
     return decision === true ? "unknown" : decision;
   };

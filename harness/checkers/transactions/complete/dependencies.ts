@@ -1,9 +1,18 @@
-import { NO_WRITE, OK, READ, type TransactionHistory } from "../input/transaction-history.ts";
+import {
+  INFO,
+  NO_WRITE,
+  OK,
+  READ,
+  type TransactionHistory,
+  UNKNOWN,
+} from "../input/transaction-history.ts";
 import { BEGINNING, type Reads } from "../levels/resolve-reads.ts";
 import { forEachListRead, type ListOrders, listOf } from "../versions/list-orders.ts";
 
 /** In `readFrom`: the operation is not a read of another transaction's write or of the initial state. */
 export const NO_READ = -2;
+/** In `readFrom`: the read fits several versions. */
+export const OPEN_READ = -3;
 /** In `ranks`: no read shows the version. It comes after all versions that have a rank. */
 export const UNORDERED = 2 ** 31 - 1;
 
@@ -11,14 +20,16 @@ export const UNORDERED = 2 ** 31 - 1;
 export interface Dependencies {
   readonly history: TransactionHistory;
   /**
-   * By transaction: 1 if it succeeded, or if its outcome is unknown and another transaction read one of its writes. Omitting the
+   * By transaction: 1 if it succeeded, or if its outcome is unknown and another transaction may have read one of its writes. Omitting the
    * rest cannot cause a false alarm.
    */
   readonly committed: Uint8Array;
   /** By version: its place in the longest read of its list, or {@link UNORDERED}. Null for registers. */
   readonly ranks: Int32Array | null;
-  /** By operation: the last other writer that it saw, `BEGINNING`, or {@link NO_READ}. */
+  /** By operation: the last other writer that it saw, `BEGINNING`, {@link OPEN_READ} or {@link NO_READ}. */
   readonly readFrom: Int32Array;
+  /** By key, for a history on rows: the number of its committed writers. */
+  readonly writerCounts?: Int32Array;
 }
 
 /** One edge of a counterexample. */
@@ -30,6 +41,8 @@ export interface Dependency {
   readonly op: number;
   /** The order of two writers that the edge assumes. Absent: the history shows the edge. */
   readonly assumes?: readonly [first: number, second: number];
+  /** Whether `op` is an open read. `assumes` then orders the reader and a writer. */
+  readonly isOpen?: true;
 }
 
 export function registerDependencies(history: TransactionHistory, reads: Reads): Dependencies {
@@ -39,7 +52,28 @@ export function registerDependencies(history: TransactionHistory, reads: Reads):
     readFrom[reads.ops[at] as number] = writer;
     if (writer !== BEGINNING) committed[writer] = 1;
   });
-  return { history, committed, ranks: null, readFrom };
+  if (history.rows === undefined) return { history, committed, ranks: null, readFrom };
+  const { keys, opKeys, opTransactions, opVersions, outcomes, versionWriters } = history;
+  const hasOpenRead = new Uint8Array(keys.length);
+  opVersions.forEach((version, op) => {
+    if (version !== UNKNOWN) return;
+    readFrom[op] = OPEN_READ;
+    hasOpenRead[opKeys[op] as number] = 1;
+  });
+  // An indeterminate transaction can come last, which has the same effect as not committing.
+  for (const op of versionWriters) {
+    const writer = opTransactions[op] as number;
+    if (hasOpenRead[opKeys[op] as number] === 1 && outcomes[writer] === INFO) committed[writer] = 1;
+  }
+  const writerCounts = new Int32Array(keys.length);
+  const lastWriters = new Int32Array(keys.length).fill(-1);
+  for (const op of versionWriters) {
+    const [key, writer] = [opKeys[op] as number, opTransactions[op] as number];
+    if (committed[writer] === 1 && lastWriters[key] !== writer)
+      writerCounts[key] = (writerCounts[key] as number) + 1;
+    lastWriters[key] = writer;
+  }
+  return { history, committed, ranks: null, readFrom, writerCounts };
 }
 
 /** The history must have no anomaly that read committed forbids: every read is then a prefix of the longest read of its key. */

@@ -3,8 +3,8 @@ import type { TransactionModel } from "../../../core/verdicts/consistency.ts";
 import { type Text, text } from "../../../core/verdicts/text.ts";
 import { classify } from "../cycles/classify.ts";
 import { PROCESS, REALTIME, RW, WR, WW } from "../graph/graph.ts";
-import { showJson, showReturned } from "../input/show.ts";
-import type { TransactionHistory } from "../input/transaction-history.ts";
+import { showJson, showReading, showWrite } from "../input/show.ts";
+import { isOmission, type TransactionHistory } from "../input/transaction-history.ts";
 import type { Refutation } from "../order/search.ts";
 import { type EdgeReason, subjectOf, timeReason } from "../proof/edge-reason.ts";
 import { Names } from "../proof/names.ts";
@@ -31,7 +31,7 @@ export function proveRefutation(
 ): Proven {
   const names = new Names(history);
   const involved = new Set(cycles.flat().map(({ from }) => from));
-  const isSingle = cycles.length === 1;
+  const isSingle = cycles.length === 1 && !cycles[0]?.some(isUnexplained);
   if (!isSingle)
     [...involved]
       .sort((a, b) => a - b)
@@ -39,22 +39,31 @@ export function proveRefutation(
       .forEach(names.nameOf);
   const cases = casesOf(history, cycles).map(({ cycle, supposed }) => ({
     heading: headingOf(history, names, supposed),
-    edges: cycle.map(
-      (edge): DraftEdge => ({
-        from: names.nameOf(edge.from),
-        to: names.nameOf(edge.to),
-        kind: kindName(edge.kind),
-        ...reasonOf(history, names, edge),
-      }),
-    ),
+    ending: cycle
+      .filter(isUnexplained)
+      .map(
+        ({ from, op }) =>
+          `  ${names.nameOf(from)} ${showReading(history, op)}, but no version that it can have seen explains that.`,
+      ),
+    edges: cycle
+      .filter((edge) => !isUnexplained(edge))
+      .map(
+        (edge): DraftEdge => ({
+          from: names.nameOf(edge.from),
+          to: names.nameOf(edge.to),
+          kind: kindName(edge.kind),
+          ...reasonOf(history, names, edge),
+        }),
+      ),
   }));
-  const anomaly = isSingle ? nameOf(cycles[0] ?? [], rule) : "no-order-of-writes";
+  const anomaly = isSingle ? nameOf(history, cycles[0] ?? [], rule) : "no-order-of-writes";
   const contradiction = isSingle
     ? `${model} forbids this cycle.`
-    : `Every order of the writes has one of these cycles, and ${model} forbids each of them.`;
-  const steps = cases.flatMap(({ edges, heading }): readonly Text[] => [
+    : `Every order of the writes has one of these ${cycles.flat().some(isUnexplained) ? "contradictions" : "cycles"}, and ${model} forbids each of them.`;
+  const steps = cases.flatMap(({ edges, ending, heading }): readonly Text[] => [
     heading,
     ...edges.map(({ from, reason, to }) => text`  ${from} comes before ${to}: ${reason}.`),
+    ...ending,
   ]);
   const notes = [
     ...(cycles.length > MOST_CASES
@@ -73,13 +82,19 @@ export function proveRefutation(
   });
 }
 
+/** See `unexplainedRead`. */
+function isUnexplained({ from, isOpen, to }: Dependency): boolean {
+  return isOpen === true && from === to;
+}
+
 /** A cycle with one open assumption proves the opposite order for the later ones, so those with the fewest come first. */
 function casesOf({ opKeys }: TransactionHistory, cycles: Refutation): readonly Case[] {
   const proven = new Set<string>();
   const left = new Set(cycles);
   const cases: Case[] = [];
+  const topicOf = ({ isOpen, op }: Dependency) => (isOpen ? `read ${op}` : opKeys[op]);
   const caseOf = (cycle: readonly Dependency[]): Case => {
-    const named = cycle.map((edge) => [`${opKeys[edge.op]} ${edge.assumes}`, edge] as const);
+    const named = cycle.map((edge) => [`${topicOf(edge)} ${edge.assumes}`, edge] as const);
     const open = named.filter(([name, { assumes }]) => assumes !== undefined && !proven.has(name));
     return { cycle, supposed: [...new Map(open).values()] };
   };
@@ -89,7 +104,7 @@ function casesOf({ opKeys }: TransactionHistory, cycles: Refutation): readonly C
   while (left.size > 0 && cases.length < MOST_CASES) {
     const next = [...left].map(caseOf).reduce((a, b) => (rank(b) < rank(a) ? b : a));
     const [only, another] = next.supposed;
-    if (only && !another) proven.add(`${opKeys[only.op]} ${only.assumes?.toReversed()}`);
+    if (only && !another) proven.add(`${topicOf(only)} ${only.assumes?.toReversed()}`);
     left.delete(next.cycle);
     cases.push(next);
   }
@@ -101,39 +116,54 @@ function headingOf(
   { nameOf }: Names,
   supposed: readonly Dependency[],
 ): string {
-  const orders = supposed.map(({ assumes, op }) => {
+  const orders = supposed.map(({ assumes, isOpen, kind, op }) => {
     const [first, second] = (assumes ?? []).map(nameOf);
-    return { first, second, key: showJson(history.keys[history.opKeys[op] as number] ?? null) };
+    const key = showJson(history.keys[history.opKeys[op] as number] ?? null);
+    const wrote = [
+      `${first} wrote ${key} before ${second}`,
+      `${second} wrote ${key} before ${first}`,
+    ];
+    if (!isOpen) return { assumed: wrote[0], opposite: wrote[1] };
+    return kind === WR
+      ? {
+          assumed: `${wrote[0]} read it`,
+          opposite: `${second} read ${key} before ${first} wrote it`,
+        }
+      : {
+          assumed: `${first} read ${key} before ${second} wrote it`,
+          opposite: `${wrote[1]} read it`,
+        };
   });
   const [only, another] = orders;
   if (only === undefined) return "Then:";
-  if (another === undefined)
-    return `${only.second} wrote ${only.key} before ${only.first}, because otherwise:`;
-  return `If ${orders.map((it) => `${it.first} wrote ${it.key} before ${it.second}`).join(" and ")}:`;
+  if (another === undefined) return `${only.opposite}, because otherwise:`;
+  return `If ${orders.map((it) => it.assumed).join(" and ")}:`;
 }
 
-function nameOf(cycle: readonly Dependency[], rule: Rule): string {
+function nameOf(history: TransactionHistory, cycle: readonly Dependency[], rule: Rule): string {
   const kinds = cycle.map(({ kind }) => kind);
-  return "anomaly" in rule && kinds.includes(RW) ? rule.anomaly : classify(kinds);
+  const hasPredicate = cycle.some(({ kind, op }) => kind === RW && isOmission(history, op));
+  if ("anomaly" in rule && kinds.includes(RW) && rule.anomaly !== "G-single") return rule.anomaly;
+  return classify(kinds, hasPredicate);
 }
 
 function reasonOf(
   history: TransactionHistory,
   names: Names,
-  { assumes, from, kind, op, to }: Dependency,
+  { assumes, from, isOpen, kind, op, to }: Dependency,
 ): EdgeReason {
   if (kind === PROCESS || kind === REALTIME) return timeReason(history, names, { kind, from, to });
   const keyId = history.opKeys[op] as number;
   const key = showJson(history.keys[keyId] ?? null);
   const [first, second] = [names.nameOf(from), names.nameOf(to)];
-  const writtenBy = (writer: number) => showReturned(history, writeOf(history, writer, keyId));
-  const write = history.kind === "list-append" ? "append" : "write";
+  const writtenBy = (writer: number) =>
+    showWrite(history, history.opVersions[writeOf(history, writer, keyId)] as number);
   const subject = subjectOf(
     history,
     history.opVersions[writeOf(history, kind === WR ? from : to, keyId)] as number,
   );
   if (kind === WW) {
-    const order = `${second}'s ${write} of ${writtenBy(to)} to ${key} follows ${first}'s ${write} of ${writtenBy(from)}`;
+    const order = `${second}'s ${writtenBy(to)} ${subject.value === null ? "of" : "to"} ${key} follows ${first}'s ${writtenBy(from)}`;
     return {
       ...subject,
       reason:
@@ -142,13 +172,21 @@ function reasonOf(
           : order,
     };
   }
-  const read = `read ${key} as ${showReturned(history, op)}`;
+  const read = showReading(history, op);
+  if (isOpen) {
+    const why = assumes ? "" : ", as no write that would explain the read can come in between";
+    const reason =
+      kind === WR
+        ? `${second} ${read} after ${first}'s ${writtenBy(from)}`
+        : `${first} ${read} before ${second}'s ${writtenBy(to)}${why}`;
+    return { ...subject, reason };
+  }
   if (kind === WR)
     return {
       ...subject,
-      reason: `${second} ${read}, which shows ${first}'s ${write} of ${writtenBy(from)}`,
+      reason: `${second} ${read}, which shows ${first}'s ${writtenBy(from)}`,
     };
-  const missed = `${first} ${read} and missed ${second}'s ${write} of ${writtenBy(to)}`;
+  const missed = `${first} ${read} and missed ${second}'s ${writtenBy(to)}`;
   return {
     ...subject,
     reason:

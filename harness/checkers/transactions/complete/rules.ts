@@ -25,7 +25,8 @@ export interface VisibilityRule {
   readonly anomaly: string;
 }
 
-export type Rule = CycleRule | VisibilityRule;
+/** With `allowsPhantoms`, a predicate read may omit a row if any earlier version of it does not match. */
+export type Rule = (CycleRule | VisibilityRule) & { readonly allowsPhantoms?: true };
 
 const CONSISTENT_VIEW: Rule = {
   scope: "all",
@@ -48,8 +49,7 @@ export const RULES: Readonly<Record<TransactionModel, Rule | null>> = {
   "strict-serializable": { cycles: "all", time: "realtime" },
   "strong-session-serializable": { cycles: "all", time: "process" },
   serializable: { cycles: "all" },
-  // It differs from serializability only in predicate reads, which these histories do not have.
-  "repeatable-read": { cycles: "all" },
+  "repeatable-read": { cycles: "all", allowsPhantoms: true },
   "update-serializable": { cycles: "updates" },
   "strong-snapshot-isolation": { cycles: "snapshot", time: "realtime" },
   "strong-session-snapshot-isolation": { cycles: "snapshot", time: "process" },
@@ -63,6 +63,7 @@ export const RULES: Readonly<Record<TransactionModel, Rule | null>> = {
   "monotonic-snapshot-read": MONOTONIC_VIEW,
   "update-atomic": { scope: "all", edges: ["wr", "ww"], isTransitive: false, anomaly: "G-single" },
   "cursor-stability": {
+    allowsPhantoms: true,
     scope: "same-key",
     edges: ["ww"],
     isTransitive: false,
@@ -76,6 +77,7 @@ export const RULES: Readonly<Record<TransactionModel, Rule | null>> = {
   },
   "read-atomic": { scope: "all", edges: ["wr"], isTransitive: false, anomaly: "fractured-read" },
   "monotonic-atomic-view": {
+    allowsPhantoms: true,
     scope: "earlier",
     edges: ["wr"],
     isTransitive: false,

@@ -21,17 +21,23 @@ const LEVELS = [0, bitOf(PROCESS), bitOf(REALTIME)] as const;
  * Finds cycles of distinct shapes. Each family is searched three times: with data dependencies only, with process
  * order, and with real-time order. Each search keeps a shortest cycle and some longer ones. No omitted cycle would rule
  * out more models.
+ * @param isOmission whether an rw edge exists only because a predicate read omitted a row.
  */
-export function findCycles(graph: Graph): readonly Cycle[] {
+export function findCycles(graph: Graph, isOmission?: (edge: Edge) => boolean): readonly Cycle[] {
   const everything = DEPENDENCIES | bitOf(RW) | bitOf(PROCESS) | bitOf(REALTIME);
   if (isAcyclic(graph, everything)) return [];
   const found = new Map<string, Cycle>();
   for (const extra of LEVELS) searchLevel(graph, extra, found);
-  return [...found.values()].sort(
+  const cycles = [...found.values()].sort(
     (left, right) =>
       CYCLE_NAMES.indexOf(left.name) - CYCLE_NAMES.indexOf(right.name) ||
       left.edges.length - right.edges.length,
   );
+  return cycles.map(({ edges }) => {
+    const kinds = edges.map(({ at }) => graph.kinds[at] as number);
+    const hasPredicate = edges.some((edge, at) => kinds[at] === RW && isOmission?.(edge));
+    return { name: classify(kinds, hasPredicate), edges };
+  });
 }
 
 function searchLevel(graph: Graph, extra: number, found: Map<string, Cycle>): void {

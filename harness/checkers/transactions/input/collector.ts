@@ -19,7 +19,7 @@ import {
 } from "./transaction-history.ts";
 import { Versions } from "./versions.ts";
 
-const OUTCOMES = { ok: OK, info: INFO, fail: FAIL } as const;
+export const OUTCOMES = { ok: OK, info: INFO, fail: FAIL } as const;
 
 /** Fills the columns of a {@link TransactionHistory}, transaction by transaction. */
 export class Collector {
@@ -159,7 +159,8 @@ export class Collector {
   }
 }
 
-function shown(value: Json): string {
+/** A value in a message, clipped. */
+export function shown(value: Json): string {
   const text = canonicalJson(value);
   return text.length > 120 ? `${text.slice(0, 120)}...` : text;
 }

@@ -30,6 +30,12 @@ export function looksLikeTransaction(value: Json): boolean {
   );
 }
 
+/** Whether a micro-operation is an insert, a delete or a predicate read. */
+export function isRowOperation(operation: Json): boolean {
+  const f = isJsonArray(operation) && operation[0];
+  return f === "insert" || f === "delete" || f === "rp";
+}
+
 /** READ, APPEND or WRITE. */
 export function kindCodeOf(operation: MicroOperation): number {
   if (operation[0] === "r") return READ;
@@ -64,6 +70,12 @@ const WRITERS: Readonly<Record<TransactionKind, string>> = {
 
 function notATransaction(op: Op, value: Json, kind: TransactionKind): UsageError {
   const what = `${canonicalJson(value).slice(0, 120)} is not a valid ${kind} micro-operation`;
+  if (isRowOperation(value))
+    return wrongLine(
+      op,
+      `this checker does not support ${canonicalJson(value).slice(0, 120)}`,
+      "Use --checker rw-register for inserts, deletes and predicate reads. They cannot be mixed with appends.",
+    );
   const hint = `A transaction is a list of ["r", key, null] and ["${WRITERS[kind]}", key, value]. A written value must not be null.`;
   return wrongLine(op, what, hint);
 }

@@ -41,23 +41,23 @@ function collect(history: History, kind: TransactionKind): TransactionHistory {
   return collector.finish(history, others.all);
 }
 
-const WITHOUT_RESULT = {
+export const WITHOUT_RESULT = {
   what: "transaction without a result",
   why: "its completion has no value, so the results of its reads are unknown",
   mayHide: true,
 };
 
 /** Whether a transaction succeeded without reporting the results of its reads. */
-function lacksReadResults({ completion, invoke }: Operation): boolean {
+export function lacksReadResults({ completion, invoke }: Operation): boolean {
   const requests = Array.isArray(invoke.value) ? (invoke.value as readonly Json[]) : [];
   return (
     completion?.type === "ok" &&
     completion.value === null &&
-    requests.some((each) => Array.isArray(each) && each[0] === "r")
+    requests.some((each) => Array.isArray(each) && (each[0] === "r" || each[0] === "rp"))
   );
 }
 
-function noteOther(others: SkippedOperations, operation: Operation): void {
+export function noteOther(others: SkippedOperations, operation: Operation): void {
   const { invoke } = operation;
   const why = "its value is not a list of reads and writes, so it is not a transaction";
   const mayHide = outcomeOf(operation) !== "fail";

@@ -1,7 +1,9 @@
-import type { History } from "../../../core/history/history.ts";
+import type { History, Operation } from "../../../core/history/history.ts";
 import type { SkippedItem } from "../../../core/history/skipped.ts";
 import type { Process } from "../../../core/ids.ts";
 import type { Json } from "../../../core/values/json.ts";
+import type { PlainAnomaly } from "../anomalies/anomaly.ts";
+import { type Observed, Predicate } from "../rows/predicate.ts";
 
 /** What the keys hold: lists that grow (`append`), or registers (`w`). */
 export type TransactionKind = "list-append" | "rw-register";
@@ -18,7 +20,7 @@ export const WRITE = 2;
 
 /** A special version: the initial value, before any write. */
 export const NIL = -1;
-/** A special version: the result of the read is unknown, because the transaction never completed. */
+/** A special version: the result of the read is unknown, because the transaction never completed, or the read is open. */
 export const UNKNOWN = -2;
 /** A special write operation: no operation wrote the version. */
 export const NO_WRITE = -1;
@@ -82,4 +84,20 @@ export interface TransactionHistory {
   readonly wrongShapes: readonly WrongShape[];
   /** Skipped operations, such as those that are not transactions. */
   readonly setAside: readonly SkippedItem[];
+  /** Present if the history has inserts, deletes or predicate reads. A delete writes a version whose value is null. */
+  readonly rows?: {
+    /** By operation. An *open* read fits several versions, so its version is {@link UNKNOWN}. */
+    readonly observed: readonly Observed[];
+    /** By key: the value of its version {@link NIL}. */
+    readonly initialValues: readonly Json[];
+    /** By transaction. */
+    readonly operations: readonly Operation[];
+    /** The reads that no version can explain. */
+    readonly anomalies: readonly PlainAnomaly[];
+  };
+}
+
+/** Whether an operation stands for a row that a predicate read omitted. A row that it returned is an ordinary read. */
+export function isOmission({ rows }: TransactionHistory, op: number): boolean {
+  return rows?.observed[op] instanceof Predicate;
 }

@@ -105,7 +105,9 @@ class Producers {
     if (version === NIL) return BEGINNING;
     const { opTransactions, outcomes, versionWriters } = this.#source;
     const reader = opTransactions[read] as number;
-    const isInitial = jsonEqual(this.#source.versionValues[version] ?? null, this.#initial);
+    const isInitial =
+      this.#initial !== null &&
+      jsonEqual(this.#source.versionValues[version] ?? null, this.#initial);
     const first = versionWriters[version] as number;
     if (first === NO_WRITE && !isInitial)
       return {
@@ -113,6 +115,9 @@ class Producers {
         write: NO_WRITE,
       };
     if (first === NO_WRITE) return BEGINNING;
+    const writer = opTransactions[first] as number;
+    const isOnly = !isInitial && !this.#others.has(version) && this.#isFinal[first] === 1;
+    if (isOnly && writer !== reader && outcomes[writer] !== FAIL) return writer;
     const all = [first, ...(this.#others.get(version) ?? [])];
     const possible = all.filter((op) => outcomes[opTransactions[op] as number] !== FAIL);
     const transactions = new Set(possible.map((op) => opTransactions[op] as number));

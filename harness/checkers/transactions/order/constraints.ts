@@ -1,8 +1,8 @@
 import { type Dependency, UNORDERED } from "../complete/dependencies.ts";
 import type { CycleRule, Rule } from "../complete/rules.ts";
 import { isTime, PROCESS, REALTIME, RW, WR, WW } from "../graph/graph.ts";
-import { NO_WRITE, OK } from "../input/transaction-history.ts";
-import { forEachReader, NONE, type Part } from "./part.ts";
+import { isOmission, NO_WRITE, OK } from "../input/transaction-history.ts";
+import { forEachReader, isOpenRead, NONE, type Part } from "./part.ts";
 
 /** Receives an edge between two vertices. Its detail comes from {@link detailOf}. */
 export type AddEdge = (from: number, to: number, detail: number) => void;
@@ -33,6 +33,8 @@ export class Constraints {
   readonly rule: Rule;
   /** The first instant. */
   readonly transactionVertices: number;
+  /** Whether the order must follow real time. */
+  readonly hasRealTime: boolean;
   readonly #cycles: CycleRule["cycles"] | null;
   /** 1 if a transaction has two vertices, else 0. */
   readonly #split: number;
@@ -40,6 +42,8 @@ export class Constraints {
   constructor(part: Part, rule: Rule) {
     this.part = part;
     this.rule = rule;
+    this.hasRealTime =
+      "time" in rule && rule.time === "realtime" && part.history.source.facts.hasRealTime;
     this.#cycles = "cycles" in rule ? rule.cycles : null;
     this.#split = this.#cycles === "snapshot" || this.#cycles === "prefix" ? 1 : 0;
     this.transactionVertices = part.transactions.length << this.#split;
@@ -66,9 +70,24 @@ export class Constraints {
     return false;
   }
 
-  /** Adds the edges that hold if `first` is an earlier version than `second`. */
+  /** Whether an open read must fit the latest version before its snapshot, and not just any earlier one. */
+  seesLatest(read: number): boolean {
+    const { history, ops, owners } = this.part;
+    if (this.rule.allowsPhantoms && isOmission(history, ops[read] as number)) return false;
+    return this.readsLatest(owners[read] as number);
+  }
+
+  /** Adds the edges that hold if `first` is an earlier version than `second`. One of the two may be an open read. */
   order(first: number, second: number, add: AddEdge): void {
-    if (first < this.part.accessCount) this.#overwrite(first, second, add);
+    const { part } = this;
+    if (isOpenRead(part, Math.max(first, second))) {
+      const [from, to] = [part.owners[first] as number, part.owners[second] as number];
+      if (first < second) add(this.commitOf(from), this.snapshotOf(to), detailOf(WR, second));
+      else if (this.seesLatest(first))
+        add(this.snapshotOf(from), this.commitOf(to), detailOf(RW, first));
+      return;
+    }
+    if (first < part.accessCount) this.#overwrite(first, second, add);
     this.#misses(first, second, add);
   }
 
@@ -104,8 +123,7 @@ export class Constraints {
     });
     const time = "cycles" in this.rule ? this.rule.time : undefined;
     if (time !== undefined) this.#processOrder(add);
-    const hasInstants = time === "realtime" && this.part.history.source.facts.hasRealTime;
-    return hasInstants ? this.#realTime(add) : this.transactionVertices;
+    return this.hasRealTime ? this.#realTime(add) : this.transactionVertices;
   }
 
   /** A cycle in terms of the history. Time is transitive, so consecutive time edges of one kind become one. */
@@ -124,6 +142,7 @@ export class Constraints {
         to: transactionAt(to),
         kind,
         op: isTime(kind) ? NO_WRITE : (ops[detail >> 3] as number),
+        ...(!isTime(kind) && isOpenRead(this.part, detail >> 3) && { isOpen: true }),
         ...(assumes !== null && { assumes: [writerOf(assumes[0]), writerOf(assumes[1])] }),
       });
     }

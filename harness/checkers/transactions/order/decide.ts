@@ -14,7 +14,7 @@ import { type Refutation, searchOrder } from "./search.ts";
 
 /** The cost of setting up a search, for each micro-operation. */
 export const STEPS_PER_OPERATION = 8;
-const HEAP_BYTES_PER_OPERATION = 200;
+export const HEAP_BYTES_PER_OPERATION = 200;
 /** The steps of each search in the first round: a constant, and this many for each transaction. */
 const [FIRST_STEPS, FIRST_STEPS_PER_TRANSACTION] = [100_000, 500];
 /** The number of consecutive transactions that are searched on their own when a longer search is stuck. */
@@ -48,7 +48,9 @@ export function decideOrder(
     let count = 0;
     for (const each of some) count += (firstOps[each + 1] as number) - (firstOps[each] as number);
     const canStart = limit.spend(STEPS_PER_OPERATION * count, HEAP_BYTES_PER_OPERATION * count);
-    return canStart ? searchOrder(partOf(dependencies, some), own, limit, guide) : "unknown";
+    return canStart
+      ? searchOrder(partOf(dependencies, some, own.allowsPhantoms), own, limit, guide)
+      : "unknown";
   };
   const stronger = STRONG_MODELS.map((it) => it.model)
     .filter((it) => modelsImpliedBy(it).has(model))

@@ -1,7 +1,7 @@
-import { type Dependencies, NO_READ, UNORDERED } from "../complete/dependencies.ts";
+import { type Dependencies, NO_READ, OPEN_READ, UNORDERED } from "../complete/dependencies.ts";
 import { type Graph, graphOf, NO_DETAIL, WR } from "../graph/graph.ts";
 import { IntList } from "../input/int-list.ts";
-import { READ, type TransactionHistory } from "../input/transaction-history.ts";
+import { isOmission, READ, type TransactionHistory } from "../input/transaction-history.ts";
 import { BEGINNING } from "../levels/resolve-reads.ts";
 
 export const NONE = -1;
@@ -33,13 +33,63 @@ export interface Part {
   readonly replaced: Int32Array;
   /** From each version to the accesses that read it. */
   readonly readers: Graph;
+  /** The open reads. They are numbered after the initial versions, and have entries in `owners`, `keys` and `ops`. */
+  readonly open: {
+    /** Transaction `t` has the open reads `starts[t]` to `starts[t + 1] - 1`. */
+    readonly starts: Int32Array;
+    /** By key: its writes, in the order of invocation. */
+    readonly writes: readonly (readonly number[])[];
+  };
 }
 
-/** Takes time proportional to the size of the part. @param transactions committed, in ascending order. */
+/**
+ * Takes time proportional to the size of the part.
+ * @param transactions committed, in ascending order.
+ * @param allowsPhantoms makes every row that a predicate read omitted an open read.
+ */
 export function partOf(
+  dependencies: Dependencies,
+  transactions: readonly number[],
+  allowsPhantoms = false,
+): Part {
+  const { history, readFrom, writerCounts } = dependencies;
+  const isOpen = (op: number) =>
+    readFrom[op] === OPEN_READ ||
+    (allowsPhantoms && readFrom[op] !== NO_READ && isOmission(history, op));
+  const { keyNumbers, keys, ops, owners, ...part } = accessesOf(dependencies, transactions, isOpen);
+  const starts = new Int32Array(transactions.length + 1);
+  const writes = Array.from({ length: writerCounts ? part.keyCount : 0 }, (): number[] => []);
+  const add = (owner: number, key: number, op: number) => {
+    owners.push(owner);
+    keys.push(key);
+    ops.push(op);
+  };
+  if (writerCounts !== undefined) {
+    const { firstOps, opKeys } = history;
+    part.versions.forEach((version, access) => {
+      if (version === access) writes[keys.at(access)]?.push(access);
+    });
+    for (let key = 0; key < part.keyCount; key++) add(NONE, key, NONE);
+    starts[0] = ops.length;
+    transactions.forEach((each, owner) => {
+      for (let op = firstOps[each] as number; op < (firstOps[each + 1] as number); op++) {
+        const key = isOpen(op) ? keyNumbers.get(opKeys[op] as number) : undefined;
+        // A writer outside the part could explain the read.
+        if (key !== undefined && writes[key]?.length === writerCounts[opKeys[op] as number])
+          add(owner, key, op);
+      }
+      starts[owner + 1] = ops.length;
+    });
+  }
+  const columns = { owners: owners.toArray(), keys: keys.toArray(), ops: ops.toArray() };
+  return { history, transactions, ...part, ...columns, open: { starts, writes } };
+}
+
+function accessesOf(
   { history, ranks: versionRanks, readFrom }: Dependencies,
   transactions: readonly number[],
-): Part {
+  isOpen: (op: number) => boolean,
+) {
   const { firstOps, opKeys, opKinds, opVersions } = history;
   const size = 4 * transactions.length;
   const [owners, keys, ops] = [new IntList(size), new IntList(size), new IntList(size)];
@@ -63,7 +113,8 @@ export function partOf(
       const [key, from] = [opKeys[op] as number, readFrom[op] as number];
       const write = own.get(key);
       if (write?.last === op) writes.set(nameOf(transaction, op), ops.length);
-      else if (from === NO_READ || (from !== BEGINNING && !members.has(from))) continue;
+      else if (from === NO_READ || isOpen(op) || (from !== BEGINNING && !members.has(from)))
+        continue;
       if (!keyNumbers.has(key)) keyNumbers.set(key, keyNumbers.size);
       owners.push(owner);
       keys.push(keyNumbers.get(key) as number);
@@ -84,14 +135,13 @@ export function partOf(
     return version;
   });
   return {
-    history,
-    transactions,
+    keyNumbers,
     starts,
     accessCount,
     keyCount: keyNumbers.size,
-    owners: owners.toArray(),
-    keys: keys.toArray(),
-    ops: ops.toArray(),
+    owners,
+    keys,
+    ops,
     versions,
     ranks: ranks.toArray(),
     replaced,
@@ -99,6 +149,10 @@ export function partOf(
       (add) => versions.forEach((version, access) => void add(version, access, WR, NO_DETAIL)),
     ]),
   };
+}
+
+export function isOpenRead({ accessCount, keyCount }: Part, number: number): boolean {
+  return number >= accessCount + keyCount;
 }
 
 /** Whether the history itself shows that `second` comes after `first`, given that some possible order has them that way. */

@@ -2,6 +2,7 @@ import type { VisibilityRule } from "../complete/rules.ts";
 import { RW, WR, WW } from "../graph/graph.ts";
 import { type Constraints, detailOf, type Step } from "./constraints.ts";
 import type { GrowingOrder } from "./growing-order.ts";
+import { unexplainedRead } from "./open-reads.ts";
 import { forEachReader, isKnownOrder } from "./part.ts";
 
 /** Why the current order is not valid. */
@@ -9,7 +10,9 @@ export type Violation =
   /** Two versions of a key, in their current order. An edge that this order implies points backward. */
   | { readonly versions: readonly [first: number, second: number] }
   /** A read missed a write that is visible to it. */
-  | { readonly cycle: readonly Step[] };
+  | { readonly cycle: readonly Step[] }
+  /** No version explains an open read. See {@link unexplainedRead}. */
+  | { readonly unexplained: readonly Step[] };
 
 type Visibility = Pick<VisibilityRule, "isTransitive" | "scope"> & {
   readonly edges: readonly ("wr" | "ww" | "rw")[];
@@ -78,7 +81,7 @@ export class Replay {
   }
 
   #read(reader: number): Violation | null {
-    const { starts, versions } = this.#constraints.part;
+    const { open, starts, versions } = this.#constraints.part;
     for (let read = starts[reader] as number; read < (starts[reader + 1] as number); read++) {
       const version = versions[read] as number;
       if (version === read) continue;
@@ -87,6 +90,20 @@ export class Replay {
       if (this.#constraints.readsLatest(reader)) return { versions: [version, missed] };
       const cycle = this.#visibility && this.#visibleMiss(this.#visibility, read, missed);
       if (cycle !== null) return { cycle };
+    }
+    for (
+      let read = open.starts[reader] as number;
+      read < (open.starts[reader + 1] as number);
+      read++
+    ) {
+      const unexplained = unexplainedRead(
+        this.#constraints,
+        read,
+        this.#chainOf(read),
+        this.#places,
+      );
+      this.#order.work += unexplained?.length ?? 0;
+      if (unexplained !== null) return { unexplained };
     }
     return null;
   }

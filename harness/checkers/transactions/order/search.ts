@@ -6,7 +6,7 @@ import { type Clause, Clauses } from "./clauses.ts";
 import { type AddEdge, Constraints, type Step } from "./constraints.ts";
 import { CERTAIN, GrowingOrder, type LabeledEdge } from "./growing-order.ts";
 import { type Guide, infer } from "./infer.ts";
-import { forEachReader, isKnownOrder, type Part } from "./part.ts";
+import { forEachReader, isKnownOrder, isOpenRead, type Part } from "./part.ts";
 import { recordedOrder, type Times, timesOf } from "./recorded-order.ts";
 import { Replay, type Violation } from "./replay.ts";
 
@@ -96,6 +96,14 @@ class Search {
 
   /** Makes a choice about a violation, or returns the conflict if there is none left to make. */
   #repair(violation: Violation): Clause | null {
+    if ("unexplained" in violation) {
+      const [write = 0, read = 0] = violation.unexplained[0]?.assumes ?? [];
+      // If no version that fits can come between a write and the read, the read missed that write.
+      const isForced = violation.unexplained.length === 2 && write < read;
+      return isForced
+        ? this.#addKnown(read, write)
+        : this.#repair({ cycle: violation.unexplained });
+    }
     if ("cycle" in violation) {
       const cycle = violation.cycle.map(({ assumes, ...edge }) => ({
         ...edge,
@@ -117,10 +125,14 @@ class Search {
 
   /** Positive if the recorded times speak more against a literal than against its negation. */
   #doubt(literal: number): number {
-    return (
-      this.#timeOf(this.#firsts[literal] as number) -
-      this.#timeOf(this.#firsts[literal ^ 1] as number)
-    );
+    const { part } = this.#constraints;
+    const { begins, ends } = this.#times;
+    const [first, second] = this.#versionsOf(literal);
+    const doubt = this.#timeOf(first) - this.#timeOf(second);
+    const [writer, reader] = [part.owners[first] as number, part.owners[second] as number];
+    if (!isOpenRead(part, second) || ends[writer] !== Infinity) return doubt;
+    // An indeterminate write probably took effect soon after it was sent, or never.
+    return Math.abs(doubt) + (ends[reader] as number) - (begins[reader] as number);
   }
 
   /** About when a version was current: the sum of the first completion and the last start among its writer and readers. */
@@ -129,6 +141,7 @@ class Search {
     const { begins, ends } = this.#times;
     const writer = part.owners[version] as number;
     let [begin, end] = [begins[writer] as number, ends[writer] as number];
+    if (isOpenRead(part, version)) return begin + end;
     forEachReader(part, version, (read) => {
       begin = Math.max(begin, begins[part.owners[read] as number] as number);
       end = Math.min(end, ends[part.owners[read] as number] as number);
@@ -138,7 +151,7 @@ class Search {
 
   #literalOf(first: number, second: number): number {
     const [low, high] = first < second ? [first, second] : [second, first];
-    const name = low * this.#constraints.part.accessCount + high;
+    const name = low * this.#constraints.part.ops.length + high;
     let choice = this.#choices.get(name);
     if (choice === undefined) {
       choice = this.#clauses.addChoice();

@@ -15,6 +15,10 @@ const MISSED_OWN_WRITE: CloserName = {
   called: "stale read of one client",
   meaning: "A client missed a value that it had written or read in an earlier transaction.",
 };
+const RESURRECTED_ROW: CloserName = {
+  called: "resurrected row",
+  meaning: "A transaction read a row that had been deleted before it started.",
+};
 
 /** A more specific, common name for a cycle, where Adya's name covers several cases. Null if there is none. */
 export function closerName(edges: readonly ProofEdge[]): CloserName | null {
@@ -24,6 +28,8 @@ export function closerName(edges: readonly ProofEdge[]): CloserName | null {
   if (edges.length === 2 && isOnOneKey(edges) && others.every(({ kind }) => kind === "ww"))
     return LOST_UPDATE;
   if (misses.length !== 1 || others.length === 0) return null;
+  const isOfTime = others.every(({ kind }) => kind === "realtime" || kind === "process");
+  if (isOfTime && misses[0]?.value === null) return RESURRECTED_ROW;
   if (others.every(({ kind }) => kind === "realtime")) return STALE_READ;
   return others.every(({ kind }) => kind === "process") ? MISSED_OWN_WRITE : null;
 }

@@ -2,7 +2,7 @@ import type { ProcessId } from "../../../core/ids.ts";
 import { opRange, opRef, type Text, text } from "../../../core/verdicts/text.ts";
 import type { ProofNode } from "../../../core/verdicts/transaction-proof.ts";
 import { microOperationsOf } from "../input/micro-operations-of.ts";
-import { showTransaction } from "../input/show.ts";
+import { recordedOperations, showTransaction } from "../input/show.ts";
 import { FAIL, OK, type TransactionHistory } from "../input/transaction-history.ts";
 
 /** Labels the transactions of one counterexample T1, T2, ... in order of first mention. */
@@ -55,7 +55,7 @@ export function nodeOf(history: TransactionHistory, transaction: number, name: s
     index: invokedAt[transaction] as number,
     completedIndex: end === Infinity ? null : end,
     outcome: outcome === OK ? "ok" : outcome === FAIL ? "fail" : "info",
-    ops: microOperationsOf(history, transaction),
+    ops: recordedOperations(history, transaction) ?? microOperationsOf(history, transaction),
   };
 }
 

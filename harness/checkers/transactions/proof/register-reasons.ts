@@ -1,8 +1,8 @@
 import { partitionPoint } from "../../../core/values/binary-search.ts";
 import { opRef, type Text, text } from "../../../core/verdicts/text.ts";
 import { type Edge, type Graph, PROCESS, REALTIME, RW, WR } from "../graph/graph.ts";
-import { showJson, showReturned, showVersion } from "../input/show.ts";
-import { READ, type TransactionHistory } from "../input/transaction-history.ts";
+import { showInitial, showJson, showReading, showVersion, showWrite } from "../input/show.ts";
+import { isOmission, NIL, READ, type TransactionHistory } from "../input/transaction-history.ts";
 import {
   INITIAL_STATE,
   keyOfVertex,
@@ -33,19 +33,48 @@ export function registerReason(
   const [first, second] = [names.nameOf(from), names.nameOf(to)];
   const detail = graph.details[at] as number;
   if (kind === WR) {
-    const key = showJson(history.keys[history.opKeys[detail] as number] ?? null);
-    const reason = `${second} read ${key} as ${showReturned(history, detail)}, which ${first} wrote`;
-    return { reason, ...subjectOf(history, history.opVersions[detail] as number) };
+    const seen = history.opVersions[detail] as number;
+    const isAbsent = isOmission(history, detail) || history.versionValues[seen] === null;
+    const origin = isAbsent
+      ? `only ${first}'s ${showWrite(history, seen)} explains`
+      : `${first} wrote`;
+    return {
+      reason: `${second} ${showReading(history, detail)}, which ${origin}`,
+      ...subjectOf(history, seen),
+    };
   }
   const version = order.graph.targets[detail] as number;
   const earlier = vertexText(history, sourceOf(order.graph, detail));
   const key = showJson(history.keys[keyOfVertex(history, version)] ?? null);
+  const isDelete = history.versionValues[version] === null;
+  const wrote = `wrote ${showVersion(history, version)}`;
+  const reading = () =>
+    history.rows
+      ? showReading(history, readBehind({ graph, history, order }, { at, from }))
+      : `read ${key} as ${earlier}`;
   const action =
     kind === RW
-      ? `${first} read ${key} as ${earlier}, and ${second} wrote ${showVersion(history, version)} after that`
-      : `${second} wrote ${showVersion(history, version)} to ${key} after ${first}'s ${earlier}`;
+      ? `${first} ${reading()}, and ${second} ${isDelete ? "deleted it" : wrote} after that`
+      : `${second} ${isDelete ? "deleted" : `${wrote} to`} ${key} after ${first}${history.rows ? " wrote" : "'s"} ${earlier}`;
   const reason = text`${action}, as ${versionReason(history, order, detail, names.nameOf)}`;
   return { reason, ...subjectOf(history, version) };
+}
+
+/** The read behind an rw edge between transactions on rows. A row that was read by key is preferred to one that was omitted. */
+export function readBehind(
+  { graph, history, order }: RegisterEvidence,
+  { at, from }: Edge,
+): number {
+  const { firstOps, opKeys, opVersions, versionCount } = history;
+  const vertex = sourceOf(order.graph, graph.details[at] as number);
+  let found = -1;
+  for (let op = firstOps[from] as number; op < (firstOps[from + 1] as number); op++) {
+    if (opKeys[op] !== keyOfVertex(history, vertex)) continue;
+    if (history.opKinds[op] !== READ) break;
+    const isSame = opVersions[op] === (vertex < versionCount ? vertex : NIL);
+    if (isSame && (found < 0 || !isOmission(history, op))) found = op;
+  }
+  return found;
 }
 
 /** Explains why one version precedes another. */
@@ -77,9 +106,11 @@ export function versionReason(
   return text`${first}, completed (${opRef(history.completedAt[after] as number)}) before ${second}, started (${opRef(history.invokedAt[by] as number)})`;
 }
 
-/** The value of a version, or `nothing` for a key's initial state. */
+/** The value of a version, or of a key's initial state. */
 export function vertexText(history: TransactionHistory, vertex: number): string {
-  return vertex < history.versionCount ? showVersion(history, vertex) : "nothing";
+  return vertex < history.versionCount
+    ? showVersion(history, vertex)
+    : showInitial(history, vertex - history.versionCount);
 }
 
 function verbOf(

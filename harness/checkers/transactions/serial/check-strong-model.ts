@@ -18,6 +18,8 @@ export type StrongVerdict =
 
 /** Maximum number of counterexamples reported per model. */
 const MOST_PROOFS = 3;
+/** The models that a search has proven for a history: runs check the same history with `rw-register` and `isolation`. */
+const PROVEN = new WeakMap<TransactionHistory, Set<string>>();
 
 /**
  * Checks a register history for serializability or snapshot isolation, or their session and real-time variants.
@@ -35,7 +37,7 @@ export function checkStrongModel(
   const analysis = strongAnalysis(history, strong, initial);
   const proofs = proofsAgainst(analysis, strong);
   if (proofs.length > 0) return { holds: false, proofs };
-  const proven = history.source.view(newProven);
+  const proven = PROVEN.get(history) ?? new Set<string>();
   const name = canonicalJson([strong.model, initial]);
   const { reads } = analysis;
   const decision =
@@ -43,17 +45,12 @@ export function checkStrongModel(
   if (typeof decision === "object") return { holds: false, proofs: [decision] };
   if (decision === "unknown")
     return { holds: "unknown", reason: budget.obstacle ?? "the search reached its limit" };
-  proven.add(name);
+  PROVEN.set(history, proven.add(name));
   if (reads.ambiguous.length === 0) return { holds: true };
   return {
     holds: "unknown",
     reason: `${plural(reads.ambiguous.length, "read")} returned a value that several transactions wrote, so their writers are unknown`,
   };
-}
-
-/** The models that a search has proven for a history: runs check the same history with `rw-register` and `isolation`. */
-function newProven(): Set<string> {
-  return new Set();
 }
 
 function proofsAgainst({ cycles, plain, reasons }: RegisterAnalysis, { model }: StrongModel) {

@@ -4,6 +4,8 @@ import type { TransactionHistory } from "../input/transaction-history.ts";
 import type { RegisterAssumptions } from "../versions/register-order.ts";
 import { SESSIONS, type StrongModel } from "./strong-models.ts";
 
+const ANALYSES = new WeakMap<TransactionHistory, Map<string, RegisterAnalysis>>();
+
 /** What a model guarantees about the order of each key's versions. */
 export function assumptionsOf({ time }: StrongModel): Required<RegisterAssumptions> {
   return { wfrKeys: true, sequentialKeys: time === SESSIONS, linearizableKeys: time > SESSIONS };
@@ -15,13 +17,10 @@ export function strongAnalysis(
   strong: StrongModel,
   initial: Json,
 ): RegisterAnalysis {
-  const analyses = history.source.view(newAnalyses);
+  const analyses = ANALYSES.get(history) ?? new Map<string, RegisterAnalysis>();
+  ANALYSES.set(history, analyses);
   const name = canonicalJson([strong.time, initial]);
   const analysis = analyses.get(name) ?? analyzeRegisters(history, assumptionsOf(strong), initial);
   analyses.set(name, analysis);
   return analysis;
-}
-
-function newAnalyses(): Map<string, RegisterAnalysis> {
-  return new Map();
 }

@@ -27,4 +27,4 @@ export function withPlainNames(value: Json): Json {
   return value.map(([name, ...more]) => [wordOf(name), ...more]);
 }
 
-const TRANSACTION_NAMES: readonly Json[] = [":r", ":w", ":append"];
+const TRANSACTION_NAMES: readonly Json[] = [":r", ":w", ":append", ":insert", ":delete", ":rp"];

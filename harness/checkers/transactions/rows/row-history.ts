@@ -1,0 +1,247 @@
+import { z } from "zod";
+import { type History, type Operation, outcomeOf } from "../../../core/history/history.ts";
+import { lineOf, type Op } from "../../../core/history/op.ts";
+import { SkippedOperations } from "../../../core/history/skipped.ts";
+import { wrongLine } from "../../../core/history/wrong-line.ts";
+import { elementsOf, exactNumber, pairsOf } from "../../../core/values/exact.ts";
+import {
+  isJsonArray,
+  isJsonObject,
+  isPair,
+  type Json,
+  jsonEqual,
+} from "../../../core/values/json.ts";
+import { JsonNumbers } from "../../../core/values/json-numbers.ts";
+import { OUTCOMES, shown } from "../input/collector.ts";
+import { isRowOperation } from "../input/micro-operation.ts";
+import { INFO, OK, type WrongShape } from "../input/transaction-history.ts";
+import { lacksReadResults, noteOther, WITHOUT_RESULT } from "../input/transaction-history-of.ts";
+import { type Predicate, parsePredicate } from "./predicate.ts";
+import {
+  type RowRead,
+  type RowTransaction,
+  type RowValue,
+  type RowVersion,
+  Table,
+} from "./table.ts";
+
+type Step = readonly [f: "r" | "rp" | "w" | "insert" | "delete", subject: Json, value?: Json];
+
+const preloadSchema = z.object({ rows: z.int().min(0).max(1_000_000), groups: z.int().min(1) });
+
+/**
+ * Whether a history has inserts, deletes, predicate reads or initial rows.
+ * @throws UsageError if `initial` gives every possible key a value, which no predicate read could return.
+ */
+export function hasRows({ operations }: History, initial: Json): boolean {
+  const first = operations.find(({ invoke: { f, value } }) =>
+    isJsonArray(value)
+      ? value.some(isRowOperation) && (f === "txn" || value.every(isStep))
+      : (f === "preload" || f === "init") && isJsonObject(value) && initial === null,
+  );
+  if (first === undefined || initial === null) return first !== undefined;
+  throw wrongLine(
+    first.invoke,
+    `--initial ${shown(initial)} does not apply to inserts, deletes and predicate reads`,
+    'Remove --initial, and start the history with an "init" operation whose value is a map of the initial rows.',
+  );
+}
+
+/** The transactions of a history on rows, and the versions that they wrote. docs/transactions.md describes the format. */
+export class RowHistory {
+  readonly source: History;
+  readonly table = new Table();
+  /** In the order of invocation. */
+  readonly transactions: RowTransaction[] = [];
+  readonly wrongShapes: WrongShape[] = [];
+  readonly skipped = new SkippedOperations();
+  /** In a preloaded table, as in SQL, only an insert creates a row: an update or a delete of an absent row has no effect. */
+  readonly isPreloaded: boolean;
+  /** A response after this index proves nothing, because the table was dropped or was never ready. */
+  readonly endsAt: number;
+  readonly #predicateNumbers = new JsonNumbers();
+  readonly #predicates: Predicate[] = [];
+  readonly #stringKeys = new Set<string>();
+
+  /**
+   * @param ignored the operations that are skipped without a report.
+   * @throws UsageError with the line of an invalid invocation.
+   */
+  constructor(source: History, ignored: readonly string[] = []) {
+    this.source = source;
+    for (const { invoke } of source.operations)
+      for (const step of isJsonArray(invoke.value) ? invoke.value : [])
+        if (isJsonArray(step) && typeof step[1] === "string") this.#stringKeys.add(step[1]);
+    const preload = source.operations.find(({ invoke }) => invoke.f === "preload");
+    this.isPreloaded = preload !== undefined;
+    this.endsAt = preload === undefined ? Infinity : endOfTable(source.operations);
+    if (preload !== undefined) this.#preload(preload.invoke);
+    source.operations.forEach((operation, at) => {
+      const { f, value } = operation.invoke;
+      if (this.isPreloaded && (f === "preload" || f === "drop")) return;
+      if (f === "init" && isJsonObject(value)) this.#init(operation, source.operations[at + 1]);
+      else if (f === "txn" || (isJsonArray(value) && value.length > 0 && value.every(isStep)))
+        this.#add(operation, stepsOf(operation.invoke), operation.completion?.value ?? null);
+      else if (!ignored.includes(f)) noteOther(this.skipped, operation);
+    });
+  }
+
+  #preload(invoke: Op): void {
+    const { data } = preloadSchema.safeParse(invoke.value);
+    if (data === undefined)
+      throw wrongLine(
+        invoke,
+        `${shown(invoke.value)} is not a valid preload`,
+        'Give the number of rows and of groups, as in {"rows": 100, "groups": 5}. The limit is a million rows.',
+      );
+    for (let id = 0; id < data.rows; id++) this.table.rowOf(id, [id % data.groups, 0]);
+  }
+
+  /** An `init` is the initial state only if it succeeded before all transactions. Otherwise it is one of them. */
+  #init(operation: Operation, next: Operation | undefined): void {
+    const { completion, invoke } = operation;
+    const rows = this.#rowsIn(invoke.value);
+    if (rows === null)
+      throw wrongLine(
+        invoke,
+        `${shown(invoke.value)} is not a valid init`,
+        "Give a map of keys and values.",
+      );
+    const nextAt = next && this.source.facts.hasRealTime ? next.invoke.index : Infinity;
+    if (
+      completion?.type === "ok" &&
+      completion.index < nextAt &&
+      this.transactions.length === 0 &&
+      this.table.rows.length === 0
+    )
+      for (const [key, value] of rows) this.table.rowOf(key, value);
+    else
+      this.#add(
+        operation,
+        rows.map((row) => ["insert", ...row]),
+        null,
+      );
+  }
+
+  #add(operation: Operation, requests: readonly Step[], response: Json): void {
+    const transaction = this.#begin(operation);
+    const isAnswered = transaction.outcome === OK && response !== null;
+    const replies =
+      isAnswered && isJsonArray(response) && response.length === requests.length ? response : null;
+    if (isAnswered && replies === null) this.#mismatch(operation.invoke.value, response);
+    if (lacksReadResults(operation)) this.skipped.add(WITHOUT_RESULT, lineOf(operation.invoke));
+    const optional =
+      this.isPreloaded && transaction.outcome === INFO ? optionalWrites(requests) : [];
+    const steps = requests.map((request, at) =>
+      optional.includes(request) ? null : this.#step(transaction, request, replies?.[at]),
+    );
+    transaction.steps = steps.every((step) => step !== null)
+      ? steps
+      : steps.filter((step) => step !== null);
+    for (const request of optional) {
+      const alone = this.#begin(operation);
+      alone.steps = [this.#step(alone, request, undefined) as RowVersion];
+    }
+  }
+
+  #begin(operation: Operation): RowTransaction {
+    const isLate = (operation.completion?.index ?? 0) > this.endsAt;
+    const outcome = isLate ? INFO : OUTCOMES[outcomeOf(operation)];
+    const completedAt = outcome === INFO ? Infinity : (operation.completion?.index ?? Infinity);
+    const transaction = {
+      operation,
+      outcome,
+      invokedAt: operation.invoke.index,
+      completedAt,
+      steps: [],
+    };
+    this.transactions.push(transaction);
+    return transaction;
+  }
+
+  /** Null for a read without a result. */
+  #step(
+    transaction: RowTransaction,
+    request: Step,
+    reply: Json | undefined,
+  ): RowVersion | RowRead | null {
+    const [f, subject, value = null] = request;
+    const [done, , result] =
+      isJsonArray(reply) && jsonEqual(reply[1] ?? null, subject) ? reply : [];
+    if (f === "r" || f === "rp") {
+      const predicate =
+        f === "rp" ? this.#predicateOf(subject, transaction.operation.invoke) : null;
+      if (done !== f || result === undefined) return this.#mismatch(request as Json, reply);
+      const returned = f === "rp" ? this.#rowsIn(result) : [[subject, result] as const];
+      return returned === null
+        ? this.#mismatch(request as Json, reply)
+        : { f, predicate, returned };
+    }
+    if (f !== "insert" && done === "r" && result === null)
+      return { f: "no-row", predicate: null, returned: [[subject, null]] };
+    if (done !== f || !jsonEqual(result ?? null, value)) this.#mismatch(request as Json, reply);
+    return this.table.write(f, this.table.rowOf(subject), value, transaction);
+  }
+
+  #predicateOf(written: Json, invoke: Op): Predicate {
+    const number = this.#predicateNumbers.numberOf(written);
+    this.#predicates[number] ??= parsePredicate(written, invoke);
+    return this.#predicates[number];
+  }
+
+  /** Reads a map or a list of pairs. Clojure programs often have nil in place of an empty map. */
+  #rowsIn(value: Json): readonly RowValue[] | null {
+    const elements = elementsOf(value ?? []);
+    if (elements !== null) return elements.every(isPair) ? elements : null;
+    if (!isJsonObject(value) || "#map" in value) return pairsOf(value);
+    // JSON turns the numbers among an object's keys into strings.
+    const isNumber = (name: string) =>
+      /^(0|-?[1-9]\d*)(\.\d+)?$/.test(name) && !this.#stringKeys.has(name);
+    return Object.entries(value).map(([name, each]) => [
+      isNumber(name) ? exactNumber(name) : name,
+      each,
+    ]);
+  }
+
+  #mismatch(request: Json, reply: Json | undefined): null {
+    if (reply === undefined) return null;
+    const problem = `the response ${shown(reply)} does not match the request ${shown(request)}`;
+    this.wrongShapes.push({ transaction: this.transactions.length - 1, problem });
+    return null;
+  }
+}
+
+/** A replay sends its operations at their recorded times, so they can overlap the preload or the drop of their table. */
+function endOfTable([first, ...others]: readonly Operation[]): number {
+  const isLoaded = first?.invoke.f === "preload" && first.completion?.type === "ok";
+  if (!isLoaded || first.completion.index > (others[0]?.invoke.index ?? Infinity)) return -1;
+  return (
+    others.find(({ invoke: { f } }) => f === "drop" || f === "preload")?.invoke.index ?? Infinity
+  );
+}
+
+function stepsOf(invoke: Op): readonly Step[] {
+  const { value } = invoke;
+  const wrong = isJsonArray(value) ? value.find((step) => !isStep(step)) : value;
+  if (wrong === undefined) return value as unknown as readonly Step[];
+  throw wrongLine(
+    invoke,
+    `${shown(wrong)} is not a valid micro-operation on rows`,
+    'A transaction is a list of ["r", key, null], ["rp", predicate, null], ["w", key, value], ["insert", key, value] and ["delete", key]. A written value must not be null.',
+  );
+}
+
+function isStep(step: Json): boolean {
+  if (!isJsonArray(step) || step.length > 3 || (step[1] ?? null) === null) return false;
+  const [f, hasValue] = [step[0], (step[2] ?? null) !== null];
+  return f === "r" || f === "rp" || (hasValue ? f === "w" || f === "insert" : f === "delete");
+}
+
+/**
+ * The updates and deletes that may have found no row. Without a response, each of them may be missing even if the
+ * transaction committed, so each counts as an indeterminate transaction of its own.
+ */
+function optionalWrites(requests: readonly Step[]): readonly Step[] {
+  const inserted = new Set(requests.filter(([f]) => f === "insert").map(([, key]) => key));
+  return requests.filter(([f, key]) => (f === "w" || f === "delete") && !inserted.has(key));
+}
