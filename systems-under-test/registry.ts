@@ -23,6 +23,7 @@ import { galera } from "./servers/galera/system.ts";
 import { kafka } from "./servers/kafka/system.ts";
 import { mariadb } from "./servers/mariadb/system.ts";
 import { mongodb } from "./servers/mongodb/system.ts";
+import { mysql } from "./servers/mysql/system.ts";
 import { nats } from "./servers/nats/system.ts";
 import { patroni } from "./servers/patroni/system.ts";
 import { postgresql } from "./servers/postgresql/system.ts";
@@ -69,6 +70,7 @@ export const CATALOGUE: Readonly<Record<string, readonly System[]>> = {
     nats,
     postgresql,
     patroni,
+    mysql,
     mariadb,
     galera,
     zookeeper,

@@ -28,6 +28,7 @@ import { configuration } from "./recipes/configuration.ts";
 import { group } from "./recipes/group.ts";
 import { smallestNode } from "./recipes/smallest-node.ts";
 import { register } from "./register/register.ts";
+import { rows } from "./rows/rows.ts";
 import { rwRegister } from "./rw-register/rw-register.ts";
 import { secondaryIndex } from "./secondary-index/secondary-index.ts";
 import { sessions } from "./sessions/sessions.ts";
@@ -43,7 +44,7 @@ import { writeSkew } from "./write-skew/write-skew.ts";
 
 export { WORKLOAD_REQUESTS } from "./requests.ts";
 export type { Workload, WorkloadOptions } from "./workload.ts";
-export { ranges, register, writeOnce };
+export { ranges, register, rows, writeOnce };
 
 export const WORKLOADS: readonly Workload[] = [
   register,
@@ -73,6 +74,7 @@ export const WORKLOADS: readonly Workload[] = [
   watchStreams,
   listAppend,
   rwRegister,
+  rows,
   longFork,
   writeSkew,
   lostUpdate,

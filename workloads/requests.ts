@@ -30,6 +30,7 @@ export const WORKLOAD_REQUESTS = {
   "txn-list-append": ["txn"],
   "rw-register": ["txn"],
   "txn-rw-register": ["txn"],
+  rows: ["rows"],
   "long-fork": ["txn"],
   "write-skew": ["txn"],
   "lost-update": ["txn"],

@@ -52,6 +52,9 @@ export interface WorkloadOptions {
   readonly topology?: TopologyName;
   /** The shape of generated transactions. Default: `DEFAULT_TRANSACTION_SHAPE`. */
   readonly transactions?: TransactionShape;
+  readonly load?: Plan["load"] | undefined;
+  /** The models that the run is checked against. Default: none are claimed. */
+  readonly claimed?: readonly ClaimedModel[] | null;
   /** The methods of the system's own client. Nodes that speak Maelstrom's protocol have at most their `optionalRequests`. */
   readonly clientMethods?: readonly string[] | undefined;
   /** Set for the clients of a run. */
@@ -99,6 +102,8 @@ export interface Workload extends OldWorkloadMembers<RequiredOperations> {
   readonly keepsSessions?: boolean;
   /** The final operations end when none has succeeded for this long. Default: 10 seconds. */
   readonly finalTimeoutMs?: number;
+  /** Operation types that the next fault waits for, at the start of a run and after maintenance. Default: none. */
+  readonly awaitedOperations?: readonly string[];
   /** Operation types that have no timeout, because their client limits its own waiting. Default: none. */
   readonly waitingOperations?: readonly string[];
   /** Where the effects of tasks show: at a mock, whose calls `idOf` assigns to tasks, or in a client method's list. */

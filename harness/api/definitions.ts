@@ -42,6 +42,7 @@ export {
 } from "../cluster/server/server.ts";
 export type { History, Operation } from "../core/history/history.ts";
 export type { MockRequest } from "../core/history/mock-calls.ts";
+export type { Row, RowResult, RowStatement } from "../core/history/row-statements.ts";
 export type { WatchListener, WatchResponse, WatchStream } from "../core/history/watch-stream.ts";
 export type { Json } from "../core/values/json.ts";
 export type { Checker } from "../core/verdicts/checker.ts";

@@ -10,6 +10,7 @@ export { galera } from "../../systems-under-test/servers/galera/system.ts";
 export { kafka } from "../../systems-under-test/servers/kafka/system.ts";
 export { mariadb } from "../../systems-under-test/servers/mariadb/system.ts";
 export { mongodb } from "../../systems-under-test/servers/mongodb/system.ts";
+export { mysql } from "../../systems-under-test/servers/mysql/system.ts";
 export { nats } from "../../systems-under-test/servers/nats/system.ts";
 export { patroni } from "../../systems-under-test/servers/patroni/system.ts";
 export { postgresql } from "../../systems-under-test/servers/postgresql/system.ts";

@@ -96,3 +96,8 @@ function mix(word: number): number {
   bits = Math.imul(bits ^ (bits >>> 13), 0xc2b2ae35);
   return bits ^ (bits >>> 16);
 }
+
+/** An integer from `low` to `high`, for which each order of magnitude is equally likely. */
+export function logUniform(stream: Random, low: number, high: number): number {
+  return Math.round(low * (high / low) ** (stream.between(0, 1_000) / 1_000));
+}

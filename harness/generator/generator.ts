@@ -51,6 +51,8 @@ export type GeneratedOp =
       readonly f: string;
       readonly key?: Json;
       readonly value: Json;
+      /** `stagger` lets it start up to a second early. Later operations make up for that. Default: false. */
+      readonly isUrgent?: boolean;
     }
   /** Keeps `thread` busy for a duration. Not recorded in the history. */
   | {

@@ -1,4 +1,4 @@
-import { NS_PER_MS, type TimeNs } from "../core/ids.ts";
+import { NS_PER_MS, NS_PER_S, type TimeNs } from "../core/ids.ts";
 import { deriveSeed, drawBelow, type Seed } from "../core/random.ts";
 import { durationNs } from "./arguments.ts";
 import type { GeneratedOp, Generator, Next } from "./generator.ts";
@@ -61,7 +61,8 @@ class Staggered extends WrappingGenerator {
   protected offer(op: GeneratedOp, rest: Generator): Next {
     const { seed, speedAt, spread } = this.#staggering;
     const planned = this.#due ?? op.time;
-    const time = Math.max(planned, op.time);
+    const leadNs = op.kind === "invoke" && op.isUrgent ? NS_PER_S : 0;
+    const time = Math.max(planned - leadNs, op.time);
     const base = time - planned <= TOLERATED_LAG_NS ? planned : time;
     const interval = drawBelow(seed, this.#count, spread);
     const nextDue =

@@ -205,6 +205,11 @@ export const COMMON = {
       inUnit("bytes", integer(1, 16_000_000)),
       "pad written values to this many bytes",
     ),
+    rowCount: option(
+      integer(0, 100_000),
+      "rows that the workload rows starts with, in --key-count tables",
+      { defaultText: "5000" },
+    ),
     burst: option(
       seconds(0.1),
       "send as fast as the system responds for this many seconds, then at --rate for twice as long",

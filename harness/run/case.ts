@@ -92,3 +92,9 @@ export function caseOfGroup({ plan, system }: Case, group: ClientGroup): Case {
   const seed = deriveSeed(plan.seed, "group", firstKey);
   return caseOf({ ...shared, ...own, ...(models && { consistencyModels: models }), seed }, system);
 }
+
+/** The workloads of all groups, or the only workload. */
+export function workloadsIn(testCase: Case): readonly Workload[] {
+  const { groups } = testCase.plan;
+  return groups?.map((it) => caseOfGroup(testCase, it).workload) ?? [testCase.workload];
+}

@@ -14,7 +14,7 @@ import { deriveSeed } from "../core/random.ts";
 import { traitsOf } from "../system/node-traits.ts";
 import { isBuiltIn } from "../system/registry.ts";
 import type { Telemetry } from "../telemetry/telemetry.ts";
-import type { Case } from "./case.ts";
+import { type Case, workloadsIn } from "./case.ts";
 import { GroupClients } from "./groups/group-clients.ts";
 import { LateResponses } from "./late-responses.ts";
 import { matchingResponsesNeeded } from "./matching-responses.ts";
@@ -47,7 +47,7 @@ export function clientsOf(
   const traits = traitsOf(system);
   const clientNodes = traits.clientNodes(plan.nodes);
   const workloadOptions: WorkloadOptions = {
-    ...workloadOptionsOf({ ...plan, nodes: clientNodes }),
+    ...workloadOptionsOf({ ...plan, nodes: clientNodes }, system),
     clientMethods: traits.clientMethods ?? system.optionalRequests,
     run: {
       clock,
@@ -62,7 +62,7 @@ export function clientsOf(
     plan.groups &&
     new GroupClients(testCase, (part) => ({
       ...workloadOptions,
-      ...workloadOptionsOf({ ...part.plan, nodes: clientNodes }),
+      ...workloadOptionsOf({ ...part.plan, nodes: clientNodes }, system),
     }));
   const partOf = (process: Process) =>
     groups?.partOf(process) ?? { plan, workload, options: workloadOptions };
@@ -98,7 +98,7 @@ export function clientsOf(
       requiredOperationsOf(workload)(client, workloadOptions, attempt),
     ),
     opTimeoutMs: CALLS_PER_OP * plan.callTimeoutMs,
-    waitingOperations: workload.waitingOperations,
+    waitingOperations: workloadsIn(testCase).flatMap((it) => it.waitingOperations ?? []),
   } satisfies Partial<RunOptions>;
   const onOp = (op: Op): void => {
     late.onOp(op);
@@ -171,7 +171,7 @@ function livenessOf(
   };
 }
 
-function workloadOptionsOf(plan: Plan): WorkloadOptions {
+function workloadOptionsOf(plan: Plan, system: Case["system"]): WorkloadOptions {
   const { nodes, concurrency, keyCount, valueCount, callTimeoutMs, settings } = plan;
   const { readers = false, scenes: usesEpisodes = false, topology } = plan;
   const { transactions = DEFAULT_TRANSACTION_SHAPE } = plan;
@@ -189,6 +189,9 @@ function workloadOptionsOf(plan: Plan): WorkloadOptions {
     turns: usesEpisodes,
     nodesStayAway: plan.livenessMs > 0,
     transactions,
+    load: plan.load,
+    claimed:
+      plan.consistencyModels ?? system.claimOf(settings, plan.workload, plan.serverVersion).models,
     ...(topology === undefined ? {} : { topology }),
   };
 }

@@ -20,6 +20,8 @@ const VERSIONS = [
   // This build lacks syncfs.
   ["postgresql", "15.3", "local"],
   ["postgresql", "18", "docker"],
+  ["mysql", "5.7", "local"],
+  ["mysql", "9", "local"],
   ["mongodb", "4.2.6", "local"],
   ["mongodb", "8", "local"],
   ["kafka", "3.9", "local"],

@@ -1,3 +1,4 @@
+import type { RowResult, RowStatement } from "../../core/history/row-statements.ts";
 import type { WatchListener, WatchStream } from "../../core/history/watch-stream.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Load } from "../../core/plans/load.ts";
@@ -113,6 +114,8 @@ export interface ServerClient {
   scan?(prefix: string): Promise<Readonly<Record<string, Json>>>;
   /** Executes the operations as one transaction, and returns them with the values of the reads filled in. */
   txn?(operations: readonly MicroOperation[]): Promise<readonly MicroOperation[]>;
+  /** Executes the statements as one transaction, and returns one result for each. */
+  rows?(statements: readonly RowStatement[]): Promise<readonly RowResult[]>;
   /** Adds an element to a set, or a number to a counter. */
   add?(key: string, value: Json): Promise<unknown>;
   /** Adds an element to a queue. Resolve only once its delivery is guaranteed. */

@@ -88,6 +88,7 @@ const READING_TYPES = new Set([
   "read-only txn",
   "read-log",
   "scan",
+  "compare",
   "list",
   "find",
   "poll",

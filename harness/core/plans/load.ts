@@ -12,6 +12,8 @@ export type Load = {
   readonly valueSize?: number;
   /** Clients send as fast as they can for this long, after twice as long at the usual rate. Default: no bursts. */
   readonly burstMs?: number;
+  /** The number of rows that the workload `rows` starts with. Default: 5,000. */
+  readonly rowCount?: number;
 };
 
 const size = z.int().positive().exactOptional();
@@ -19,4 +21,5 @@ export const loadSchema: z.ZodType<Load> = z.object({
   statementPauseMs: size,
   valueSize: size,
   burstMs: size,
+  rowCount: z.int().nonnegative().exactOptional(),
 });

@@ -1,10 +1,11 @@
 // Chooses the workloads of a run and their load. A few workloads run throughout, so that every fault meets all of them.
 // Each phase adds one more with an extreme load.
 
-import { ranges, type Workload, writeOnce } from "../../../workloads/registry.ts";
+import { ranges, rows, type Workload, writeOnce } from "../../../workloads/registry.ts";
 import type { ClientGroup } from "../../core/plans/client-groups.ts";
 import type { LoadShape } from "../../core/plans/load.ts";
 import { DEFAULT_TRANSACTION_SHAPE, type Plan } from "../../core/plans/plan.ts";
+import { logUniform } from "../../core/random.ts";
 import type { Choices } from "./choices.ts";
 
 export type GroupLoad = Omit<ClientGroup, "firstKey" | "fromMs" | "untilMs">;
@@ -27,6 +28,7 @@ const ROTATING_WORKLOADS = 2;
 const MOST_CLIENTS = { ofPhase: 32, withSpares: 48 } as const;
 /** A burst sends this many times the usual rate, which is about as much as a server takes. */
 const BURST_FACTOR = 15;
+const ROWS = { most: 100_000, mostInPhase: 3_000, mostBytes: 10_000_000 } as const;
 
 /** The first workload of a run. One that cannot share its keys or its cluster can run only in this place. */
 export function mainWorkload(at: LoadSituation, mayShare: boolean): Workload {
@@ -44,11 +46,12 @@ export function steadyLoads(at: LoadSituation, main: Workload): readonly GroupLo
   const chosen = new Set([main, audited, arriving ?? main]);
   for (const workload of shared) if (workload.keepsSessions) chosen.add(workload);
   // Any fault can bring a deleted key back, long after its delete.
-  if (shared.includes(ranges)) chosen.add(ranges);
+  for (const workload of [ranges, rows]) if (shared.includes(workload)) chosen.add(workload);
   const left = () => shared.filter((it) => !chosen.has(it));
   for (let count = 0; count < ROTATING_WORKLOADS && left().length > 0; count++)
     chosen.add(inTurn(at, "steady workload", left()));
   return [...chosen].map((workload) => {
+    if (workload === rows) return lastingRows(at);
     const load = { workload: workload.name, keyCount: 3, concurrency: Math.max(3, nodeCount) };
     if (workload === arriving) return withSpares(at, { ...load, rate });
     if (workload.keys !== "own") return { ...load, rate: rate / chosen.size };
@@ -68,12 +71,16 @@ export function phaseLoad(at: LoadSituation, theme: string, needsBurst: boolean)
     const burst = { workload: audited.name, keyCount: 1, concurrency, rate: BURST_FACTOR * rate };
     return isLarge ? withLargeValues(at, burst) : burst;
   }
+  // More load would slow down the writes to the large tables, which race with the maintenance.
+  if (theme === "maintenance" && at.workloads.includes(rows) && choices.share("only rows", 0.5))
+    return null;
   const repeatable = at.workloads.filter((it) => it.keys === "any" && it !== writeOnce);
   return repeatable.length > 0 ? extremeLoad(at, inTurn(at, "added workload", repeatable)) : null;
 }
 
 /** The load of a workload that has the cluster to itself. Each operation of a template starts a process. */
 export function loneLoad(at: LoadSituation, workload: Workload, plan: Plan): GroupLoad {
+  if (workload === rows) return lastingRows(at);
   const { concurrency, keyCount } = plan;
   const usual = { workload: workload.name, concurrency, keyCount, rate: at.rate };
   const isUsual = workload.template || at.choices.share("usual load", 1 / 3);
@@ -82,8 +89,23 @@ export function loneLoad(at: LoadSituation, workload: Workload, plan: Plan): Gro
   return isStateless(workload) ? withSpares(at, load) : load;
 }
 
-function isStateless({ keepsSessions, keys }: Workload): boolean {
-  return keys === "any" && !keepsSessions;
+/** Large tables take too long to fill for one phase, and maintenance needs them. */
+function lastingRows(at: LoadSituation): GroupLoad {
+  const { choices, nodeCount, rate, shapes } = at;
+  const most = choices.pick("most rows", [ROWS.most, ROWS.most / 3, ROWS.most / 10]);
+  const rowCount = spread(at, most / 3.4, most);
+  const valueSize = spread(at, 16, ROWS.mostBytes / rowCount);
+  return {
+    workload: rows.name,
+    concurrency: Math.max(8, 2 * nodeCount),
+    rate: spread(at, rate / 2, 2 * rate),
+    keyCount: choices.share("one table", 0.5) ? 1 : spread(at, 2, 4),
+    load: { rowCount, ...(shapes.includes("valueSize") && { valueSize }) },
+  };
+}
+
+function isStateless({ keepsSessions, keys, name }: Workload): boolean {
+  return keys === "any" && !keepsSessions && name !== rows.name;
 }
 
 function withSpares({ allowsSpares, nodeCount }: LoadSituation, load: GroupLoad): GroupLoad {
@@ -101,6 +123,16 @@ function extremeLoad(at: LoadSituation, { name, requests }: Workload): GroupLoad
     rate: spread(at, rate, 5 * rate),
     keyCount: spread(at, 2, 16),
   };
+  if (name === rows.name) {
+    const sized: GroupLoad = has("valueSize") ? withLargeValues(at, load) : load;
+    const most = Math.min(ROWS.mostInPhase, ROWS.mostBytes / (sized.load?.valueSize ?? 1));
+    const pause = has("statementPause") && { statementPauseMs: spread(at, 2, 100) };
+    return {
+      ...sized,
+      keyCount: spread(at, 1, 8),
+      load: { ...sized.load, ...pause, rowCount: spread(at, 1, most) - 1 },
+    };
+  }
   if (!requests.includes("txn"))
     return requests.includes("write") && has("valueSize") ? withLargeValues(at, load) : load;
   const transactions = {
@@ -130,5 +162,5 @@ function inTurn(at: LoadSituation, topic: string, options: readonly Workload[]):
 
 /** A log-uniform integer. */
 function spread({ choices }: LoadSituation, low: number, high: number): number {
-  return low && Math.round(low * (high / low) ** (choices.stream.between(0, 1_000) / 1_000));
+  return low && logUniform(choices.stream, low, high);
 }

@@ -22,10 +22,11 @@ export function loadOf(
       },
     );
   checkWorkload(flags, workload);
-  const { burst, statementPause, valueSize } = flags;
+  const { burst, rowCount, statementPause, valueSize } = flags;
   const load = {
     ...(statementPause && { statementPauseMs: statementPause }),
     ...(valueSize && { valueSize }),
+    ...(rowCount !== undefined && { rowCount }),
     ...(burst && { burstMs: Math.round(1_000 * burst) }),
   };
   return { transactions: transactionShapeOf(flags), ...(Object.keys(load).length > 0 && { load }) };
@@ -33,9 +34,13 @@ export function loadOf(
 
 /** A request that is not listed here may be a user's own, which can have statements and values. */
 function checkWorkload(
-  { statementPause, valueSize }: RunFlags,
+  { rowCount, statementPause, valueSize }: RunFlags,
   { name, requests }: Workload,
 ): void {
+  if (rowCount !== undefined && !requests.includes("rows"))
+    throw new UsageError(`--row-count ${rowCount}: the workload ${name} has no rows`, {
+      hint: "Remove the flag, or add --workload rows.",
+    });
   const sendsOnly = (...types: string[]) => requests.every((it) => types.includes(it));
   if (
     statementPause &&

@@ -17,7 +17,12 @@ import type { RecoveryOptions } from "./recovery-wait.ts";
 import type { LogObserver } from "./watch.ts";
 import type { OpenClient } from "./workers.ts";
 
-type Gate = { wait: unknown; stuckNs: number | null; heldUntilNs(nowNs: number): number | null };
+type Gate = {
+  wait: unknown;
+  awaited: { holds(nowNs: number): boolean };
+  stuckNs: number | null;
+  heldUntilNs(nowNs: number): number | null;
+};
 
 export interface RunOptions extends RunConnections {
   readonly clock: Clock;

@@ -161,9 +161,10 @@ function mainGenerator(options: RunOptions): Generator {
     any(...packages.map((it) => onLane(it.name, it.finalGenerator)));
   const thenHeal = (faults: Generator, packages: readonly NemesisPackage[]): Generator =>
     liveness ? faults : concat(faults, heal(packages.filter((it) => !gated.includes(it))));
+  const isHeld = (nowNs: number) => gate?.wait || gate?.awaited.holds(nowNs);
   const lanes = nemeses.flatMap((own) => {
     if (own.generator === null) return [];
-    const faults = gated.includes(own) ? unless(() => gate?.wait, own.generator) : own.generator;
+    const faults = gated.includes(own) ? unless(isHeld, own.generator) : own.generator;
     return thenHeal(onLane(own.name, limited(faultsMs, faults)), [own]);
   });
   const scheduled = nemeses.filter(({ generator }) => generator === null);

@@ -8,10 +8,11 @@ import { mayHaveGaps } from "../../core/plans/plan.ts";
 import { membersOf } from "../../core/values/json.ts";
 import { hasTrait } from "../../nemesis/faults/registry.ts";
 import { traitsOf } from "../../system/node-traits.ts";
-import type { Case } from "../case.ts";
+import { type Case, workloadsIn } from "../case.ts";
 import type { Journal } from "../runner/journal.ts";
 import { isExcused } from "../runner/recovery-wait.ts";
 import { Answers, type Part } from "./answers.ts";
+import { AwaitedOperations } from "./awaited-operations.ts";
 import { type Access, Markers } from "./markers.ts";
 
 const TIMEOUT_MS = 60_000;
@@ -32,6 +33,7 @@ export class RecoveryGate {
   /** The waits of a single run, until each fault was tried. All waits of a simulated built-in system. */
   extensionNs = 0;
   wait: { readonly fromNs: TimeNs; lastNs: TimeNs; isAnnounced?: true } | null = null;
+  readonly awaited: AwaitedOperations;
   #probeNs = 0;
   /** The simulator ends the run of a service with a much longer wait for each node. */
   readonly #hasOwnCheck: boolean;
@@ -52,6 +54,9 @@ export class RecoveryGate {
     const canShow = plan.faults.length > 0 && plan.rate > 0 && plan.recoveryMs > 0;
     this.isStrict = canShow && !isExempt && !isExact && !mayHaveGaps(plan);
     this.#hasOwnCheck = plan.driver === "sim" && traitsOf(system).isOpaque;
+    this.awaited = new AwaitedOperations(
+      workloadsIn(testCase).flatMap((it) => it.awaitedOperations ?? []),
+    );
     this.#case = testCase;
     this.#options = options;
     this.#markers = new Markers(testCase);
@@ -62,6 +67,7 @@ export class RecoveryGate {
 
   onOp(op: Op): void {
     const { plan } = this.#case;
+    this.awaited.onOp(op);
     if (!this.isStrict && !plan.phases) return;
     if (typeof op.process !== "number") this.#onFault(faultRecord(op), op.time);
     else if (op.type === "invoke") this.#fresh.add(op.process);
@@ -80,6 +86,7 @@ export class RecoveryGate {
   heldUntilNs(nowNs: TimeNs): TimeNs | null {
     if (this.stuckNs !== null) return Infinity;
     if (this.#markers.operation && nowNs < LEARNING_NS) return LEARNING_NS;
+    if (this.awaited.holds(nowNs)) return nowNs + POLL_NS;
     const wait = this.wait ?? { fromNs: nowNs, lastNs: nowNs };
     const missing = this.#missing(wait.fromNs, nowNs);
     const { plan, system } = this.#case;

@@ -1,7 +1,8 @@
 import type { ReachedNode } from "../../../harness/cluster/server/server.ts";
 import { DIALECT } from "../postgresql/client.ts";
 import { connectTo } from "../postgresql/connection.ts";
-import type { SqlConnection, SqlDialect } from "../sql/client.ts";
+import type { SqlDialect } from "../sql/client.ts";
+import type { SqlConnection } from "../sql/connection.ts";
 import { SETTINGS } from "./settings.ts";
 
 export const COCKROACH_DIALECT: SqlDialect = {

@@ -4,7 +4,8 @@ import { type DefinedSystem, defineSystem } from "../../../harness/system/define
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";
 import { acceptsConnections, createTable } from "../postgresql/connection.ts";
-import { sqlClient, withSqlConnection } from "../sql/client.ts";
+import { sqlClient } from "../sql/client.ts";
+import { withSqlConnection } from "../sql/connection.ts";
 import { SQL_WORKLOADS } from "../sql/workloads.ts";
 import { COCKROACH_DIALECT, connectToCockroach } from "./client.ts";
 import { SETTINGS } from "./settings.ts";
@@ -36,7 +37,8 @@ export const cockroachdb: DefinedSystem = defineSystem({
   loadShapes: ["statementPause", "valueSize"],
   settings: SETTINGS.list,
   checkSettings: SETTINGS.read,
-  workloads: SQL_WORKLOADS,
+  // The scans of `rows` use settings of PostgreSQL's planner.
+  workloads: SQL_WORKLOADS.filter((name) => name !== "rows"),
   claims,
 });
 

@@ -1,6 +1,6 @@
 import type { ReachedNode, ServerCluster } from "../../../harness/cluster/server/server.ts";
 import { connectTo } from "../mariadb/connection.ts";
-import { withSqlConnection } from "../sql/client.ts";
+import { withSqlConnection } from "../sql/connection.ts";
 
 /** A node is ready if it belongs to a primary component, or if it was started only to report its position. */
 export async function isReady(node: ReachedNode): Promise<boolean> {

@@ -2,6 +2,7 @@ import { type DefinedSystem, defineSystem } from "../../../harness/system/define
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import { DIALECT } from "../mariadb/client.ts";
 import { createTable } from "../mariadb/connection.ts";
+import { MAINTENANCE } from "../mariadb/maintenance.ts";
 import { checkSnapshotSetting } from "../mariadb/settings.ts";
 import { sqlClient } from "../sql/client.ts";
 import { SQL_WORKLOADS } from "../sql/workloads.ts";
@@ -9,7 +10,15 @@ import { filesOf } from "./files.ts";
 import { isReady, recover } from "./recover.ts";
 import { SETTINGS } from "./settings.ts";
 
-class GaleraClient extends sqlClient({ ...DIALECT, begin: () => ["START TRANSACTION"] }) {
+/** A node first catches up with the others, so that rows that are late do not look lost. */
+const scan = (table: string, index: boolean) =>
+  `SET STATEMENT wsrep_sync_wait = 1 FOR ${DIALECT.rows.scan(table, index)}`;
+
+class GaleraClient extends sqlClient({
+  ...DIALECT,
+  begin: () => ["START TRANSACTION"],
+  rows: { ...DIALECT.rows, scan },
+}) {
   /** Every node serves reads from its own copy. */
   async readReplica(keys: readonly string[]) {
     const reads = await this.txn(keys.map((key) => ["r", key, null]));
@@ -38,6 +47,7 @@ export const galera: DefinedSystem = defineSystem({
   client: GaleraClient,
   // Nodes detect a failed peer after 1.5 seconds.
   runDefaults: { faultInterval: 10, concurrency: "8n", timeLimit: 40 },
+  administration: { maintenance: MAINTENANCE },
   versionCommand: ["mariadbd", "--version"],
   loadShapes: ["statementPause", "valueSize"],
   settings: SETTINGS.list,

@@ -1,6 +1,7 @@
 import type { ReachedNode, ServerCluster } from "../../../harness/cluster/server/server.ts";
+import { firstResponse } from "../first-response.ts";
 import { pollUntil } from "../poll-until.ts";
-import { type SqlConnection, type SqlResult, withSqlConnection } from "../sql/client.ts";
+import { type SqlConnection, withSqlConnection } from "../sql/connection.ts";
 import { forEachTable } from "../sql/tables.ts";
 
 /** Shorter than the client's request timeout. */
@@ -18,16 +19,22 @@ export async function connectTo({ host, port }: ReachedNode): Promise<SqlConnect
   // The pending request receives the same error.
   connection.on("error", () => {});
   return {
-    async query(sql, values = []) {
-      const [response] = await connection.query({ sql, values: [...values], timeout: TIMEOUT_MS });
+    async query(sql, values = [], timeout = TIMEOUT_MS) {
+      const [response] = await connection.query({ sql, values: [...values], timeout });
       const isList = Array.isArray(response);
       return {
-        rows: isList ? (response as unknown as SqlResult["rows"]) : [],
+        rows: isList ? (response as never[]) : [],
         changed: isList ? 0 : response.affectedRows,
       };
     },
     end: () => connection.destroy(),
   };
+}
+
+/** The version in the server's greeting. Its fifth byte is the protocol's version, or 255 for an error. */
+export async function greetingVersion(node: ReachedNode): Promise<string | undefined> {
+  const greeting = await firstResponse(node, "");
+  return greeting.charCodeAt(4) === 10 ? greeting.slice(5).split("\0")[0] : undefined;
 }
 
 export async function createTable({

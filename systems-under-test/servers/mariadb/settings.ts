@@ -5,6 +5,12 @@ import type { Settings } from "../../../harness/system/system.ts";
 import { defineServerSettings, tuning } from "../server-settings.ts";
 import { TABLES_SETTING } from "../sql/tables.ts";
 
+export const ISOLATION = choice(
+  ["repeatable-read", "serializable", "read-committed"],
+  "repeatable-read",
+  "transaction isolation level: repeatable-read, serializable or read-committed",
+);
+
 export const SNAPSHOT_ISOLATION = choice(
   ["default", "on", "off"],
   "default",
@@ -21,11 +27,7 @@ export const TUNING = {
 };
 
 export const SETTINGS = defineServerSettings("mariadb", {
-  isolation: choice(
-    ["repeatable-read", "serializable", "read-committed"],
-    "repeatable-read",
-    "transaction isolation level: repeatable-read, serializable or read-committed",
-  ),
+  isolation: ISOLATION,
   "innodb-snapshot-isolation": SNAPSHOT_ISOLATION,
   ...TABLES_SETTING,
   ...TUNING,

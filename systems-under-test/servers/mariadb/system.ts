@@ -1,12 +1,13 @@
 import { type DefinedSystem, defineSystem } from "../../../harness/system/define-system.ts";
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";
-import { firstResponse } from "../first-response.ts";
 import { tunedOptions } from "../server-settings.ts";
-import { sqlClient, withSqlConnection } from "../sql/client.ts";
+import { sqlClient } from "../sql/client.ts";
+import { withSqlConnection } from "../sql/connection.ts";
 import { SQL_WORKLOADS } from "../sql/workloads.ts";
 import { DIALECT } from "./client.ts";
-import { connectTo, createTable } from "./connection.ts";
+import { connectTo, createTable, greetingVersion } from "./connection.ts";
+import { MAINTENANCE } from "./maintenance.ts";
 import {
   checkSnapshotSetting,
   hasSnapshotIsolation,
@@ -37,10 +38,10 @@ export const mariadb: DefinedSystem = defineSystem({
   ready: (node) => withSqlConnection(connectTo(node), ({ query }) => query("SELECT 1")),
   readyTimeout: 40,
   setup: createTable,
-  // The fifth byte of the server's greeting is the protocol version, or 255 for an error.
-  asRole: { ready: async (node) => (await firstResponse(node, "")).charCodeAt(4) === 10 },
+  asRole: { ready: greetingVersion },
   client: sqlClient(DIALECT),
   runDefaults: { concurrency: "8n" },
+  administration: { maintenance: MAINTENANCE },
   versionCommand: ["mariadbd", "--version"],
   loadShapes: ["statementPause", "valueSize"],
   settings: SETTINGS.list,

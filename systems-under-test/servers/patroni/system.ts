@@ -9,7 +9,9 @@ import {
   connectTo,
   createTable,
 } from "../postgresql/connection.ts";
-import { type SqlConnection, sqlClient, withSqlConnection } from "../sql/client.ts";
+import { MAINTENANCE } from "../postgresql/maintenance.ts";
+import { sqlClient } from "../sql/client.ts";
+import { type SqlConnection, withSqlConnection } from "../sql/connection.ts";
 import { SQL_WORKLOADS } from "../sql/workloads.ts";
 import { filesOf } from "./files.ts";
 import { SETTINGS } from "./settings.ts";
@@ -51,6 +53,7 @@ export const patroni: DefinedSystem = defineSystem({
   // A partitioned primary is replaced after 5 s, and the new primary then has to restart.
   failoverTime: 10,
   runDefaults: { faultInterval: 40, timeLimit: 60 },
+  administration: { maintenance: MAINTENANCE },
   versionCommand: ["patroni", "--version"],
   loadShapes: ["statementPause", "valueSize"],
   settings: SETTINGS.list,

@@ -5,7 +5,7 @@ import type {
 } from "../../../harness/cluster/server/server.ts";
 import { firstResponse } from "../first-response.ts";
 import { pollUntil } from "../poll-until.ts";
-import { type SqlConnection, withSqlConnection } from "../sql/client.ts";
+import { type SqlConnection, withSqlConnection } from "../sql/connection.ts";
 import { forEachTable } from "../sql/tables.ts";
 
 /** Shorter than the client's request timeout. */
@@ -33,8 +33,10 @@ export async function connectTo(
   connection.on("error", () => {});
   await connection.connect();
   return {
-    async query(text, values = []) {
-      const { rowCount, rows } = await connection.query(text, [...values]);
+    async query(text, values = [], timeoutMs = TIMEOUT_MS) {
+      const request = { text, values: [...values], query_timeout: timeoutMs };
+      // A text with several statements has a result for each.
+      const { rowCount, rows = [] } = [await connection.query(request)].flat().at(-1) ?? {};
       return { rows, changed: rowCount ?? 0 };
     },
     end: () => void connection.end().catch(() => {}),

@@ -2,10 +2,12 @@ import { type DefinedSystem, defineSystem } from "../../../harness/system/define
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";
 import { tunedOptions } from "../server-settings.ts";
-import { sqlClient, withSqlConnection } from "../sql/client.ts";
+import { sqlClient } from "../sql/client.ts";
+import { withSqlConnection } from "../sql/connection.ts";
 import { SQL_WORKLOADS } from "../sql/workloads.ts";
 import { DIALECT } from "./client.ts";
 import { acceptsConnections, connectTo, createTable, runningVersion } from "./connection.ts";
+import { MAINTENANCE } from "./maintenance.ts";
 import { ISOLATION_MODELS, SETTINGS, TUNING } from "./settings.ts";
 import { START_SCRIPT, VERSION_COMMAND } from "./start.ts";
 
@@ -33,6 +35,7 @@ export const postgresql: DefinedSystem = defineSystem({
   asRole: { ready: (node) => acceptsConnections(node) },
   client: sqlClient(DIALECT),
   runDefaults: { concurrency: "8n" },
+  administration: { maintenance: MAINTENANCE },
   versionCommand: VERSION_COMMAND,
   runningVersion,
   loadShapes: ["statementPause", "valueSize"],

@@ -4,22 +4,13 @@ import {
   type ServerClient,
   type ServerEndpoint,
 } from "../../../harness/cluster/server/server.ts";
+import type { RowResult, RowStatement } from "../../../harness/core/history/row-statements.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
 import { paddedJson, pauseAfterStatement } from "../load-shapes.ts";
 import { elementText, valueOfText } from "../text-values.ts";
+import type { SqlConnection } from "./connection.ts";
+import { executeOnRows, type RowsDialect } from "./rows.ts";
 import { forTableOf } from "./tables.ts";
-
-/** A connection to a SQL server. */
-export interface SqlConnection {
-  /** Returns the rows found or the number of rows changed. @throws The server's or the connection's error. */
-  query(text: string, values?: readonly string[]): Promise<SqlResult>;
-  end(): void;
-}
-
-export interface SqlResult {
-  readonly rows: readonly { readonly value: string }[];
-  readonly changed: number;
-}
 
 /** A server's SQL statements for a table `faultline_kv` with the columns `k` and `value`. */
 export interface SqlDialect {
@@ -33,6 +24,7 @@ export interface SqlDialect {
   readonly create: string;
   /** Parameters: the new text, the key and the old text. */
   readonly swap: string;
+  readonly rows: RowsDialect;
   /** Error codes that mean that a `COMMIT` definitely failed. */
   readonly refusals: readonly (string | number)[];
 }
@@ -46,20 +38,7 @@ export function sqlClient(dialect: SqlDialect): new (endpoint: ServerEndpoint) =
   };
 }
 
-/** Calls `ask` with a dedicated connection, and closes the connection afterwards. */
-export async function withSqlConnection<T>(
-  connecting: Promise<SqlConnection>,
-  work: (connection: SqlConnection) => Promise<T>,
-): Promise<T> {
-  const connection = await connecting;
-  try {
-    return await work(connection);
-  } finally {
-    connection.end();
-  }
-}
-
-/** Runs transactions on a key-value table. */
+/** Runs transactions on key-value tables, and on the tables of the workload `rows`. */
 class SqlClient implements ServerClient {
   readonly #dialect: SqlDialect;
   readonly #endpoint: ServerEndpoint;
@@ -108,16 +87,32 @@ class SqlClient implements ServerClient {
     });
   }
 
+  rows(statements: readonly RowStatement[]): Promise<readonly RowResult[]> {
+    const size = this.#endpoint.load?.valueSize;
+    const autocommits = statements.some(({ type }) => ["create", "drop", "scan"].includes(type));
+    return this.#transact(async (connection) => {
+      const results: RowResult[] = [];
+      for (const statement of statements)
+        results.push(await executeOnRows(connection, this.#dialect.rows, statement, size));
+      return results;
+    }, autocommits);
+  }
+
   close(): void {
     this.#connection?.then((it) => it.end()).catch(() => {});
     this.#connection = null;
   }
 
-  async #transact<T>(work: (connection: SqlConnection) => Promise<T>): Promise<T> {
+  async #transact<T>(
+    work: (connection: SqlConnection) => Promise<T>,
+    autocommits = false,
+  ): Promise<T> {
     let isCommitting = false;
     try {
       this.#connection ??= this.#dialect.connect(this.#endpoint);
       const connection = await this.#connection;
+      isCommitting = autocommits;
+      if (autocommits) return await work(connection);
       for (const text of this.#dialect.begin(this.#endpoint)) await connection.query(text);
       const result = await work(connection);
       isCommitting = true;

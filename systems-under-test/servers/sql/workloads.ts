@@ -2,6 +2,7 @@
 export const SQL_WORKLOADS = [
   "list-append",
   "rw-register",
+  "rows",
   "write-skew",
   "long-fork",
   "lost-update",
