@@ -61,12 +61,18 @@ export function testContract(system) {
 }
 
 function testBugs(system, bugs, tags) {
-  test.each(bugs)(
+  const inOtherWorkloads = bugs.flatMap(({ name, otherWorkloads = {} }) =>
+    Object.keys(otherWorkloads).map((workload) => ({
+      name,
+      flags: { workload, invariants: false },
+    })),
+  );
+  test.each([...bugs, ...inOtherWorkloads])(
     "$name is found, and the same run is valid without the bug",
     { tags },
     async (bug) => {
-      const { found, name } = bug;
-      const planOf = plansOf(system, { bug: [name] });
+      const { flags, found, name } = bug;
+      const planOf = plansOf(system, { bug: [name], ...flags });
       const seeds = Array.from({ length: MAX_SEEDS }, (_, i) => i + 1);
       for (const seed of found ? [found.seed, ...seeds] : seeds) {
         const plan = planOf(seed);

@@ -12,7 +12,7 @@ import { withoutNilReads } from "../consistency/register-history/nil-reads.ts";
 import { explained } from "../explained.ts";
 import { checkWithinLimits } from "../limits.ts";
 import { uncheckedDeletes } from "../linearizability/delete-results.ts";
-import { onSingleKeys, refuseKeysOutsidePrefix } from "../linearizability/scans.ts";
+import { onSingleKeys, refuseOtherScans } from "../linearizability/scans.ts";
 import type { NamedChecker } from "../named-checker.ts";
 import { CHECKERS } from "../registry.ts";
 import {
@@ -100,7 +100,7 @@ export async function selectCheckers(
     if (typeof it !== "string") return withSkipped(await checkSafely(it, read, budget), setAside);
     const selection = selections.find(({ checker }) => checker.name === it);
     const hasRegisters = selection !== undefined && isOfRegisters(selection);
-    if (hasRegisters || selection?.model === "kv") refuseKeysOutsidePrefix(read);
+    if (hasRegisters || selection?.model === "kv") refuseOtherScans(read);
     const checkFrom = async (initial: Json) => {
       const dropsNilReads = hasRegisters && options.nilReads !== "value";
       const history = dropsNilReads ? withoutNilReads(read, initial) : read;

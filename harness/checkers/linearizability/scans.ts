@@ -9,6 +9,7 @@ import { viewForInitial } from "./register-rows.ts";
 import { deletedValue } from "./translate.ts";
 
 export const SCANS: readonly string[] = ["scan", "range"];
+const BOUND_FIELD = /^field ".*(?:limit|offset|cursor|range.?end|end.?key|max.?keys|\bto)"$/i;
 
 /** `recordedAs` is the `f` of the line that this one stands for. */
 export type SingleKeyOp = Op & { readonly recordedAs?: string };
@@ -56,9 +57,16 @@ export const onSingleKeys = viewForInitial((history, initial) => {
   return new History(ops, history.facts);
 });
 
-/** In a file, such a key more likely shows another kind of scan than a bug. @throws UsageError */
-export function refuseKeysOutsidePrefix(history: History): void {
+/** Scans with a limit or with other bounds would look like violations. @throws UsageError */
+export function refuseOtherScans(history: History): void {
+  const bound = history.facts.setAside.find(({ what }) => BOUND_FIELD.test(what));
   for (const { completion, found, prefix } of scansIn(history)) {
+    if (bound)
+      throw wrongLine(
+        completion,
+        `the file has the ${bound.what}, so this ${completion.f} may not cover its whole prefix`,
+        "Remove the scans that have a limit or an end. If the field is neither, add --field ignore=NAME.",
+      );
     const stray = [...found.keys()].find((key) => !key.startsWith(prefix));
     if (stray === undefined) continue;
     throw wrongLine(

@@ -57,6 +57,7 @@ test.each([
     claims("convergence"),
   ],
   ["a scan has no prefix", 254, [...TWO, scan({}, { key: undefined })]],
+  ["a scan has a limit", 254, [...TWO, scan({ "k/a": 5 }, { limit: 1 })]],
   ["a scan lists only keys", 254, [...TWO, scan(["k/a", "k/b"])]],
   ["a scan leaves its prefix", 254, [...TWO, scan({ x: 5 })]],
 ])("%s: exit code %i", async (_, code, records, flags = []) => {

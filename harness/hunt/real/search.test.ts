@@ -133,7 +133,7 @@ describe("the search on real nodes", () => {
     const etcd = SYSTEMS.find((it) => it.name === "etcd");
     const runs = await runsOf(etcd, {}, { count: 2 });
     const steady = (plan) => plan.groups.filter((it) => it.untilMs === plan.timeLimitMs);
-    expect(distinct(runs, (it) => workloadsIn({ groups: steady(it) }))).toHaveLength(10);
+    expect(distinct(runs, (it) => workloadsIn({ groups: steady(it) }))).toHaveLength(11);
     for (const { plan } of runs) {
       expect(workloadsIn(plan)).toEqual(expect.arrayContaining(["lock", "sessions"]));
       expect(steady(plan).filter((it) => it.hasSpares)).toMatchObject([{ workload: "register" }]);
@@ -364,7 +364,7 @@ it("sums up what a hunt tried, what it did not, and what the definition lacks", 
   const text = await linesOf(varied);
   expect(text).toContain("Partitions: bridge\nCluster sizes: 3\nStress values: segment=10");
   expect(text).toMatch(/never happened: one, .*ring, one-way.*\nCluster sizes that never ran: 1/);
-  expect(text).toContain("add administration");
+  expect(text).toContain("add the client methods delete and scan");
   expect(await linesOf(plain)).toContain("add isLeader");
 });
 
