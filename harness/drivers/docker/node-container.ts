@@ -9,6 +9,7 @@ import { dockerRequest, statusOf } from "./docker-request.ts";
 import { killFromHost } from "./host-signals.ts";
 import { tarOf } from "./images/build-context.ts";
 import { NodeLogs } from "./node-logs.ts";
+import { removeContainer } from "./removal.ts";
 import { markVoidstar } from "./voidstar.ts";
 
 /** How an incarnation exited. */
@@ -74,7 +75,7 @@ export class NodeContainer {
     try {
       await dockerRequest(`start container ${name}`, container.start());
     } catch (thrown) {
-      await discard(container);
+      await discard(docker, container);
       await logs.close();
       throw thrown;
     }
@@ -91,7 +92,9 @@ export class NodeContainer {
       () => 0,
     );
     this.ended = this.#watchEnd();
-    this.removed = this.ended.then(() => this.saveLogs()).then(() => discard(container));
+    this.removed = this.ended
+      .then(() => this.saveLogs())
+      .then(() => discard(spec.docker, container));
   }
 
   get container(): Dockerode.Container {
@@ -212,8 +215,8 @@ export class NodeContainer {
 const NO_STATUS = { exitCode: null, oomKilled: false, isLost: false } as const;
 
 /** Ignores failures. The next incarnation reports the name conflict, and the final cleanup removes the container. */
-async function discard(container: Dockerode.Container): Promise<void> {
-  const request = container.remove({ force: true, v: true });
+async function discard(docker: Dockerode, container: Dockerode.Container): Promise<void> {
+  const request = removeContainer(docker, container.id);
   await dockerRequest(`remove container ${container.id}`, request).catch(() => {});
 }
 

@@ -87,14 +87,25 @@ export async function removeRunObjects(docker: Dockerode, traces: RunObjects): P
     problems.push(...results.filter((problem) => problem !== null));
     return results.filter((problem) => problem === null).length;
   };
-  const containers = await removeAll(traces.containers, (id) =>
-    docker.getContainer(id).remove({ force: true, v: true }),
-  );
+  const containers = await removeAll(traces.containers, (id) => removeContainer(docker, id));
   const [networks, volumes] = await Promise.all([
     removeAll(traces.networks, (id) => docker.getNetwork(id).remove()),
     removeAll(traces.volumes, (name) => docker.getVolume(name).remove({ force: true })),
   ]);
   return { containers, networks, volumes, problems };
+}
+
+/** Podman refuses to remove a container whose namespaces others have joined, so those go first. */
+export async function removeContainer(docker: Dockerode, id: string): Promise<void> {
+  const remove = () => docker.getContainer(id).remove({ force: true, v: true });
+  await remove().catch(async (thrown) => {
+    const dependents = messageOf(thrown)
+      .split("has dependent containers")[1]
+      ?.match(/[0-9a-f]{64}/g);
+    if (!dependents) throw thrown;
+    await Promise.allSettled(dependents.map((it) => removeContainer(docker, it)));
+    await remove();
+  });
 }
 
 /** How long to wait for an agent, which removes its rules and exits when its input closes. */
