@@ -78,15 +78,13 @@ function forImage(native: CachedPackage, platform: Platform): CachedPackage {
         CONDA_SUBDIR: subdir,
         CONDA_PKGS_DIRS: join(dirname(folder), "pkgs"),
       };
-      const solve = [
-        ...CREATE,
-        folder,
-        ...CHANNEL,
-        `${native.name}=${version}`,
-        "--dry-run",
-        "--json",
-      ];
-      const archives = solutionSchema.parse(JSON.parse(await run(solve, env))).actions.FETCH;
+      const solve = [...CREATE, folder, ...CHANNEL, `${native.name}=${version}`, "--dry-run"];
+      const solution = await run([...solve, "--json"], env).catch(async (thrown) => {
+        // Without --json, the same failure has a readable message.
+        await run(solve, env);
+        throw thrown;
+      });
+      const archives = solutionSchema.parse(JSON.parse(solution)).actions.FETCH;
       await run([...CREATE, folder, ...CHANNEL, "micromamba", "--no-deps"], env);
       rmSync(env.CONDA_PKGS_DIRS, { recursive: true, force: true });
       const fileOf = ({ url }: { url: string }) => join(folder, "archives", basename(url));

@@ -8,6 +8,7 @@ import { sleep } from "../../core/time/waiting.ts";
 import type { Body, Message } from "../../node/message.ts";
 import { answerProxyRequest, PROXY_REQUEST } from "../proxy/client-faults.ts";
 import { proxyFor, proxyStateSchema } from "../proxy/client-proxy.ts";
+import { withRedirects } from "../proxy/redirect.ts";
 import { leaderIn } from "./leader-hint.ts";
 import { endpointIn, roleOf } from "./roles.ts";
 import type {
@@ -72,7 +73,7 @@ export class ServerAdapter {
 
   /** Replies to a message. Never rejects: an exception from the user's client becomes an error reply. */
   async answer({ src, dest, body }: Message): Promise<Message> {
-    const reply = await this.#reply(src, body).catch((thrown) =>
+    const reply = await this.#forwarding(() => this.#reply(src, body)).catch((thrown) =>
       replyOfThrown(thrown, this.#placed),
     );
     return { src: dest, dest: src, body: { ...reply, in_reply_to: body.msg_id ?? null } };
@@ -82,6 +83,16 @@ export class ServerAdapter {
     this.#closed.abort();
     this.#streams.close();
     this.#clients.close();
+  }
+
+  /** A library that discovers nodes dials their own addresses. */
+  #forwarding<T>(work: () => T): T {
+    const { isForwarded, nodes } = this.#placed;
+    if (!isForwarded) return work();
+    const ports = nodes.map(
+      ({ address, port }) => [`${address.host}:${address.port}`, port] as const,
+    );
+    return withRedirects(new Map(ports), work);
   }
 
   async #reply(src: string, body: Body): Promise<Body> {

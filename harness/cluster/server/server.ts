@@ -67,7 +67,10 @@ export interface ServerEndpoint<RoleName extends string = string, Setting extend
 }
 
 /** An endpoint as its driver describes it; see {@link PlacedNode}. */
-export type PlacedEndpoint = Omit<ServerEndpoint, "roles">;
+export type PlacedEndpoint = Omit<ServerEndpoint, "roles"> & {
+  /** The nodes' own addresses are out of reach, and their client ports are forwarded to loopback. */
+  readonly isForwarded?: boolean;
+};
 
 /** What the `setup` and `recover` hooks receive. */
 export interface ServerCluster<RoleName extends string = string, Setting extends string = string> {

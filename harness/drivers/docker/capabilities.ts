@@ -36,18 +36,15 @@ export function probeDocker(daemon: Daemon, image: string): Promise<UnmetNeeds<D
 }
 
 const infoSchema = z.looseObject({
-  CgroupDriver: z.string().default(""),
   CpuCfsQuota: z.boolean().default(false),
   MemoryLimit: z.boolean().default(false),
 });
 
 async function probeLimits(daemon: Daemon, runId: string): Promise<UnmetNeeds<DockerNeed>> {
-  const { cgroupVersion, docker, isPodman, isRootless } = daemon;
+  const { docker, isPodman, isRootless } = daemon;
   const info = infoSchema.parse(await dockerRequest("report its configuration", docker.info()));
-  if (isRootless && (cgroupVersion === "1" || info.CgroupDriver === "none")) {
-    const reason = "a rootless daemon needs cgroups v2 and systemd to pause or limit containers";
-    return { freezer: reason, cpu: reason, memory: reason };
-  }
+  const reason = whyNoCgroups(daemon);
+  if (reason) return { freezer: reason, cpu: reason, memory: reason };
   const noUpdates = isPodman ? await whyNoUpdates(docker, runId) : null;
   const lacks = isRootless
     ? "systemd does not delegate"
@@ -57,6 +54,12 @@ async function probeLimits(daemon: Daemon, runId: string): Promise<UnmetNeeds<Do
     cpu: info.CpuCfsQuota ? noUpdates : `${lacks} CPU quotas (CpuCfsQuota)`,
     memory: info.MemoryLimit ? noUpdates : `${lacks} memory limits (MemoryLimit)`,
   };
+}
+
+export function whyNoCgroups({ cgroupDriver, cgroupVersion, isRootless }: Daemon): string | null {
+  return isRootless && (cgroupVersion === "1" || cgroupDriver === "none")
+    ? "a rootless daemon needs cgroups v2 and systemd to pause or limit containers"
+    : null;
 }
 
 /** A daemon that knows the request names the missing container in its error. */

@@ -19,6 +19,7 @@ const infoSchema = z.object({
   Architecture: z.string().default(process.arch),
   KernelVersion: z.string(),
   CgroupVersion: z.enum(["1", "2"]),
+  CgroupDriver: z.string().optional(),
   OSType: z.string().optional(),
   SecurityOptions: z.array(z.string()).nullish(),
 });
@@ -52,6 +53,7 @@ export interface DaemonInfo {
   readonly platform: Platform;
   readonly kernel: string;
   readonly cgroupVersion: "1" | "2";
+  readonly cgroupDriver?: string | undefined;
   /** The daemon runs as an unprivileged user. */
   readonly isRootless: boolean;
 }
@@ -70,6 +72,7 @@ export function parseInfo(response: unknown): DaemonInfo {
     platform: platformOf("linux", info.Architecture),
     kernel,
     cgroupVersion,
+    cgroupDriver: info.CgroupDriver,
     isRootless,
   };
 }

@@ -36,6 +36,7 @@ class DockerCluster extends ContainerCluster<DockerMember, DockerClusterOptions>
   protected readonly controls: FaultControls;
   readonly #runId = randomUUID().replaceAll("-", "").slice(0, RUN_ID_CHARS);
   readonly #sites = new Map<string, IoSite>();
+  #isForwarded = false;
   #reaper: Reaper | null = null;
   #starting: Promise<void> | null = null;
 
@@ -84,6 +85,7 @@ class DockerCluster extends ContainerCluster<DockerMember, DockerClusterOptions>
     const own = reached(member);
     return {
       ...own,
+      isForwarded: this.#isForwarded,
       nodes: [...this.members.values()].map(reached),
       settings: (member.isUpgraded ? upgraded : program)?.settings ?? {},
       isListening: () => isListening(member.agent, member.address, [own.address.port]),
@@ -93,6 +95,7 @@ class DockerCluster extends ContainerCluster<DockerMember, DockerClusterOptions>
   /** Applies the run's baseline link conditions and starts all nodes in dependency order. */
   async #startNow(): Promise<void> {
     const resources = await createResources(this.options, this.#runId);
+    this.#isForwarded = resources.network.route !== "address";
     for (const [id, pod] of resources.pods) this.#addMember(id, pod, resources);
     if (this.isStopping) this.#stopMembers();
     const starts: Promise<void>[] = [];

@@ -131,7 +131,7 @@ async function imageOf(
     throw new UsageError(
       `${name} ${ofHost.version} is installed for this machine, but not for the Docker daemon's ${platform}`,
       {
-        hint: `Run \`${installCommand(name, ofHost.version)}\` while the daemon is running, or pass --on local.`,
+        hint: `Run \`${installCommand(name, ofHost.version)}\` while the daemon is running. If there is no such build, pass --on local.`,
       },
     );
   return {

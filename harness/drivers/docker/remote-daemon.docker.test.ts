@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
@@ -41,6 +42,7 @@ test("a remote daemon publishes no port, gets no body with an attach, and keeps 
   await template.remove({ v: true });
   const dataRoot = mkdtempSync(join(tmpdir(), "faultline-remote-"));
   let url = "";
+  let discovered = "";
   const cluster = createDockerCluster({
     daemon: await connectDaemon({ DOCKER_HOST: `tcp://${proxy.host}:${proxy.port}` }),
     image,
@@ -55,6 +57,10 @@ test("a remote daemon publishes no port, gets no body with an attach, and keeps 
       ports: { client: 8080 },
       async ready(endpoint) {
         url = endpoint.url;
+        const socket = connect(endpoint.address.port, endpoint.address.host);
+        await once(socket, "connect");
+        discovered = socket.remoteAddress;
+        socket.destroy();
         return (await fetch(url)).ok;
       },
       client: { open: () => ({}) },
@@ -73,6 +79,7 @@ test("a remote daemon publishes no port, gets no body with an attach, and keeps 
   const pod = await docker.getContainer(`${node.Names[0].slice(1)}-net`).inspect();
   expect.soft(pod.HostConfig.PortBindings).toEqual({});
   expect.soft(sent.includes('"stdin":true')).toBe(false);
+  expect.soft(discovered).toBe("127.0.0.1");
   expect(await echo()).toBe("hello");
   await cluster.processes.kill("n1");
   await expect(echo()).rejects.toThrow();

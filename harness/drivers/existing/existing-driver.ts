@@ -3,6 +3,7 @@ import { capabilitiesOf } from "../../cluster/fault-table.ts";
 import { TEMPLATES_IN_IMAGES } from "../../cluster/program-host.ts";
 import type { ExistingServer, Server } from "../../cluster/server/server.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
+import { whyNoCgroups } from "../docker/capabilities.ts";
 import { prepareDaemon } from "../docker/docker-driver.ts";
 import { PROJECT_FAULTS, ProjectNodes } from "../docker/project/project-nodes.ts";
 import { ProjectPrograms } from "../docker/project/project-programs.ts";
@@ -18,7 +19,9 @@ export async function openExistingDriver(
   const isProject = "project" in existing;
   const prepared = isProject ? await prepareDaemon(printStatus) : null;
   return {
-    capabilities: capabilitiesOf(isProject ? PROJECT_FAULTS : ADDRESS_FAULTS),
+    capabilities: prepared
+      ? { ...capabilitiesOf(PROJECT_FAULTS), pause: whyNoCgroups(prepared.daemon) }
+      : capabilitiesOf(ADDRESS_FAULTS),
     stage({ plan: { nodes, partitionPorts, settings } }, folder) {
       const clock = createRealClock();
       const found =
