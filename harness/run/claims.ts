@@ -33,3 +33,8 @@ export function claimedBy({
   const { consistencyModels, serverVersion, settings, workload } = plan;
   return consistencyModels ?? system.claimOf(settings, workload, serverVersion).models;
 }
+
+/** Whether one of the models can be decided only by final reads that wait for the replicas to converge. */
+export function hasFinalStateModel(models: readonly ClaimedModel[] | null | undefined): boolean {
+  return models?.some((it) => it === "convergence" || it === "no-lost-writes") ?? false;
+}

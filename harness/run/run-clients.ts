@@ -15,6 +15,7 @@ import { traitsOf } from "../system/node-traits.ts";
 import { isBuiltIn } from "../system/registry.ts";
 import type { Telemetry } from "../telemetry/telemetry.ts";
 import { type Case, workloadsIn } from "./case.ts";
+import { claimedBy, hasFinalStateModel } from "./claims.ts";
 import { GroupClients } from "./groups/group-clients.ts";
 import { LateResponses } from "./late-responses.ts";
 import { matchingResponsesNeeded } from "./matching-responses.ts";
@@ -57,6 +58,7 @@ export function clientsOf(
       history: () => journal().history(),
       effectsAt: (role) => stage.mocks?.effectsAt(role),
     },
+    awaitsConvergence: traits.isOpaque && hasFinalStateModel(claimedBy(testCase)),
   };
   const groups =
     plan.groups &&

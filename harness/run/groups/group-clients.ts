@@ -17,6 +17,7 @@ import { any } from "../../generator/index.ts";
 import { onThreadsWatching } from "../../generator/on-threads.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import { type Case, caseOfGroup } from "../case.ts";
+import { hasFinalStateModel } from "../claims.ts";
 import { atRate } from "../request-rate.ts";
 import { notBefore, until } from "../runner/until.ts";
 import { shifted, shiftKeys } from "./shift-keys.ts";
@@ -25,7 +26,6 @@ import { TimerSlack } from "./timer-slack.ts";
 
 /** An operation that was generated within its window can start this much later. */
 const LATE_MS = 1_000;
-const FINAL_STATE_MODELS = ["convergence", "no-lost-writes"] as const;
 
 /** One group of a run. */
 interface Part extends Case {
@@ -50,7 +50,7 @@ export class GroupClients {
       testCase.plan.groups?.map((group) => {
         const part = caseOfGroup(testCase, group);
         const firstKey = group.firstKey + (part.workload.keys === "any" ? freshKey : 0);
-        const awaitsConvergence = FINAL_STATE_MODELS.some((it) => group.models?.includes(it));
+        const awaitsConvergence = hasFinalStateModel(group.models);
         // If its first client only read, a healthy node would get no writes.
         const own = { awaitsConvergence, ...(group.hasSpares && { readers: false }) };
         return [group, { ...part, firstKey, options: { ...optionsOf(part), ...own } }];
