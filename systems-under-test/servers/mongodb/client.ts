@@ -7,9 +7,18 @@ import {
   type ServerEndpoint,
 } from "../../../harness/cluster/server/server.ts";
 import { messageOf } from "../../../harness/core/errors.ts";
+import type { RowResult, RowStatement } from "../../../harness/core/history/row-statements.ts";
 import type { Json } from "../../../harness/core/values/json.ts";
 import { pauseAfterStatement } from "../load-shapes.ts";
-import { COLLECTION, connectToPrimary, DATABASE, TIMEOUT_MS, withClient } from "./connection.ts";
+import {
+  COLLECTION,
+  connectToPrimary,
+  DATABASE,
+  TIMEOUT_MS,
+  withClient,
+  withPrimary,
+} from "./connection.ts";
+import { executeStatement, isTableWide } from "./rows.ts";
 import { SETTINGS } from "./settings.ts";
 import { topologyOf } from "./topology.ts";
 import { inTransaction } from "./transaction.ts";
@@ -95,6 +104,36 @@ export class MongodbClient implements ServerClient {
   }
 
   async txn(operations: readonly MicroOperation[]): Promise<readonly MicroOperation[]> {
+    return this.#transact(async (session, primary) => {
+      const entries = this.#entriesOf(primary);
+      const results: MicroOperation[] = [];
+      for (const operation of operations) {
+        results.push(await execute(entries, session, operation, this.#endpoint));
+        await pauseAfterStatement(this.#endpoint, operations, results.length);
+      }
+      return results;
+    });
+  }
+
+  async rows(statements: readonly RowStatement[]): Promise<readonly RowResult[]> {
+    const endpoint = this.#endpoint;
+    const [first] = statements;
+    if (first && isTableWide(first))
+      return [await withPrimary(endpoint, (primary) => executeStatement(primary, endpoint, first))];
+    return this.#transact(async (session, primary) => {
+      const results: RowResult[] = [];
+      for (const statement of statements)
+        results.push(await executeStatement(primary, endpoint, statement, { session }));
+      return results;
+    });
+  }
+
+  close(): void {
+    this.#client?.then((client) => client.close()).catch(() => {});
+    this.#client = null;
+  }
+
+  #transact<T>(work: (session: ClientSession, primary: MongoClient) => Promise<T>): Promise<T> {
     const { transactionReads: level, transactionWrites: w } = SETTINGS.read(
       this.#endpoint.settings,
     );
@@ -105,22 +144,7 @@ export class MongodbClient implements ServerClient {
     const reconnect = topologyOf(this.#endpoint).router
       ? null
       : () => connectToPrimary(this.#endpoint);
-    return this.#request((_, client) =>
-      inTransaction({ client, reconnect }, concerns, async (session, primary) => {
-        const entries = this.#entriesOf(primary);
-        const results: MicroOperation[] = [];
-        for (const operation of operations) {
-          results.push(await execute(entries, session, operation, this.#endpoint));
-          await pauseAfterStatement(this.#endpoint, operations, results.length);
-        }
-        return results;
-      }),
-    );
-  }
-
-  close(): void {
-    this.#client?.then((client) => client.close()).catch(() => {});
-    this.#client = null;
+    return this.#request((_, client) => inTransaction({ client, reconnect }, concerns, work));
   }
 
   async #request<T>(

@@ -8,6 +8,8 @@ import { topologyOf } from "./topology.ts";
 
 /** Shorter than the client's request timeout. */
 export const TIMEOUT_MS = 800;
+/** For admin operations, and statements on a whole table. */
+export const LONG_TIMEOUT_MS = 20_000;
 
 export const DATABASE = "faultline";
 export const COLLECTION = "kv";
@@ -39,34 +41,53 @@ export async function withClient<T>(
   return work(client).finally(() => client.close());
 }
 
+/** Like {@link withClient}, for slow work on the router or the primary. */
+export async function withPrimary<T>(
+  endpoint: ServerEndpoint,
+  work: (client: MongoClient) => Promise<T>,
+): Promise<T> {
+  const client = await connectToPrimary(endpoint, LONG_TIMEOUT_MS);
+  return work(client).finally(() => client.close());
+}
+
+/** The name of a node in its replica set. */
+export function hostOf({ address: { host, port } }: ReachedNode): string {
+  return `${host}:${port}`;
+}
+
 export interface Role {
   readonly isWritablePrimary: boolean;
   readonly secondary: boolean;
   /** The primary's `host:port` inside the cluster, or null if the node knows no primary. */
   readonly primary: string | null;
+  /** The members. Empty if the node is not one of them. */
+  readonly hosts: readonly string[];
 }
 
 export async function roleOf(client: MongoClient): Promise<Role> {
   // `hello` replaces this command, but early releases of 4.2 lack it.
   const reply = await client.db("admin").command({ isMaster: 1 });
-  const { ismaster = false, primary = null, secondary = false } = reply;
-  return { isWritablePrimary: ismaster, primary, secondary };
+  const { hosts = [], ismaster = false, primary = null, secondary = false } = reply;
+  return { isWritablePrimary: ismaster, primary, secondary, hosts };
 }
 
 /**
  * Connects to the router, or else to the primary that this node reports, so a client stays on its node's side of a partition.
  * @throws DefiniteFailure if the node knows no primary.
  */
-export async function connectToPrimary(endpoint: ServerEndpoint): Promise<MongoClient> {
+export async function connectToPrimary(
+  endpoint: ServerEndpoint,
+  timeoutMs = TIMEOUT_MS,
+): Promise<MongoClient> {
   const { router } = topologyOf(endpoint);
-  if (router) return connectTo(router);
-  const own = await connectTo(endpoint);
+  if (router) return connectTo(router, timeoutMs);
+  const own = await connectTo(endpoint, timeoutMs);
   const { isWritablePrimary, primary } = await roleOf(own).catch((thrown) => refuse(own, thrown));
   if (isWritablePrimary) return own;
-  const node = endpoint.nodes.find(({ address: { host, port } }) => `${host}:${port}` === primary);
+  const node = endpoint.nodes.find((it) => hostOf(it) === primary);
   if (node === undefined) return refuse(own, "there is no primary");
   await own.close();
-  return connectTo(node);
+  return connectTo(node, timeoutMs);
 }
 
 async function refuse(client: MongoClient, why: unknown): Promise<never> {

@@ -5,11 +5,9 @@ import type {
   ServerEndpoint,
 } from "../../../harness/cluster/server/server.ts";
 import { pollUntil } from "../poll-until.ts";
-import { COLLECTION, DATABASE, roleOf, withClient } from "./connection.ts";
+import { COLLECTION, DATABASE, hostOf, LONG_TIMEOUT_MS, roleOf, withClient } from "./connection.ts";
 import { SETTINGS } from "./settings.ts";
 import { CONFIG_SET, type ReplicaSet, topologyOf } from "./topology.ts";
-
-const ADMIN_TIMEOUT_MS = 20_000;
 
 /** The router listens only after the config server has become a primary, so that step cannot wait for `setup`. */
 export function isReady(node: ServerEndpoint): Promise<unknown> {
@@ -28,8 +26,8 @@ export async function setup(cluster: ServerCluster): Promise<void> {
   const step = (goal: string, work: (client: MongoClient) => Promise<unknown>) =>
     pollUntil(goal, signal, () =>
       router
-        ? withClient(router, work, ADMIN_TIMEOUT_MS)
-        : Promise.any(nodes.map((node) => withClient(node, work, ADMIN_TIMEOUT_MS))),
+        ? withClient(router, work, LONG_TIMEOUT_MS)
+        : Promise.any(nodes.map((node) => withClient(node, work, LONG_TIMEOUT_MS))),
     );
   const sharding = [
     ...shards.map(({ members, name }) => ({ addShard: `${name}/${members.map(hostOf)}` })),
@@ -61,8 +59,4 @@ function join(node: ServerEndpoint, { members, name }: ReplicaSet<ReachedNode>):
     if (node === members[0]) await client.db("admin").command({ replSetInitiate });
     return false;
   });
-}
-
-function hostOf({ address: { host, port } }: ReachedNode): string {
-  return `${host}:${port}`;
 }

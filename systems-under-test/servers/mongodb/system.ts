@@ -1,5 +1,6 @@
 import type { ServerEndpoint } from "../../../harness/cluster/server/server.ts";
 import { UsageError } from "../../../harness/core/errors.ts";
+import { FAULT_NAMES } from "../../../harness/core/faults/faults.ts";
 import { installedVersion } from "../../../harness/core/optional-packages.ts";
 import { isAtLeast } from "../../../harness/core/values/version-order.ts";
 import { type DefinedSystem, defineSystem } from "../../../harness/system/define-system.ts";
@@ -7,6 +8,8 @@ import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";
 import { MongodbClient } from "./client.ts";
 import { roleOf, withClient } from "./connection.ts";
+import { MAINTENANCE } from "./maintenance.ts";
+import { changeMembers, members, transferLeadership } from "./members.ts";
 import { SETTINGS } from "./settings.ts";
 import { isReady, setup } from "./setup.ts";
 import { commandOf, nodeCountOf, topologyOf } from "./topology.ts";
@@ -17,6 +20,7 @@ const TRANSACTION_WORKLOADS = [
   "write-skew",
   "long-fork",
   "lost-update",
+  "rows",
 ];
 
 /** Uses conda-forge's builds. In containers, the vendor's image comes first if Docker has it. */
@@ -40,6 +44,7 @@ export const mongodb: DefinedSystem = defineSystem({
   readyTimeout: 40,
   setup,
   isLeader,
+  administration: { members, changeMembers, transferLeadership, maintenance: MAINTENANCE },
   client: MongodbClient,
   versionCommand: ["mongod", "--version"],
   runningVersion: (node) =>
@@ -66,15 +71,24 @@ function checkSettings(given: Settings, version?: string): void {
 /** With shards, faults target the primary of the first shard, unless it has no member that could take over. */
 async function isLeader(node: ServerEndpoint): Promise<boolean> {
   const { router, shards } = topologyOf(node);
-  const members = shards[0]?.members ?? [];
-  if (router && (members.length < 2 || !members.some(({ name }) => name === node.name)))
-    return false;
+  const peers = shards[0]?.members ?? [];
+  if (router && (peers.length < 2 || !peers.some(({ name }) => name === node.name))) return false;
   return (await withClient(node, roleOf)).isWritablePrimary;
 }
 
+function claims(given: Settings, workload = "register", version = given.version): ClaimDefinition {
+  // Before 4.4, a reconfiguration does not wait for the previous one, so it can roll back committed writes.
+  const hasFixedMembers = SETTINGS.read(given).shards > 0 || /^4\.[0-3]\b/.test(version ?? "");
+  return {
+    ...(TRANSACTION_WORKLOADS.includes(workload)
+      ? transactionClaims(given, workload)
+      : documentClaims(given)),
+    tolerates: FAULT_NAMES.filter((it) => it !== "membership" || !hasFixedMembers),
+  };
+}
+
 /** Without a majority write concern, acknowledged writes can be lost when a new primary is elected. */
-function claims(given: Settings, workload = "register"): ClaimDefinition {
-  if (TRANSACTION_WORKLOADS.includes(workload)) return transactionClaims(given);
+function documentClaims(given: Settings): ClaimDefinition {
   const { reads, writes } = SETTINGS.read(given);
   const isSafe = reads === "linearizable" && writes === "majority";
   return {
@@ -87,11 +101,15 @@ function claims(given: Settings, workload = "register"): ClaimDefinition {
 }
 
 /** A transaction's read concern guarantees nothing unless the transaction commits with a majority. */
-function transactionClaims(given: Settings): ClaimDefinition {
+function transactionClaims(given: Settings, workload: string): ClaimDefinition {
   const { transactionReads: reads, transactionWrites: writes } = SETTINGS.read(given);
   const isSafe = writes === "majority" && (reads === "snapshot" || reads === "majority");
+  // In `rows`, this model covers only the scans of whole tables, which follow a linearizable read.
+  const scans = workload === "rows" ? (["linearizable"] as const) : [];
   return {
-    models: isSafe ? [reads === "snapshot" ? "snapshot-isolation" : "read-committed"] : null,
+    models: isSafe
+      ? [reads === "snapshot" ? "snapshot-isolation" : "read-committed", ...scans]
+      : null,
     sources: ["https://mongodb.com/docs/manual/reference/read-concern/"],
     assumptions: isSafe ? "Disks do not lose synced data." : "No other primary is elected.",
   };

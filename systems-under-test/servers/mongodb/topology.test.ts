@@ -16,3 +16,9 @@ test("further nodes become replicas, and too few are an error", () => {
   expect(shards.map(({ members }) => members.join(""))).toEqual(["aaa", "bbb"]);
   expect(() => topologyOf({ nodes: [..."rca"], settings })).toThrow("at least 4 nodes");
 });
+
+test("members change only in a plain replica set of 4.4 or later", () => {
+  const changes = (given) => mongodb.claimOf(given).tolerates.includes("membership");
+  const all = [{}, { version: "4.4" }, { version: "4.2.6" }, settings];
+  expect(all.map(changes)).toEqual([true, true, false, false]);
+});

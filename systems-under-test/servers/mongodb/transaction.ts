@@ -10,7 +10,8 @@ const MAX_ATTEMPTS = 3;
 /** Long enough for a failover or a restart. The operation is indeterminate by then, but its effects are still checked. */
 const COMMIT_PERIOD_MS = 15_000;
 const BACKOFF_MS = 200;
-const WRITE_CONFLICT = 112;
+/** The codes of a write conflict and of a duplicate key. */
+const CONFLICTS: readonly unknown[] = [112, 11000];
 const TRANSIENT = "TransientTransactionError";
 const UNKNOWN = "UnknownTransactionCommitResult";
 
@@ -41,7 +42,7 @@ export async function inTransaction<T>(
   } catch (thrown) {
     const isTransient = hasLabel(thrown, TRANSIENT);
     if (isCommitting && !isTransient) throw new Error(`commit: ${messageOf(thrown)}`);
-    const served = (thrown as MongoError).code === WRITE_CONFLICT;
+    const served = CONFLICTS.includes((thrown as MongoError).code);
     if (!isTransient || attempt === MAX_ATTEMPTS)
       throw new DefiniteFailure(messageOf(thrown), { served });
   } finally {
