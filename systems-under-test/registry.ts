@@ -25,6 +25,7 @@ import { mariadb } from "./servers/mariadb/system.ts";
 import { mongodb } from "./servers/mongodb/system.ts";
 import { mysql } from "./servers/mysql/system.ts";
 import { nats } from "./servers/nats/system.ts";
+import { opensearch } from "./servers/opensearch/system.ts";
 import { patroni } from "./servers/patroni/system.ts";
 import { postgresql } from "./servers/postgresql/system.ts";
 import { rabbitmq } from "./servers/rabbitmq/system.ts";
@@ -82,6 +83,7 @@ export const CATALOGUE: Readonly<Record<string, readonly System[]>> = {
     cockroachdb,
     cassandra,
     kafka,
+    opensearch,
   ],
 };
 

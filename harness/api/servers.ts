@@ -12,6 +12,7 @@ export { mariadb } from "../../systems-under-test/servers/mariadb/system.ts";
 export { mongodb } from "../../systems-under-test/servers/mongodb/system.ts";
 export { mysql } from "../../systems-under-test/servers/mysql/system.ts";
 export { nats } from "../../systems-under-test/servers/nats/system.ts";
+export { opensearch } from "../../systems-under-test/servers/opensearch/system.ts";
 export { patroni } from "../../systems-under-test/servers/patroni/system.ts";
 export { postgresql } from "../../systems-under-test/servers/postgresql/system.ts";
 export { rabbitmq } from "../../systems-under-test/servers/rabbitmq/system.ts";

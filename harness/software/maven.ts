@@ -24,7 +24,7 @@ export const maven: Source = ({ javaVersions, mavenArtifacts: [server, ...others
       mkdirSync(folder);
       const copy = async (range: string): Promise<string> => {
         rmSync(lib, { recursive: true, force: true });
-        writeFileSync(pom, pomOf([`${group}:${artifact}:${range}`, ...others]));
+        writeFileSync(pom, pomOf([`${group}:${artifact}`, ...others], range));
         // Without -U, Maven remembers a failed download for a day.
         const options = ["-B", "-U", "-DincludeScope=runtime", `-DoutputDirectory=${lib}`];
         await run(["-f", pom, ...options, COPY_JARS]);
@@ -41,11 +41,13 @@ export const maven: Source = ({ javaVersions, mavenArtifacts: [server, ...others
   };
 };
 
-function pomOf(artifacts: readonly string[]): string {
-  const dependencies = artifacts.map((it) => `<dependency>${coordinatesOf(it)}</dependency>`);
+function pomOf(artifacts: readonly string[], serverVersion: string): string {
+  const dependencies = artifacts.map(
+    (it) => `<dependency>${coordinatesOf(it, serverVersion)}</dependency>`,
+  );
   return `<project>
   <modelVersion>4.0.0</modelVersion>
-  ${coordinatesOf("faultline:server:1")}
+  ${coordinatesOf("faultline:server", "1")}
   <dependencies>
     ${dependencies.join("\n    ")}
   </dependencies>
@@ -53,7 +55,7 @@ function pomOf(artifacts: readonly string[]): string {
 `;
 }
 
-function coordinatesOf(artifact: string): string {
-  const [group, name, version] = artifact.split(":");
+function coordinatesOf(artifact: string, defaultVersion: string): string {
+  const [group, name, version = defaultVersion] = artifact.split(":");
   return `<groupId>${group}</groupId><artifactId>${name}</artifactId><version>${version}</version>`;
 }

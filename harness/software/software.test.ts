@@ -136,10 +136,15 @@ test("installs a missing tool first", async () => {
 test("Maven's jars are in CLASSPATH, and are not shared with other lists of artifacts", async () => {
   tool("java", "");
   tool("mvn", 'cd "$(dirname "$2")"; mkdir lib; touch lib/store-api-3.9.0.jar lib/store-3.9.6.jar');
-  const software = { mavenArtifacts: ["org.example:store:3.9", "org.example:log:1.0"] };
+  const software = {
+    mavenArtifacts: ["org.example:store:3.9", "org.example:log:1.0", "org.example:net"],
+  };
   await install(software, "3.9");
   const { env, folder, version } = findInstallation(software);
   expect([version, env]).toEqual(["3.9.6", { CLASSPATH: `${folder}/lib/*` }]);
+  const pom = readFileSync(join(folder, "pom.xml"), "utf8");
+  expect(pom).toContain("log</artifactId><version>1.0<");
+  expect(pom).toContain("net</artifactId><version>[3.9,3.9.999999]<");
   expect(findInstallation({ mavenArtifacts: ["org.example:store:3.9"] })).toBeNull();
 });
 

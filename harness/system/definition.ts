@@ -51,7 +51,8 @@ export interface NodeDefinition<
   readonly condaPackage?: string;
   /**
    * Artifacts of Maven Central, as `group:artifact:version`. The first is the server, and the `version` setting replaces
-   * its version. The command gets their jars and runtime dependencies in CLASSPATH.
+   * its version. Others of its group may omit theirs, to get the same one. The command gets their jars and
+   * runtime dependencies in CLASSPATH.
    */
   readonly mavenArtifacts?: readonly string[];
   /** The major versions of Java that `mavenArtifacts` run on, such as `{ from: 11, before: 18 }`. Default: any. */

@@ -97,8 +97,11 @@ export const NODE_FIELDS = {
     .array(z.string().regex(/^[\w.-]+(:[\w.-]+){1,2}$/, "expected group:artifact:version"))
     .min(1)
     .refine(
-      ([, ...others]) => others.every((it) => it.split(":").length === 3),
-      "expected a version for each artifact after the first, as in org.slf4j:slf4j-simple:2.0.13",
+      ([server = "", ...others]) =>
+        others.every(
+          (it) => it.split(":").length === 3 || it.startsWith(server.replace(/:.*/, "")),
+        ),
+      "expected a version for each artifact outside the group of the first, as in org.slf4j:slf4j-simple:2.0.13",
     )
     .optional(),
   javaVersions: z

@@ -28,6 +28,7 @@ const VERSIONS = [
   ["kafka", "4", "local"],
   ["cassandra", "5.0.0", "local"],
   ["cassandra", "5.0", "local"],
+  ["opensearch", "2.19", "local"],
 ];
 const INSTALL_TIMEOUT_MS = 900_000;
 

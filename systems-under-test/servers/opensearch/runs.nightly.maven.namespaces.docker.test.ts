@@ -1,0 +1,16 @@
+import { beforeAll, expect, test } from "vitest";
+import { temporaryOut } from "../../../harness/api/testing/run-ledger.ts";
+import { installDefaultVersion, runServerConfiguration } from "../testing/run-configuration.ts";
+import { opensearch } from "./system.ts";
+
+beforeAll(() => installDefaultVersion(opensearch));
+
+test.each([
+  "-w register --on docker --faults power-loss,partition",
+  "-w set --on local --faults partition,pause",
+  "-w rows --on local --faults maintenance,kill",
+])("the claim holds with %s", async (flags) => {
+  const args = ["run", "opensearch", ...flags.split(" "), "--seed", "1", "--out", temporaryOut()];
+  const { reason, valid } = await runServerConfiguration(args);
+  expect(valid, reason).toBe(true);
+});
