@@ -365,7 +365,7 @@ it("sums up what a hunt tried, what it did not, and what the definition lacks", 
   expect(text).toContain("Partitions: bridge\nCluster sizes: 3\nStress values: segment=10");
   expect(text).toMatch(/never happened: one, .*ring, one-way.*\nCluster sizes that never ran: 1/);
   expect(text).toContain("add the client methods delete and scan");
-  expect(await linesOf(plain)).toContain("add isLeader");
+  expect(await linesOf(plain)).toContain("add set or counter");
 });
 
 describe("a client that can delete", () => {

@@ -65,6 +65,14 @@ describe.each([
     await expect(client.cas("x", 2, 3, false)).rejects.toThrow("nothing was written");
   });
 
+  test("a deleted key is missing from scans, and can be created again", async () => {
+    const { client } = await start();
+    for (const key of ["r1-a", "r1-b", "r12-a"]) await client.write(key, 1);
+    await client.delete("r1-a");
+    expect(await client.scan("r1-")).toEqual({ "r1-b": 1 });
+    expect([await client.create("r1-a", 2), await client.create("r1-a", 3)]).toEqual([true, false]);
+  });
+
   test("only a conflict is a definite failure", async () => {
     const { client, connection, streams } = await start();
     await client.write("x", 1);

@@ -102,7 +102,7 @@ export class NatsClient implements ServerClient {
     const start = `$KV.${BUCKET}.${subjectOf(prefix)}`;
     const { cluster, state } = await streams.info(`KV_${BUCKET}`, { subjects_filter: `${start}*` });
     // Any replica responds then, even one that is still recovering.
-    if (!cluster?.leader) throw new DefiniteFailure("the bucket has no leader");
+    if (cluster && !cluster.leader) throw new DefiniteFailure("the bucket has no leader");
     const keys = Object.keys(state.subjects ?? {}).map((it) => prefix + it.slice(start.length));
     const entries = await Promise.all(keys.map(async (key) => [key, await this.read(key)]));
     return Object.fromEntries(entries.filter(([, value]) => value !== null));
