@@ -97,6 +97,7 @@ export const TEST_KINDS: Readonly<Record<string, TestKind>> = {
     needs: "Java, and Maven to download a server",
     programs: { java: "default-jre-headless", mvn: "maven" },
   },
+  go: { needs: "Go, to build the tutorial's store", programs: { go: "golang-go" } },
   sdks: {
     needs: "Go and pip, to download the Antithesis SDKs",
     programs: { go: "golang-go", pip3: "python3-pip", gcc: "gcc libc6-dev", curl: "curl" },
