@@ -11,7 +11,7 @@ import { examineClockLibrary } from "./clock-library.ts";
 import { examineDocker } from "./docker.ts";
 import { examine } from "./examine.ts";
 import { faultsOn, localFaults } from "./faults.ts";
-import { asText } from "./finding.ts";
+import { asSummary, asText } from "./finding.ts";
 import { defaultServers, examineServers, serversInVersions } from "./servers.ts";
 
 afterEach(() => vi.unstubAllEnvs());
@@ -30,6 +30,13 @@ it("tutorial: one line per finding, with its fix below", () => {
       "                        npm run build",
       "",
     ].join("\n"),
+  );
+});
+
+it("the summary has only the findings that need attention", () => {
+  const limited = { name: "disk", state: "limited", message: "almost full" };
+  expect(asSummary([localFaults(), localFaults(), limited])).toBe(
+    `${asText([limited])}2 checks passed. To see them, add --all.\n`,
   );
 });
 

@@ -30,7 +30,9 @@ export function trialPlans(
     ),
   );
   const keysOf = (plan: Plan) => !plan.hasOwnWorkload && caseOf(plan, system).workload.keys;
-  const sharing = plans.filter(keysOf);
+  // Two workloads whose keys cannot be shifted could collide.
+  const unshifted = plans.find((it) => keysOf(it) === "own");
+  const sharing = plans.filter((it) => it === unshifted || keysOf(it) === "any");
   const [first] = sharing;
   if (first === undefined) return plans;
   const audit = sharing.find((it) => it.audit)?.audit;
@@ -38,10 +40,10 @@ export function trialPlans(
     groupOf(it, keysOf(it) === "any" ? (at + 1) * KEYS_PER_GROUP : 0),
   );
   const shared = withGroups(
-    { ...first, ...(audit && { audit: { ...audit, restarts: false } }) },
+    { ...first, isOneOfMany: true, ...(audit && { audit: { ...audit, restarts: false } }) },
     groups,
   );
-  return [shared, ...plans.filter((it) => !keysOf(it))];
+  return [shared, ...plans.filter((it) => !sharing.includes(it))];
 }
 
 /** If the definition lists none: enough of the suitable workloads to call each method. */

@@ -4,9 +4,11 @@ import { storeProject } from "../../../cli/service/testing/stale-store.ts";
 const MISTAKES = `count: 2,
   sharesNetwork: true,
   tolerates: [],
+  workloads: ["register", "sessions"],
   isLeader: () => true,
   administration: { members: async () => ["1"], maintenance: { fine() {}, broken: () => Promise.reject(new Error("no table")) } },
   client: httpClient({
+    cas: () => ({ path: "/values/none" }),
     delte: () => ({ path: "/" }),
     read: () => ({ path: "/health" }),`;
 
