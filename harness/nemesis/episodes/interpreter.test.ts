@@ -2,6 +2,11 @@ import { describe, expect, it, vi } from "vitest";
 import { chainAsEpisode } from "../../compat/chains.ts";
 import { episodesIn, PREVIOUS_NODE, SAME_NODE } from "../../core/faults/episodes.ts";
 import { faultWindows } from "../../core/faults/faults.ts";
+import {
+  AdministeredCluster,
+  FAKE_ADMINISTRATION,
+  instantClock,
+} from "../testing/administered-cluster.ts";
 import { FakeCluster } from "../testing/fake-cluster.ts";
 import { runFaults } from "../testing/run-faults.ts";
 import { GENERATED } from "./generate.ts";
@@ -231,4 +236,27 @@ describe("episodes", () => {
     });
     expect(windows[0].ms).toBe(700);
   });
+});
+
+it("restores the members after a long fault that has left them without a leader", async () => {
+  const cluster = new AdministeredCluster(5);
+  cluster.elect("n1");
+  const steps = [
+    { fault: "membership", target: "join", start: "with", delay: 0, duration: 1 },
+    { fault: "pause", target: ["n1"], start: "during", delay: 0.5, duration: 13 },
+  ];
+  const phases = [{ fromMs: 0, untilMs: 2_000, episodes: [{ name: "", unitMs: 1_000, steps }] }];
+  const administered = {
+    administration: FAKE_ADMINISTRATION,
+    membersAtStart: ["n1", "n2", "n3"],
+    clock: instantClock(),
+  };
+  const onUnhealed = vi.fn();
+  const { records } = await runFaults(cluster, "membership,pause", {
+    gapMs: 100,
+    more: { administered, onUnhealed, phases },
+  });
+  const outcomes = records.flatMap((it) => (it.fault === "membership" ? it.outcome : []));
+  expect([...new Set(outcomes)]).toEqual(["installed", "failed", "healed"]);
+  expect(onUnhealed).not.toHaveBeenCalled();
 });

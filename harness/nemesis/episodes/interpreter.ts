@@ -81,8 +81,12 @@ class Interpreter implements Policy {
 
   dueNs(steps: readonly Step[], at: number, nowNs: TimeNs): TimeNs | null {
     const { episode, isAbandoned, isUnhealed } = this.#progress;
-    const { attempts, dueNs, status } = steps[at] as Step;
+    const { attempts, dueNs, fault, status } = steps[at] as Step;
     const isEnding = isAbandoned || (isUnhealed && this.#options.onUnhealed);
+    // While another fault lasts, the members may have no leader, and retries to restore them would run out.
+    const isRestoring = status === "active" && attempts > 0 && fault.isAdminOperation;
+    if (isRestoring && steps.some((it) => it.status === "active" && !it.fault.isAdminOperation))
+      return Infinity;
     if (status === "active" && (attempts > 0 || isEnding)) return dueNs;
     if (isEnding) return null;
     const timing = new Timing(this.#progress, steps, nowNs, this.#options);

@@ -71,8 +71,9 @@ async function settledPartitions(endpoint: ServerEndpoint): Promise<readonly Par
   return (await metadataOf(endpoint)).partitions.filter(isSettled);
 }
 
+/** During a move, a partition lists both its old and its new replicas. */
 function isSettled({ inSync, replicas }: Partition): boolean {
-  return inSync.length === replicas.length;
+  return inSync.length === replicas.length && replicas.length <= REPLICATION_FACTOR;
 }
 
 /** Resolves once the new replicas are in sync. */
