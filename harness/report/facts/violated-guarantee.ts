@@ -16,6 +16,7 @@ const CHECKER_GUARANTEES: Readonly<Record<string, string>> = {
   text: "replicas end with the same text, and no insertion is lost or misplaced",
   bank: "transfers preserve the total balance, and no account is overdrawn",
   "watch-streams": "a watch receives each event from its start revision on, once and in order",
+  rows: "a table and its index hold exactly the rows that were written and not deleted",
   echo: "each response contains the value that was sent",
   audit: "a replica that has caught up has every acknowledged write",
   programs: "each program of the test template exits with status 0",

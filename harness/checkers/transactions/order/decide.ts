@@ -55,11 +55,16 @@ export function decideOrder(
   const stronger = STRONG_MODELS.map((it) => it.model)
     .filter((it) => modelsImpliedBy(it).has(model))
     .filter((it) => source.facts.hasRealTime || !needsRealTime(it));
+  // A predicate read can stand for hundreds of operations.
+  const stepsPerTransaction = Math.max(
+    FIRST_STEPS_PER_TRANSACTION,
+    (4 * STEPS_PER_OPERATION * opKinds.length) / history.transactionCount,
+  );
   let open = among ? [among] : isExhausted ? [] : groupsOf(dependencies, rule);
   for (let scale = 1; open.length > 0 && !isExhausted; scale *= 4) {
     const attempt = (some: Transactions, own: Rule, guide?: "inferred"): Result => {
       const factor = guide === undefined ? scale : INFERENCE_FACTOR * scale;
-      const steps = factor * (FIRST_STEPS + FIRST_STEPS_PER_TRANSACTION * some.length);
+      const steps = factor * (FIRST_STEPS + stepsPerTransaction * some.length);
       const result = search(some, own, budget.atMost(steps), guide);
       // A budget that cannot pay for this attempt again will not pay for a longer one.
       isExhausted ||= result === "unknown" && !budget.has(steps);

@@ -96,9 +96,8 @@ function accessesOf(
   const [ranks, starts] = [new IntList(size), new Int32Array(transactions.length + 1)];
   const members = new Set(transactions);
   const keyNumbers = new Map<number, number>();
-  const writes = new Map<number, number>();
-  const nameOf = (writer: number, op: number) =>
-    writer * history.keys.length + (opKeys[op] as number);
+  /** By key, and then by transaction. Small maps are much faster than a single one. */
+  const writes: Map<number, number>[] = [];
   const own = new Map<number, { last: number; rank: number }>();
   transactions.forEach((transaction, owner) => {
     const [first, end] = [firstOps[transaction] as number, firstOps[transaction + 1] as number];
@@ -112,14 +111,22 @@ function accessesOf(
     for (let op = first; op < end; op++) {
       const [key, from] = [opKeys[op] as number, readFrom[op] as number];
       const write = own.get(key);
-      if (write?.last === op) writes.set(nameOf(transaction, op), ops.length);
-      else if (from === NO_READ || isOpen(op) || (from !== BEGINNING && !members.has(from)))
+      const isWrite = write?.last === op;
+      if (
+        !isWrite &&
+        (from === NO_READ || isOpen(op) || (from !== BEGINNING && !members.has(from)))
+      )
         continue;
-      if (!keyNumbers.has(key)) keyNumbers.set(key, keyNumbers.size);
+      const number = keyNumbers.get(key) ?? keyNumbers.size;
+      if (number === keyNumbers.size) {
+        keyNumbers.set(key, number);
+        writes.push(new Map());
+      }
+      if (isWrite) writes[number]?.set(transaction, ops.length);
       owners.push(owner);
-      keys.push(keyNumbers.get(key) as number);
+      keys.push(number);
       ops.push(op);
-      ranks.push(write?.last === op ? write.rank : UNORDERED);
+      ranks.push(isWrite ? write.rank : UNORDERED);
     }
     starts[owner + 1] = ops.length;
   });
@@ -128,9 +135,10 @@ function accessesOf(
   const versions = ops.toArray().map((op, access) => {
     const from = readFrom[op] as number;
     if (from === NO_READ) return access;
+    const ofKey = writes[keys.at(access)] as Map<number, number>;
     const version =
-      from === BEGINNING ? accessCount + keys.at(access) : (writes.get(nameOf(from, op)) as number);
-    const write = writes.get(nameOf(history.opTransactions[op] as number, op));
+      from === BEGINNING ? accessCount + keys.at(access) : (ofKey.get(from) as number);
+    const write = ofKey.get(history.opTransactions[op] as number);
     if (write !== undefined) replaced[write] = version;
     return version;
   });

@@ -91,16 +91,16 @@ export function versionReason(
 ): Text {
   const place = graph.details[at] as number;
   const [from, to] = [sourceOf(graph, at), graph.targets[at] as number];
-  const [earlier, later] = [vertexText(history, from), vertexText(history, to)];
+  const earlier = vertexText(history, from);
   const after = accesses.transactions[shownAfter.at(place)] as number;
   const by = accesses.transactions[shownBy.at(place)] as number;
   if (graph.kinds[at] === INITIAL_STATE)
     return `${showJson(history.keys[keyOfVertex(history, to)] ?? null)} holds ${earlier} before ${name(by)} or any other transaction writes it`;
   if (after === by)
-    return `${name(by)} read ${earlier} and then ${verbOf(history, by, to)} ${later}`;
+    return `${name(by)} ${accessText(history, by, from)} and then ${accessText(history, by, to)}`;
   const [first, second] = [
-    `${name(after)}, which ${verbOf(history, after, from)} ${earlier}`,
-    `${name(by)}, which ${verbOf(history, by, to)} ${later}`,
+    `${name(after)}, which ${accessText(history, after, from)}`,
+    `${name(by)}, which ${accessText(history, by, to)}`,
   ];
   if (graph.kinds[at] === SEQUENTIAL_KEYS) return `their process ran ${first}, before ${second}`;
   return text`${first}, completed (${opRef(history.completedAt[after] as number)}) before ${second}, started (${opRef(history.invokedAt[by] as number)})`;
@@ -113,15 +113,14 @@ export function vertexText(history: TransactionHistory, vertex: number): string 
     : showInitial(history, vertex - history.versionCount);
 }
 
-function verbOf(
-  { firstOps, opKinds, opVersions }: TransactionHistory,
-  transaction: number,
-  version: number,
-): string {
+function accessText(history: TransactionHistory, transaction: number, version: number): string {
+  const { firstOps, opKinds, opVersions, versionValues } = history;
+  const isDelete = versionValues[version] === null;
   const end = firstOps[transaction + 1] as number;
   for (let op = firstOps[transaction] as number; op < end; op++)
-    if (opKinds[op] !== READ && opVersions[op] === version) return "wrote";
-  return "read";
+    if (opKinds[op] !== READ && opVersions[op] === version)
+      return isDelete ? "deleted the row" : `wrote ${vertexText(history, version)}`;
+  return isDelete ? "found the row deleted" : `read ${vertexText(history, version)}`;
 }
 
 /** The source vertex of an edge. */

@@ -6,6 +6,8 @@ import { fits, type Observed, type Predicate } from "./predicate.ts";
 import type { RowHistory } from "./row-history.ts";
 import type { Row, RowRead, RowTransaction, RowValue, RowVersion } from "./table.ts";
 
+const HEAP_BYTES_PER_OBSERVATION = 100;
+
 /**
  * Which of the rows that a predicate read omitted count as observed. `all` that ever matched can be quadratically many.
  * `recent` skips a version that was written after the read, or that an earlier read had already found overwritten. A model
@@ -53,7 +55,7 @@ export function visitRows(history: RowHistory, omissions: Omissions, visitor: Ro
         continue;
       }
       const { predicate } = step;
-      for (const [key, value] of step.returned) {
+      for (const { 0: key, 1: value } of step.returned) {
         const row = table.rowOf(key);
         const isRepeated = returnedBy[row.number] === step;
         if (predicate !== null && !predicate.matches(value))
@@ -87,8 +89,6 @@ export function visitRows(history: RowHistory, omissions: Omissions, visitor: Ro
     }
   });
 }
-
-const HEAP_BYTES_PER_OBSERVATION = 100;
 
 /** The matching versions that the reads of one predicate may see. Readers must come in the order of invocation. */
 class Window {

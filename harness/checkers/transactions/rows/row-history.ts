@@ -61,7 +61,6 @@ export class RowHistory {
   readonly endsAt: number;
   readonly #predicateNumbers = new JsonNumbers();
   readonly #predicates: Predicate[] = [];
-  readonly #stringKeys = new Set<string>();
 
   /**
    * @param ignored the operations that are skipped without a report.
@@ -69,9 +68,6 @@ export class RowHistory {
    */
   constructor(source: History, ignored: readonly string[] = []) {
     this.source = source;
-    for (const { invoke } of source.operations)
-      for (const step of isJsonArray(invoke.value) ? invoke.value : [])
-        if (isJsonArray(step) && typeof step[1] === "string") this.#stringKeys.add(step[1]);
     const preload = source.operations.find(({ invoke }) => invoke.f === "preload");
     this.isPreloaded = preload !== undefined;
     this.endsAt = preload === undefined ? Infinity : endOfTable(source.operations);
@@ -165,8 +161,9 @@ export class RowHistory {
     request: Step,
     reply: Json | undefined,
   ): RowVersion | RowRead | null {
-    const [f, subject, value = null] = request;
-    const [done, , result] =
+    // Destructuring by index avoids an iterator for each micro-operation.
+    const { 0: f, 1: subject, 2: value = null } = request;
+    const { 0: done, 2: result } =
       isJsonArray(reply) && jsonEqual(reply[1] ?? null, subject) ? reply : [];
     if (f === "r" || f === "rp") {
       const predicate =
@@ -196,7 +193,7 @@ export class RowHistory {
     if (!isJsonObject(value) || "#map" in value) return pairsOf(value);
     // JSON turns the numbers among an object's keys into strings.
     const isNumber = (name: string) =>
-      /^(0|-?[1-9]\d*)(\.\d+)?$/.test(name) && !this.#stringKeys.has(name);
+      /^(0|-?[1-9]\d*)(\.\d+)?$/.test(name) && !this.source.view(stringKeysOf).has(name);
     return Object.entries(value).map(([name, each]) => [
       isNumber(name) ? exactNumber(name) : name,
       each,
@@ -218,6 +215,14 @@ function endOfTable([first, ...others]: readonly Operation[]): number {
   return (
     others.find(({ invoke: { f } }) => f === "drop" || f === "preload")?.invoke.index ?? Infinity
   );
+}
+
+function stringKeysOf({ operations }: History): ReadonlySet<string> {
+  const keys = new Set<string>();
+  for (const { invoke } of operations)
+    for (const step of isJsonArray(invoke.value) ? invoke.value : [])
+      if (isJsonArray(step) && typeof step[1] === "string") keys.add(step[1]);
+  return keys;
 }
 
 function stepsOf(invoke: Op): readonly Step[] {

@@ -1,6 +1,6 @@
 import { watchHeap } from "../../../core/heap.ts";
 import { groupBy, type Operation } from "../../../core/history/history.ts";
-import { canonicalJson, type Json } from "../../../core/values/json.ts";
+import { canonicalJson, isJsonArray, type Json } from "../../../core/values/json.ts";
 import { JsonNumbers } from "../../../core/values/json-numbers.ts";
 import { FAIL, NIL } from "../input/transaction-history.ts";
 import { fits, type Observed, Predicate } from "./predicate.ts";
@@ -26,6 +26,8 @@ export interface Row {
   readonly number: number;
   /** The initial version, and then the written ones in the order of invocation. */
   readonly versions: [RowVersion, ...RowVersion[]];
+  /** The cache of `Table.fitting`. */
+  index: Map<Observed, RowVersion[]> | null;
 }
 
 export interface RowVersion {
@@ -59,7 +61,6 @@ export class Table {
   readonly rows: Row[] = [];
   readonly writes: RowVersion[] = [];
   readonly #keys = new JsonNumbers();
-  readonly #byObserved = new Map<Row, Map<string | Predicate, RowVersion[]>>();
   readonly #byColumn = new Map<string, Map<Json, RowVersion[]>>();
 
   /** @param initial the value that the row starts with, if this is its first mention. */
@@ -67,7 +68,7 @@ export class Table {
     const number = this.#keys.numberOf(key);
     if (number === this.rows.length) {
       watchHeap(HEAP_BYTES_PER_VERSION, "Reading the rows");
-      const row = { key, number, versions: [] as RowVersion[] } as Row;
+      const row = { key, number, index: null, versions: [] as RowVersion[] } as Row;
       const first = { f: "initial", row, value: initial, number: NIL, writer: null, isFinal: true };
       this.rows.push(Object.assign(row, { versions: [first] }));
     }
@@ -86,14 +87,15 @@ export class Table {
 
   /** The versions of a row that fit what a read observed, including those that were never installed. */
   fitting(row: Row, observed: Observed): readonly RowVersion[] {
-    const search = () => row.versions.filter(({ value }) => fits(observed, value));
-    if (row.versions.length <= FEW_VERSIONS) return search();
-    const index: Map<string | Predicate, RowVersion[]> =
-      this.#byObserved.get(row) ?? groupBy(row.versions, ({ value }) => canonicalJson(value));
-    this.#byObserved.set(row, index);
-    if (!(observed instanceof Predicate)) return index.get(canonicalJson(observed)) ?? [];
-    if (!index.has(observed)) index.set(observed, search());
-    return index.get(observed) ?? [];
+    const isFit = ({ value }: RowVersion) => fits(observed, value);
+    if (row.versions.length <= FEW_VERSIONS) return row.versions.filter(isFit);
+    row.index ??= groupBy(row.versions, ({ value }) => hashOf(value));
+    if (!(observed instanceof Predicate)) {
+      const similar = row.index.get(hashOf(observed)) ?? [];
+      return observed === null || similar.every(isFit) ? similar : similar.filter(isFit);
+    }
+    if (!row.index.has(observed)) row.index.set(observed, row.versions.filter(isFit));
+    return row.index.get(observed) ?? [];
   }
 
   /** The versions that match a predicate, in the order of invocation, without those of failed transactions. */
@@ -110,4 +112,10 @@ export class Table {
     const cells = [...index.keys()].filter((cell) => predicate.covers(cell));
     return cells.flatMap((cell) => index.get(cell) ?? []).sort((a, b) => a.number - b.number);
   }
+}
+
+/** Cheaper than the text of the value. Only null has the hash null. */
+function hashOf(value: Json): Json {
+  if (isJsonArray(value)) return hashOf(value.at(-1) ?? 0);
+  return typeof value === "object" && value !== null ? canonicalJson(value) : value;
 }
