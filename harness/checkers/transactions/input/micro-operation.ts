@@ -76,6 +76,7 @@ function notATransaction(op: Op, value: Json, kind: TransactionKind): UsageError
       `this checker does not support ${canonicalJson(value).slice(0, 120)}`,
       "Use --checker rw-register for inserts, deletes and predicate reads. They cannot be mixed with appends.",
     );
-  const hint = `A transaction is a list of ["r", key, null] and ["${WRITERS[kind]}", key, value]. A written value must not be null.`;
+  const others = kind === "rw-register" ? ", or insert, delete and rp" : "";
+  const hint = `A transaction is a list of ["r", key, null] and ["${WRITERS[kind]}", key, value]${others}. A written value must not be null.`;
   return wrongLine(op, what, hint);
 }

@@ -92,8 +92,8 @@ class Producers {
     }
     this.#isFinal = finalWrites(source);
     const { completedAt, opKeys, opKinds, opTransactions } = source;
-    for (const [op, kind] of opKinds.entries()) {
-      if (kind === READ) continue;
+    for (let op = 0; op < opKinds.length; op++) {
+      if (opKinds[op] === READ) continue;
       const key = opKeys[op] as number;
       const endedAt = completedAt[opTransactions[op] as number] as number;
       this.#writtenAt.set(key, Math.min(endedAt, this.#writtenAt.get(key) ?? endedAt));

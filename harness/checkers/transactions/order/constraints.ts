@@ -180,8 +180,9 @@ export class Constraints {
   /** Each run of completions is followed by an instant, which precedes the next instant and the invocations in between. */
   #realTime(add: AddEdge): number {
     const { history, transactions } = this.part;
-    const end = (each: number) => history.completedAt[transactions[each] as number] as number;
-    const ended = [...transactions.keys()].filter((each) => end(each) < Infinity);
+    const ends = transactions.map((each) => history.completedAt[each] as number);
+    const end = (each: number) => ends[each] as number;
+    const ended = ends.map((_, each) => each).filter((each) => end(each) < Infinity);
     ended.sort((a, b) => end(a) - end(b));
     const detail = detailOf(REALTIME);
     let instant = this.transactionVertices - 1;

@@ -1,4 +1,5 @@
 import { graphOf, NO_DETAIL } from "../graph/graph.ts";
+import { IntList } from "../input/int-list.ts";
 import type { Constraints } from "./constraints.ts";
 import type { Part } from "./part.ts";
 
@@ -33,12 +34,15 @@ export function timesOf({ history, transactions }: Part): Times {
  * known edges have a cycle, some of them point backward.
  */
 export function recordedOrder(constraints: Constraints, { ends }: Times): Int32Array {
-  const edges: number[] = [];
-  const count = constraints.known((from, to) => edges.push(from, to));
+  const edges = new IntList(4 * constraints.part.accessCount);
+  const count = constraints.known((from, to) => {
+    edges.push(from);
+    edges.push(to);
+  });
   const { starts, targets } = graphOf(count, [
     (add) => {
       for (let at = 0; at < edges.length; at += 2)
-        add(edges[at + 1] as number, edges[at] as number, 0, NO_DETAIL);
+        add(edges.at(at + 1), edges.at(at), 0, NO_DETAIL);
     },
   ]);
   const end = (vertex: number) =>

@@ -118,17 +118,17 @@ function versionSeenBy(
   { observed, own, row, transaction }: Observation,
 ): number | undefined {
   const reader = history.transactions[transaction] as RowTransaction;
-  const fitting = history.table.fitting(row, observed);
-  const isPossible = (version: RowVersion) => isInstalled(version) && version.writer !== reader;
-  const first = fitting.find(isPossible);
-  if (first === undefined || own !== undefined) return (first ?? fitting[0])?.number;
-  const isOpen = fitting.some(
-    (version) =>
-      version !== first &&
-      isPossible(version) &&
-      !(first.value === null && first.writer === null && isRemovedLater(history, version, reader)),
-  );
-  return isOpen ? UNKNOWN : first.number;
+  let possible: RowVersion | undefined;
+  let forbidden: RowVersion | undefined;
+  for (const version of history.table.candidates(row, observed)) {
+    if (!fits(observed, version.value)) continue;
+    const isUnborn = possible?.writer === null && possible.value === null;
+    if (!isInstalled(version) || version.writer === reader) forbidden ??= version;
+    else if (possible === undefined) possible = version;
+    else if (own === undefined && !(isUnborn && isRemovedLater(history, version, reader)))
+      return UNKNOWN;
+  }
+  return (possible ?? forbidden)?.number;
 }
 
 /** Whether a version was sent after a read had completed, and can only follow the insert of another transaction. */

@@ -65,9 +65,28 @@ it("does not guess whether an absent row is not inserted yet or already deleted"
   expect((await check("strict-serializable", "", txns)).valid).toBe(false);
 });
 
+it("follows a row through many deletes", async () => {
+  const life = (value: number) => [
+    `[:insert 1 ${value}]`,
+    `[:r 1 ${value}] [:delete 1]`,
+    "[:r 1 nil] [:rp :true {}]",
+  ];
+  const txns = Array.from({ length: 20 }, (_, value) => life(value)).flat();
+  expect((await check("strict-serializable", "", txns)).valid).toBe(true);
+  expect((await check("strict-serializable", "", [...txns, "[:rp :true {1 19}]"])).valid).toBe(
+    false,
+  );
+});
+
 it("names the line of an unknown predicate", async () => {
   await expect(check("serializable", "", ["[:rp [:like 1] {}]"])).rejects.toThrow(
     "line 3: [:like,1] is not a known predicate",
+  );
+});
+
+it("names an unknown micro-operation, and not the valid one before it", async () => {
+  await expect(check("serializable", "", ["[:r 1 nil] [:erase 1]"])).rejects.toThrow(
+    'line 3: ["erase",1]',
   );
 });
 

@@ -62,7 +62,9 @@ export class Lifetimes {
     const isAbsent = fits(observed, null);
     // A stale read can be older than the preload.
     if (isAbsent && !reader.isFresh) return null;
-    const fitting = this.#table.fitting(row, observed);
+    const fitting = this.#table
+      .candidates(row, observed)
+      .filter(({ value }) => fits(observed, value));
     const sent = fitting.filter(({ writer }) => (writer?.invokedAt ?? -1) < reader.completedAt);
     const written = sent.filter(
       (it) =>

@@ -11,7 +11,6 @@ import {
   type Json,
   jsonEqual,
 } from "../../../core/values/json.ts";
-import { JsonNumbers } from "../../../core/values/json-numbers.ts";
 import { OUTCOMES, shown } from "../input/collector.ts";
 import { isRowOperation } from "../input/micro-operation.ts";
 import { INFO, OK, type WrongShape } from "../input/transaction-history.ts";
@@ -59,8 +58,7 @@ export class RowHistory {
   readonly isPreloaded: boolean;
   /** A response after this index proves nothing, because the table was dropped or was never ready. */
   readonly endsAt: number;
-  readonly #predicateNumbers = new JsonNumbers();
-  readonly #predicates: Predicate[] = [];
+  readonly #predicates = new Map<string, Predicate>();
 
   /**
    * @param ignored the operations that are skipped without a report.
@@ -181,9 +179,10 @@ export class RowHistory {
   }
 
   #predicateOf(written: Json, invoke: Op): Predicate {
-    const number = this.#predicateNumbers.numberOf(written);
-    this.#predicates[number] ??= parsePredicate(written, invoke);
-    return this.#predicates[number];
+    const name = JSON.stringify(written);
+    const predicate = this.#predicates.get(name) ?? parsePredicate(written, invoke);
+    this.#predicates.set(name, predicate);
+    return predicate;
   }
 
   /** Reads a map or a list of pairs. Clojure programs often have nil in place of an empty map. */

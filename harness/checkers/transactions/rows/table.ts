@@ -1,12 +1,12 @@
 import { watchHeap } from "../../../core/heap.ts";
 import { groupBy, type Operation } from "../../../core/history/history.ts";
-import { canonicalJson, isJsonArray, type Json } from "../../../core/values/json.ts";
+import { canonicalJson, type Json } from "../../../core/values/json.ts";
 import { JsonNumbers } from "../../../core/values/json-numbers.ts";
 import { FAIL, NIL } from "../input/transaction-history.ts";
 import { fits, type Observed, Predicate } from "./predicate.ts";
 
 /** A row with more versions than this gets an index of them. */
-const FEW_VERSIONS = 8;
+const FEW_VERSIONS = 32;
 const HEAP_BYTES_PER_VERSION = 400;
 
 export interface RowTransaction {
@@ -26,7 +26,7 @@ export interface Row {
   readonly number: number;
   /** The initial version, and then the written ones in the order of invocation. */
   readonly versions: [RowVersion, ...RowVersion[]];
-  /** The cache of `Table.fitting`. */
+  /** The cache of `Table.candidates`. */
   index: Map<Observed, RowVersion[]> | null;
 }
 
@@ -85,16 +85,16 @@ export class Table {
     return version;
   }
 
-  /** The versions of a row that fit what a read observed, including those that were never installed. */
-  fitting(row: Row, observed: Observed): readonly RowVersion[] {
-    const isFit = ({ value }: RowVersion) => fits(observed, value);
-    if (row.versions.length <= FEW_VERSIONS) return row.versions.filter(isFit);
-    row.index ??= groupBy(row.versions, ({ value }) => hashOf(value));
-    if (!(observed instanceof Predicate)) {
-      const similar = row.index.get(hashOf(observed)) ?? [];
-      return observed === null || similar.every(isFit) ? similar : similar.filter(isFit);
-    }
-    if (!row.index.has(observed)) row.index.set(observed, row.versions.filter(isFit));
+  /** Some versions of a row, among them all that fit what a read observed. */
+  candidates(row: Row, observed: Observed): readonly RowVersion[] {
+    if (row.versions.length <= FEW_VERSIONS) return row.versions;
+    row.index ??= groupBy(row.versions, ({ value }) => canonicalJson(value));
+    if (!(observed instanceof Predicate)) return row.index.get(canonicalJson(observed)) ?? [];
+    if (!row.index.has(observed))
+      row.index.set(
+        observed,
+        row.versions.filter(({ value }) => fits(observed, value)),
+      );
     return row.index.get(observed) ?? [];
   }
 
@@ -103,19 +103,14 @@ export class Table {
     const { column, from, to } = predicate;
     let index = this.#byColumn.get(column.name);
     if (index === undefined) {
-      const all = [...this.rows.map(({ versions }) => versions[0]), ...this.writes];
-      const present = all.filter(({ value, writer }) => value !== null && writer?.outcome !== FAIL);
-      index = groupBy(present, ({ value }) => column.of(value));
+      const all = this.rows.map(({ versions }) => versions[0]).concat(this.writes);
+      index = groupBy(all, ({ value, writer }) =>
+        value === null || writer?.outcome === FAIL ? null : column.of(value),
+      );
       this.#byColumn.set(column.name, index);
     }
     if (from === to) return index.get(from) ?? [];
     const cells = [...index.keys()].filter((cell) => predicate.covers(cell));
     return cells.flatMap((cell) => index.get(cell) ?? []).sort((a, b) => a.number - b.number);
   }
-}
-
-/** Cheaper than the text of the value. Only null has the hash null. */
-function hashOf(value: Json): Json {
-  if (isJsonArray(value)) return hashOf(value.at(-1) ?? 0);
-  return typeof value === "object" && value !== null ? canonicalJson(value) : value;
 }

@@ -22,8 +22,9 @@ function textOf(name: Json): string {
 export function withPlainNames(value: Json): Json {
   if (!Array.isArray(value) || !Array.isArray(value.at(-1))) return value;
   if (value.length === 2 && !Array.isArray(value[0])) return [value[0], withPlainNames(value[1])];
-  if (!value.every((part) => Array.isArray(part) && TRANSACTION_NAMES.includes(part[0])))
-    return value;
+  // One known name is enough, so that an error names the unknown micro-operation and not its neighbor.
+  const areSteps = value.every((part) => Array.isArray(part) && typeof part[0] === "string");
+  if (!areSteps || !value.some((part) => TRANSACTION_NAMES.includes(part[0]))) return value;
   return value.map(([name, ...more]) => [wordOf(name), ...more]);
 }
 
