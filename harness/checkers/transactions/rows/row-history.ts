@@ -24,7 +24,7 @@ import {
   Table,
 } from "./table.ts";
 
-type Step = readonly [f: "r" | "rp" | "w" | "insert" | "delete", subject: Json, value?: Json];
+type Step = readonly [f: "r" | "rp" | "w" | "insert" | "delete", subject: Json, ...value: Json[]];
 
 const preloadSchema = z.object({ rows: z.int().min(0).max(1_000_000), groups: z.int().min(1) });
 
@@ -166,15 +166,13 @@ export class RowHistory {
     if (f === "r" || f === "rp") {
       const predicate =
         f === "rp" ? this.#predicateOf(subject, transaction.operation.invoke) : null;
-      if (done !== f || result === undefined) return this.#mismatch(request as Json, reply);
+      if (done !== f || result === undefined) return this.#mismatch(request, reply);
       const returned = f === "rp" ? this.#rowsIn(result) : [[subject, result] as const];
-      return returned === null
-        ? this.#mismatch(request as Json, reply)
-        : { f, predicate, returned };
+      return returned === null ? this.#mismatch(request, reply) : { f, predicate, returned };
     }
     if (f !== "insert" && done === "r" && result === null)
       return { f: "no-row", predicate: null, returned: [[subject, null]] };
-    if (done !== f || !jsonEqual(result ?? null, value)) this.#mismatch(request as Json, reply);
+    if (done !== f || !jsonEqual(result ?? null, value)) this.#mismatch(request, reply);
     return this.table.write(f, this.table.rowOf(subject), value, transaction);
   }
 
@@ -226,8 +224,8 @@ function stringKeysOf({ operations }: History): ReadonlySet<string> {
 
 function stepsOf(invoke: Op): readonly Step[] {
   const { value } = invoke;
-  const wrong = isJsonArray(value) ? value.find((step) => !isStep(step)) : value;
-  if (wrong === undefined) return value as unknown as readonly Step[];
+  if (isJsonArray(value) && value.every(isStep)) return value;
+  const wrong = isJsonArray(value) ? (value.find((step) => !isStep(step)) ?? null) : value;
   throw wrongLine(
     invoke,
     `${shown(wrong)} is not a valid micro-operation on rows`,
@@ -235,7 +233,7 @@ function stepsOf(invoke: Op): readonly Step[] {
   );
 }
 
-function isStep(step: Json): boolean {
+function isStep(step: Json): step is Step {
   if (!isJsonArray(step) || step.length > 3 || (step[1] ?? null) === null) return false;
   const [f, hasValue] = [step[0], (step[2] ?? null) !== null];
   return f === "r" || f === "rp" || (hasValue ? f === "w" || f === "insert" : f === "delete");

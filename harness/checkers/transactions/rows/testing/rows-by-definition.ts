@@ -119,7 +119,7 @@ function transactionsOf({ operations }: History) {
   return operations.slice(1).map((operation) => {
     const { completion, invoke } = operation;
     const outcome = outcomeOf(operation);
-    const micros = completion?.value as unknown as readonly Micro[];
+    const micros = completion?.value as readonly Micro[];
     const end = outcome === "ok" ? (completion?.index ?? 0) : Infinity;
     return {
       outcome,
