@@ -20,12 +20,14 @@ async function connectTo(
   timeoutMs = TIMEOUT_MS,
 ): Promise<MongoClient> {
   const { MongoClient: Client } = await import("mongodb");
+  // Slow work also gets longer to connect, or it would never start on a busy node.
+  const connectMs = Math.max(TIMEOUT_MS, timeoutMs / 5);
   const client = new Client(`mongodb://${host}:${port}`, {
     directConnection: true,
     retryReads: false,
     retryWrites: false,
-    connectTimeoutMS: TIMEOUT_MS,
-    serverSelectionTimeoutMS: TIMEOUT_MS,
+    connectTimeoutMS: connectMs,
+    serverSelectionTimeoutMS: connectMs,
     socketTimeoutMS: timeoutMs,
   });
   return client.connect();

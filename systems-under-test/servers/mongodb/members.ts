@@ -32,7 +32,10 @@ export async function changeMembers(
   const removals = remove.toSorted((a, b) => Number(a === node.name) - Number(b === node.name));
   for (const name of [...add, ...removals])
     await pollUntil(`the change of ${name}`, signal, () =>
-      withPrimary(node, (primary) => reconfigure(primary, node, name, add.includes(name))),
+      withPrimary(node, async (primary) => {
+        signal.throwIfAborted();
+        return reconfigure(primary, node, name, add.includes(name));
+      }),
     );
 }
 
