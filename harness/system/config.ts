@@ -271,7 +271,7 @@ export function parseConfig(document: unknown, file: string): ResolvedConfig {
       `  ${path.join(".") || "(all)"} ${valueAt(path.length > 0 ? given : document, path)}: ${message}`,
   );
   throw new UsageError(`${file} is not a valid configuration:\n${problems.join("\n")}`, {
-    hint: "See docs/nightly.md for a complete example, and docs/test-your-own-service.md for defining your own system.",
+    hint: "See docs/ci.md for a complete example, and docs/test-your-own-service.md for defining your own system.",
   });
 }
 

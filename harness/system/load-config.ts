@@ -17,7 +17,7 @@ export async function loadConfig(path: string = CONFIG_FILE): Promise<ResolvedCo
   const file = resolve(path);
   if (!existsSync(file))
     throw new UsageError(`There is no configuration at ${file}`, {
-      hint: "Create one (see docs/nightly.md), or pass its path with --config.",
+      hint: "Create one (see docs/ci.md), or pass its path with --config.",
     });
   (await import("../simulator/nodejs/randomness.ts")).patchRandomnessEarly();
   const { createJiti } = await import("jiti");

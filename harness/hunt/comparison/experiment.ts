@@ -34,7 +34,7 @@ export const END_MS = 22_000;
 export const FINAL_READS_MS = END_MS + 5_000;
 const FINAL_READ_INTERVAL_MS = 5;
 
-/** The requests and faults that every system gets. docs/replication.md describes them. */
+/** The requests and faults that every system gets. systems-under-test/README.md describes them. */
 export function experimentSchedule(seed: Seed): Schedule {
   const stream = random(seed, "comparison");
   const gapMs = CLIENT_INTERVAL_MS / CLIENT_COUNT;
