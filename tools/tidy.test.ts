@@ -15,7 +15,7 @@ const UNTYPED_BOUNDARIES = [
   /^harness\/nemesis\/aim\/fault-list\.ts/,
   // Libraries with incomplete declarations.
   /^harness\/(?:api\/jest|cli\/main|drivers\/docker\/helper-container|drivers\/local\/launch)\.ts/,
-  /^systems-under-test\/servers\/(?:mongodb\/client|redis\/role)\.ts/,
+  /^systems-under-test\/servers\/(?:mariadb\/connection|mongodb\/client|redis\/role)\.ts/,
   // Objects whose methods are built by name.
   /\/(?:overridden|set-up-services|election-node)\.ts$/,
 ];

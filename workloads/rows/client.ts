@@ -41,6 +41,9 @@ export function openRowsClient(session: Session, node: NodeId, options: Workload
     perform(directRoute(session, node, callTimeoutMs + extraMs), {
       request: { type: "rows", arguments: [statements] },
       changesState: statements.some(({ type }) => type !== "pause" && RESULTS.get(type) !== ROWS),
+      // A client backs off after other failures, which would end the contention.
+      onReply: ({ served, text = null }) =>
+        served === true ? { type: "fail", error: ["txn-conflict", text] } : undefined,
       result: ({ value = null }) => checkedResults(statements, value),
     });
 

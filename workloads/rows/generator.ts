@@ -103,7 +103,8 @@ function withTransactions(
 ): State {
   const { claimed = null, seed, transactions = DEFAULT_TRANSACTION_SHAPE } = options;
   const mix = mixAt(options, nowNs);
-  const slot = state.maintenance === "completed" ? mix.slot : "lasting";
+  const isMaintained = state.maintenance !== "completed";
+  const slot = isMaintained ? "lasting" : mix.slot;
   const dataset = state[slot];
   if (dataset === null) return state;
   const { key, transactionCount } = dataset;
@@ -111,14 +112,16 @@ function withTransactions(
   // A new table is worth the wait for enough clients, which ends with this mix.
   if (slot === "brief" && transactionCount === 0 && freeCount < together / 2) return state;
   const stream = random(seed, key, transactionCount);
-  const draw = new TransactionDraw(dataset, mix.focus, stream);
+  // An online operation needs separate code to catch up with the rows that arrive while it runs.
+  const focus = isMaintained && stream.chance(1, 2) ? "new" : mix.focus;
+  const draw = new TransactionDraw(dataset, focus, stream);
   const length = stream.between(transactions.minLength, transactions.maxLength);
   const drawn = (): readonly (readonly MicroOp[])[] => {
     if (transactionModelsIn(claimed)?.length === 0) return [draw.mixed(1).slice(-1)];
     if (mix.hasLong && (state.maintenance === "started" || stream.chance(1, 100)))
       return [draw.long(length)];
     // Clients race for the first use of a table, which initializes its structures.
-    if (mix.checksThenActs || transactionCount === 0)
+    if ((mix.checksThenActs && !isMaintained) || transactionCount === 0)
       return draw.checkThenAct(Math.min(freeCount, together));
     return [mix.hasBulk && stream.chance(1, 30) ? draw.bulk() : draw.mixed(length)];
   };

@@ -28,7 +28,7 @@ const ROTATING_WORKLOADS = 2;
 const MOST_CLIENTS = { ofPhase: 32, withSpares: 48 } as const;
 /** A burst sends this many times the usual rate, which is about as much as a server takes. */
 const BURST_FACTOR = 15;
-const ROWS = { most: 100_000, mostInPhase: 3_000, mostBytes: 10_000_000 } as const;
+const ROWS = { most: 100_000, mostInPhase: 3_000, mostBytes: 20_000_000 } as const;
 
 /** The first workload of a run. One that cannot share its keys or its cluster can run only in this place. */
 export function mainWorkload(at: LoadSituation, mayShare: boolean): Workload {
@@ -94,7 +94,7 @@ function lastingRows(at: LoadSituation): GroupLoad {
   const { choices, nodeCount, rate, shapes } = at;
   const most = choices.pick("most rows", [ROWS.most, ROWS.most / 3, ROWS.most / 10]);
   const rowCount = spread(at, most / 3.4, most);
-  const valueSize = spread(at, 16, ROWS.mostBytes / rowCount);
+  const valueSize = spread(at, 50, ROWS.mostBytes / rowCount);
   return {
     workload: rows.name,
     concurrency: Math.max(8, 2 * nodeCount),
@@ -125,7 +125,7 @@ function extremeLoad(at: LoadSituation, { name, requests }: Workload): GroupLoad
   };
   if (name === rows.name) {
     const sized: GroupLoad = has("valueSize") ? withLargeValues(at, load) : load;
-    const most = Math.min(ROWS.mostInPhase, ROWS.mostBytes / (sized.load?.valueSize ?? 1));
+    const most = Math.min(ROWS.mostInPhase, ROWS.mostBytes / 10 / (sized.load?.valueSize ?? 1));
     const pause = has("statementPause") && { statementPauseMs: spread(at, 2, 100) };
     return {
       ...sized,

@@ -5,7 +5,8 @@ import { type RunSql, tableMaintenance } from "../sql/maintenance.ts";
 import { connectTo } from "./connection.ts";
 
 const onTable = tableMaintenance(connectTo, async (run) => {
-  await run("SET lock_timeout = '5s'");
+  // At the clients' isolation level, the server could abort an operation for conflicts with them.
+  await run("SET default_transaction_isolation = 'read committed'; SET lock_timeout = '5s'");
   return run(`SELECT relname AS value FROM pg_class WHERE relkind = 'r' AND relname LIKE 'faultline%'
     ORDER BY pg_relation_size(oid) * random() DESC NULLS LAST LIMIT 1`);
 });

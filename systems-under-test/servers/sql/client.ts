@@ -123,7 +123,10 @@ class SqlClient implements ServerClient {
       if (isRefused) await this.#connection?.then((it) => it.query("ROLLBACK")).catch(() => {});
       else this.close();
       // An error before COMMIT is a definite failure, and so is a COMMIT that the server rejects.
-      throw isCommitting && !isRefused ? thrown : new DefiniteFailure(`not committed: ${thrown}`);
+      if (isCommitting && !isRefused) throw thrown;
+      // In other workloads, a served failure would count as a sign of recovery.
+      const served = (isRefused && this.#endpoint.workload === "rows") || undefined;
+      throw new DefiniteFailure(`not committed: ${thrown}`, { served });
     }
   }
 

@@ -13,6 +13,8 @@ import type { SqlConnection } from "./connection.ts";
 export const ROW_COLUMNS = "id integer PRIMARY KEY, grp integer NOT NULL, version integer NOT NULL";
 export const SELECT_ROWS = 'SELECT id, grp AS "group", version FROM';
 
+const USUAL_ROW_SIZE = 100;
+
 /** The SQL for the workload `rows` that differs between servers. */
 export interface RowsDialect {
   /** The table has `ROW_COLUMNS`, a text column for padding, and an index on `grp`. */
@@ -27,7 +29,7 @@ export async function executeOnRows(
   { query }: SqlConnection,
   dialect: RowsDialect,
   statement: RowStatement,
-  rowSize = 0,
+  rowSize = USUAL_ROW_SIZE,
 ): Promise<RowResult> {
   const { table } = statement;
   const slowly = (text: string) => query<Row>(text, [], TABLE_TIMEOUT_MS);
