@@ -90,6 +90,8 @@ function mixAt({ seed }: WorkloadOptions, nowNs: TimeNs) {
     checksThenActs: stream.chance(1, 3),
     hasBulk: stream.chance(1, 3),
     hasLong: stream.chance(1, 4),
+    // An engine removes old versions only when no open transaction needs them.
+    isShort: stream.chance(1, 2),
     briefRows: stream.chance(1, 2) ? 0 : logUniform(stream, 1, MOST_IN_BRIEF),
     briefTransactions: logUniform(stream, 1, MOST_IN_BRIEF),
   } as const;
@@ -115,10 +117,11 @@ function withTransactions(
   // An online operation needs separate code to catch up with the rows that arrive while it runs.
   const focus = isMaintained && stream.chance(1, 2) ? "new" : mix.focus;
   const draw = new TransactionDraw(dataset, focus, stream);
-  const length = stream.between(transactions.minLength, transactions.maxLength);
+  const { maxLength, minLength } = transactions;
+  const length = mix.isShort ? minLength : stream.between(minLength, maxLength);
   const drawn = (): readonly (readonly MicroOp[])[] => {
     if (transactionModelsIn(claimed)?.length === 0) return [draw.mixed(1).slice(-1)];
-    if (mix.hasLong && (state.maintenance === "started" || stream.chance(1, 100)))
+    if (mix.hasLong && (isMaintained ? state.maintenance === "started" : stream.chance(1, 100)))
       return [draw.long(length)];
     // Clients race for the first use of a table, which initializes its structures.
     if ((mix.checksThenActs && !isMaintained) || transactionCount === 0)

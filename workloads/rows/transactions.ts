@@ -96,9 +96,8 @@ export class TransactionDraw {
   /** The more rows clients have inserted, the less they touch the preloaded ones, of which some should stay as they are. */
   #row(): PlacedRow | undefined {
     const { newest, preloaded } = this.#dataset;
-    if (this.#focus === "new") return newest.at(-logUniform(this.#stream, 1, newest.length));
     const id = this.#below(preloaded.rows + 4 * this.#insertCount);
-    if (id < preloaded.rows) return { id, group: id % preloaded.groups };
+    if (this.#focus !== "new" && id < preloaded.rows) return { id, group: id % preloaded.groups };
     return newest[this.#below(newest.length)];
   }
 

@@ -92,13 +92,14 @@ export function loneLoad(at: LoadSituation, workload: Workload, plan: Plan): Gro
 /** Large tables take too long to fill for one phase, and maintenance needs them. */
 function lastingRows(at: LoadSituation): GroupLoad {
   const { choices, nodeCount, rate, shapes } = at;
-  const most = choices.pick("most rows", [ROWS.most, ROWS.most / 3, ROWS.most / 10]);
-  const rowCount = spread(at, most / 3.4, most);
+  // A hunt has only a few runs, so chance would seldom reach the end of the range.
+  const isLargest = choices.share("most rows", 0.5);
+  const rowCount = isLargest ? ROWS.most : spread(at, ROWS.mostInPhase, ROWS.most);
   const valueSize = spread(at, 50, ROWS.mostBytes / rowCount);
   return {
     workload: rows.name,
     concurrency: Math.max(8, 2 * nodeCount),
-    rate: spread(at, rate / 2, 2 * rate),
+    rate: spread(at, rate, 2 * rate),
     keyCount: choices.share("one table", 0.5) ? 1 : spread(at, 2, 4),
     load: { rowCount, ...(shapes.includes("valueSize") && { valueSize }) },
   };
