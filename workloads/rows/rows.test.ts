@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { BUDGET } from "../../harness/checkers/testing/histories.ts";
 import { sleep } from "../../harness/core/time/waiting.ts";
 import { any, delay, emitEach, onLane, stagger, timeLimit } from "../../harness/generator/index.ts";
 import { Interpreter } from "../../harness/run/runner/interpreter.ts";
@@ -8,6 +7,7 @@ import { VirtualClock } from "../../harness/run/runner/testing/virtual-clock.ts"
 import { rows } from "./rows.ts";
 import { differences } from "./statements.ts";
 
+const BUDGET = { timeoutMs: 60_000, memoryMb: 512 };
 const RATE = 50;
 const SECONDS = 20;
 const OPTIONS = {

@@ -1,0 +1,18 @@
+import { expect, test } from "vitest";
+import { register, rows } from "../../../workloads/registry.ts";
+import { random } from "../../core/random.ts";
+import { Choices } from "./choices.ts";
+import { phaseLoad, steadyLoads } from "./loads.ts";
+
+test("rows runs throughout on large tables, and in phases on tables down to empty ones", () => {
+  const choices = new Choices({}, random(1, "loads"));
+  const at = { choices, workloads: [register, rows], nodeCount: 3, rate: 200, shapes: [] };
+  const sizesOf = (draw) =>
+    Array.from({ length: 400 }, draw)
+      .flat()
+      .flatMap((it) => it.load?.rowCount ?? []);
+  const lasting = sizesOf(() => steadyLoads(at, register));
+  expect(lasting).toHaveLength(400);
+  expect(Math.max(...lasting)).toBe(100_000);
+  expect(Math.min(...sizesOf(() => phaseLoad(at, "no fault", false)))).toBe(0);
+});
