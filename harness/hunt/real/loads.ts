@@ -92,8 +92,9 @@ export function loneLoad(at: LoadSituation, workload: Workload, plan: Plan): Gro
 /** Large tables take too long to fill for one phase, and maintenance needs them. */
 function lastingRows(at: LoadSituation): GroupLoad {
   const { choices, nodeCount, rate, shapes } = at;
-  // A hunt has only a few runs, so chance would seldom reach the end of the range.
-  const isLargest = choices.share("most rows", 0.5);
+  // A hunt has only a few runs, so chance would seldom reach the end of the range. Its first run is too short for that.
+  const isFirst = choices.countOf("most rows", "false") === 0;
+  const isLargest = choices.pick("most rows", isFirst ? [false] : [true, false]);
   const rowCount = isLargest ? ROWS.most : spread(at, ROWS.mostInPhase, ROWS.most);
   const valueSize = spread(at, 50, ROWS.mostBytes / rowCount);
   return {
