@@ -22,22 +22,23 @@ await run({ system: "raft-kv", faults: ["kill"], faultInterval: 2, settings: { "
 \`\`\`
 
 In code, a repeatable flag is a list, and \`key=value\` pairs are an object. Where a hunt's default varies by seed, a value that you give
-applies to all seeds. If you set \`minTxnLength\`, \`maxTxnLength\`, \`maxWritesPerKey\` or \`keyDist\`, a hunt varies none of the four.
+applies to all seeds. If you set one of \`minTxnLength\`, \`maxTxnLength\`, \`maxWritesPerKey\` or \`keyDist\`, a hunt stops varying the other three too.
 
 <!-- Generated. To update: npx vitest run options-page --update -->
 `;
-const HEAD = "| option | flag | in | meaning | default |\n|---|---|---|---|---|";
+const HEAD = "| option | flag | only in | meaning | default |\n|---|---|---|---|---|";
 const PLACES = { run: RUN_OPTIONS, hunt: HUNT_OPTIONS, suite: SUITE_OPTIONS };
 const ALL = Object.entries({ ...HUNT_OPTIONS, ...RUN_OPTIONS });
 
 function rowOf([name, option]) {
   const places = Object.keys(PLACES).filter((place) => name in PLACES[place]);
+  const onlyIn = places.length === Object.keys(PLACES).length ? "" : places.join(", ");
   const usual = defaultTextOf(option) ?? (option.type === "boolean" ? "false" : "none");
   const inHunts = (name in HUNT_OPTIONS && defaultTextOf(HUNT_OPTIONS[name])) || usual;
   const former = option.formerly ? ` (also \`${option.formerly}\`)` : "";
   const meaning = option.help.replaceAll(/(?<![\w`])--[a-z-]+/g, "`$&`");
   const defaults = inHunts === usual ? usual : `${usual}. In a hunt: ${inHunts}`;
-  return `| \`${name}\`${former} | \`--${flagOf(name, option)}\` | ${places.join(", ")} | ${meaning} | ${defaults} |`;
+  return `| \`${name}\`${former} | \`--${flagOf(name, option)}\` | ${onlyIn} | ${meaning} | ${defaults} |`;
 }
 
 test("docs/options.md shows every option", async () => {

@@ -5,6 +5,42 @@ import { compiledEntry } from "../../node/compiled-entry.ts";
 const ENTRY = compiledEntry("harness/api/index.d.ts");
 const PARTS = compiledEntry("harness/api/parts.d.ts");
 
+/** Types that `faultline` does not export, but that a definition receives or returns, by their module. */
+const SUPPORTING_TYPES = {
+  "harness/checkers/linearizability/linearizable.d.ts": ["LinearizableOptions"],
+  "harness/cluster/server/server.d.ts": [
+    "LockGrant",
+    "MicroOperation",
+    "ReachedNode",
+    "ServerAddress",
+  ],
+  "harness/core/history/op.d.ts": ["Op"],
+  "harness/core/plans/load.d.ts": ["Load"],
+  "harness/core/random.d.ts": ["Random"],
+  "harness/system/definition.d.ts": ["ClaimDefinition"],
+};
+
+/** The parts whose declarations are shown, because a custom workload needs them. */
+const DECLARED_PARTS = ["linearizable"];
+
+/** Types whose fields another page explains. The text replaces the declaration. */
+const DESCRIBED_ELSEWHERE: Readonly<Record<string, string>> = {
+  AimedFault: "The field `fault` has its name. See the [other fields](faults.md#aiming-a-fault).",
+  Config: "See [Configuration](configuration.md).",
+  FaultValue: "See [Aiming a fault](faults.md#aiming-a-fault).",
+  HuntOptions: "",
+  RoleDefinition: "See [Options of a role](configuration.md#options-of-a-role).",
+  RunOptions: "",
+};
+
+/** Members that serve Faultline's own systems, workloads and checkers. */
+const INTERNAL_MEMBERS: Readonly<Record<string, readonly string[]>> = {
+  DefinedSystem: ["names", "nodes"],
+  History: ["#private", "facts", "findLine", "indexAt", "lines", "opAt", "positionOf", "view"],
+  PlantedBug: ["found", "seenAs", "showsInTheEnd"],
+  Workload: ["awaitedOperations", "effects", "introduction", "remarks", "template", "writesOnce"],
+};
+
 /** Generates docs/api.md from the docstrings of the public exports. */
 export function apiPage(): string {
   const program = ts.createProgram([ENTRY, PARTS], { module: ts.ModuleKind.NodeNext });
@@ -17,7 +53,18 @@ export function apiPage(): string {
   };
   const entriesOf = (symbols: readonly ts.Symbol[]): readonly Entry[] =>
     symbols.map((symbol) => entryOf(symbol, checker)).sort((a, b) => (a.name < b.name ? -1 : 1));
+  const declared = (path: string, names: readonly string[]): readonly ts.Symbol[] =>
+    names.map((name) => {
+      const symbol = exportsOf(path).find((it) => it.name === name);
+      if (!symbol) throw new Error(`${path} does not export ${name}`);
+      return symbol;
+    });
   const entries = entriesOf(exportsOf(ENTRY));
+  const supporting = entriesOf(
+    Object.entries(SUPPORTING_TYPES).flatMap(([path, names]) =>
+      declared(compiledEntry(path), names),
+    ),
+  );
   const parts = entriesOf(exportsOf(PARTS))
     .filter(({ isValue }) => isValue)
     .map(({ name }) => `\`${name}\``);
@@ -25,13 +72,25 @@ export function apiPage(): string {
     [`## ${title}`, ...entries.filter((it) => it.isValue === isValue).map(({ text }) => text)].join(
       "\n\n",
     );
-  return `${[INTRODUCTION, section("Functions and values", true), section("Types", false), PARTS_INTRODUCTION, parts.join(", ")].join("\n\n")}\n`;
+  const blocks = [
+    INTRODUCTION,
+    section("Functions and values", true),
+    section("Types", false),
+    "## Supporting types",
+    "Your functions receive or return these types. You do not need to import them.",
+    ...supporting.map(({ text }) => text),
+    PARTS_INTRODUCTION,
+    parts.join(", "),
+    ...entriesOf(declared(PARTS, DECLARED_PARTS)).map(({ text }) => text),
+  ];
+  return `${blocks.join("\n\n")}\n`;
 }
 
 const INTRODUCTION = `# API reference
 
-[Faultline in your own tests](in-your-tests.md) shows how to use the exports of \`faultline\`. Your editor shows the types that
-these declarations refer to.
+[Faultline in your own tests](in-your-tests.md) shows how to use the exports of \`faultline\`. Fields and arrays are read-only, and a function throws
+\`UsageError\` for an invalid option. A \`Duration\` is a number of seconds or a text such as \`"500ms"\`, and a \`NodeId\` is a node's name.
+\`NodeDefinition\` has the [options of a role](configuration.md#options-of-a-role). Your editor also shows internal and deprecated members.
 
 <!-- Generated. To update: npm run build && npx vitest run api-page --update -->`;
 
@@ -39,6 +98,9 @@ const PARTS_INTRODUCTION = `## Parts
 
 \`faultline/parts\` exports the building blocks of the built-in workloads. Use them to write a complete \`Workload\` or
 \`Checker\`: \`import { mix, random } from "faultline/parts"\`. Your editor shows the docstring of each, and the folders in \`workloads/\` have examples.`;
+
+/** The introduction says this once for all functions. */
+const USUAL_ERROR = /UsageError (for|listing the) (an unknown name or )?(an )?invalid options?\.$/;
 
 interface Entry {
   readonly name: string;
@@ -52,12 +114,19 @@ function entryOf(exported: ts.Symbol, checker: ts.TypeChecker): Entry {
   const declarations = (symbol.declarations ?? []).filter(isOwnSource);
   const code = declarations.map((it) => codeOf(it).replace(/^export (declare )?/, "")).join("\n");
   const docstring = ts.displayPartsToString(symbol.getDocumentationComment(checker));
-  const tags = symbol.getJsDocTags(checker).map(tagText);
+  const tags = symbol
+    .getJsDocTags(checker)
+    .map(tagText)
+    .filter((it) => !USUAL_ERROR.test(it));
   const words = [docstring, tags.join("\n")].filter((text) => text !== "").map(withoutLinks);
+  const body =
+    symbol.name === name
+      ? [...words, DESCRIBED_ELSEWHERE[name] ?? `\`\`\`ts\n${code}\n\`\`\``]
+      : [`Another name for \`${symbol.name}\`.`];
   return {
     name,
     isValue: (symbol.flags & ts.SymbolFlags.Value) !== 0 && !isTypeOnly(exported),
-    text: [`### \`${name}\``, ...words, `\`\`\`ts\n${code}\n\`\`\``].join("\n\n"),
+    text: [`### \`${name}\``, ...body].filter((it) => it !== "").join("\n\n"),
   };
 }
 
@@ -88,7 +157,17 @@ function isOwnSource(declaration: ts.Declaration): boolean {
 /** For a variable, returns the whole statement that declares it. */
 function codeOf(declaration: ts.Declaration): string {
   const statement = ts.isVariableDeclaration(declaration) ? declaration.parent.parent : declaration;
-  return statement.getText();
+  return hiddenMembersOf(declaration)
+    .reduce((code, member) => code.replace(member.getFullText(), ""), statement.getText())
+    .replaceAll("readonly ", "");
+}
+
+function hiddenMembersOf(declaration: ts.Declaration): readonly ts.Node[] {
+  if (!ts.isInterfaceDeclaration(declaration) && !ts.isClassDeclaration(declaration)) return [];
+  const internal = INTERNAL_MEMBERS[declaration.name?.text ?? ""] ?? [];
+  return [...declaration.members].filter(
+    (it) => internal.includes(it.name?.getText() ?? "") || ts.getJSDocDeprecatedTag(it),
+  );
 }
 
 function withoutLinks(text: string): string {

@@ -57,6 +57,7 @@ export const LINEARIZABLE: NamedChecker = {
   create: ({ model, initial }) => linearizable({ model, initial }),
 };
 
+/** The options of the checker `linearizable`. */
 export interface LinearizableOptions {
   readonly model: LinearizableModelName | AnyModel;
   /** The initial value of every key, or null for empty. Model kv always starts with "". */
