@@ -11,27 +11,25 @@ export function withOptions(
   own: SystemDefinition,
   options: Partial<SystemDefinition>,
 ): SystemDefinition {
-  const settings = mergedSettings(own, options.settings);
-  const roles = (own.roles ?? options.roles) && { ...own.roles, ...options.roles };
-  const { checkSettings } = own;
-  const ownNames = Object.keys(settingsByName(own.settings));
-  return {
-    ...merged(own, options),
-    ...(settings && { settings }),
-    ...(roles && { roles }),
-    // These describe the original's cluster and client.
-    ...(typeof options.count === "number" && { nodeCounts: options.nodeCounts ?? [options.count] }),
-    ...(options.client && { loadShapes: options.loadShapes ?? [] }),
-    ...(own.asRole && { asRole: options.asRole ?? { ...own.asRole, ...probesIn(options) } }),
-    // The system's own check does not know the added settings.
-    ...(checkSettings &&
-      !options.checkSettings && {
-        checkSettings: (given, version) =>
-          checkSettings(
-            Object.fromEntries(Object.entries(given).filter(([key]) => ownNames.includes(key))),
-            version,
-          ),
-      }),
+  const derived: Writable<SystemDefinition> = merged(own, options);
+  if (options.settings) derived.settings = mergedSettings(own, options.settings);
+  if (own.roles) derived.roles = { ...own.roles, ...options.roles };
+  // The original's sizes and shapes of load describe its own cluster and client.
+  if (typeof options.count === "number") derived.nodeCounts = options.nodeCounts ?? [options.count];
+  if (options.client) derived.loadShapes = options.loadShapes ?? [];
+  if (own.asRole && !options.asRole) derived.asRole = { ...own.asRole, ...probesIn(options) };
+  if (own.checkSettings && !options.checkSettings) derived.checkSettings = checkOfOwnSettings(own);
+  return derived;
+}
+
+type Writable<T> = { -readonly [Field in keyof T]: T[Field] };
+
+/** A system's own check does not know the settings that were added to it. */
+function checkOfOwnSettings(own: SystemDefinition): NonNullable<SystemDefinition["checkSettings"]> {
+  const names = Object.keys(settingsByName(own.settings));
+  return (given, version) => {
+    const known = Object.entries(given).filter(([name]) => names.includes(name));
+    return own.checkSettings?.(Object.fromEntries(known), version);
   };
 }
 
@@ -72,8 +70,7 @@ type SettingsByName = Exclude<SystemDefinition["settings"], readonly unknown[] |
 function mergedSettings(
   own: SystemDefinition,
   added: SystemDefinition["settings"],
-): SettingsByName | undefined {
-  if (added === undefined) return undefined;
+): SettingsByName {
   const known = settingsByName(own.settings);
   const changes = Object.entries(settingsByName(added)).map(([name, setting]) => {
     const before = known[name];
@@ -115,6 +112,7 @@ export function asRole(
   const { administration, client, count = 1, ...all } = nodeFieldsOf(definition);
   const settings = { ...defaults, ...given };
   const hasOwnClient = client && Reflect.get(options, "client") === client;
+  // Only the probes of `asRole` work without the client's packages.
   const needsClient = !definition.asRole || hasOwnClient;
   const fields = needsClient ? all : withoutClientPackages(all, definition.asRole);
   const own: RoleDefinition = {

@@ -28,6 +28,13 @@ interface Replica {
   readonly writes: Readonly<Record<AuditRange["state"], readonly Write[]>>;
 }
 
+interface Audited {
+  readonly history: History;
+  readonly plan: Audit;
+  /** The writes that at least one replica has. */
+  readonly present: ReadonlySet<Write>;
+}
+
 /** Compares each node's own copy of the data, as the audit noted it, with the acknowledged writes. */
 export function audit(plan: Audit, claimed: readonly ClaimedModel[] | null): Checker {
   return {
@@ -44,70 +51,94 @@ export function audit(plan: Audit, claimed: readonly ClaimedModel[] | null): Che
       if (stuckIn(history)) return withDoubts({ valid: true }, [], [{ subject: "audit", reason }]);
       const all = auditedWrites(history, plan.operation).map((write, at) => ({ ...write, at }));
       const replicas = replicasIn(history, all);
-      const anywhere = (state: AuditRange["state"]) =>
-        new Set(replicas.flatMap(({ writes }) => writes[state]));
-      const [present, skipped] = [anywhere("present"), anywhere("hole")];
       const unfinished = whyUnfinished(replicas, history);
-      const unseen = all.filter((write) => !present.has(write));
-      const lost = unfinished ? [] : unseen.filter((write) => skipped.has(write));
-      const findingOn = (anomaly: string, writes: readonly Write[], summary: string) => {
-        const ranges = consecutive(writes);
-        const message = text`${summary}: ${rangesText(ranges, plan)}.`;
-        const ops = [...new Set(ranges.slice(0, SHOWN_RANGES).flat())].map((it) => it.acknowledged);
-        const draft = { anomaly, message, ops, ...groupOfReused(writes) };
-        return writes.length === 0 ? [] : [renderFinding(draft, history)];
-      };
-      const damage = replicas.flatMap(({ found, node, writes }) => {
-        const holes = writes.hole.filter((write) => present.has(write) && write.value !== null);
-        const kept = writes.hole.filter((write) => present.has(write) && write.value === null);
-        const keeps = `Node ${node} still has ${plural(kept.length, "deleted key")}, although it has later writes`;
-        const lacks = `Node ${node} lacks ${plural(holes.length, "acknowledged write")}, although it has later ones`;
-        const differs = `Node ${node} has a wrong value, such as ${found}, for ${plural(writes.wrong.length, "key")}`;
-        return [
-          ...findingOn("replica-hole", holes, lacks).map((it) => ({
-            group: holeGroup(node, holes, history),
-            ...it,
-          })),
-          ...findingOn("replica-missed-delete", kept, keeps),
-          ...findingOn("replica-mismatch", writes.wrong, differs),
-        ];
-      });
+      const present = onAnyReplica("present", replicas);
+      const holes = onAnyReplica("hole", replicas);
+      const absent = all.filter((write) => !present.has(write));
+      // A write is lost only if every replica was read, and one of them has gone past it.
+      const lost = unfinished ? [] : absent.filter((write) => holes.has(write));
+      const mustBeComplete = plan.repairsOnRequest ? [] : replicas;
+      const audited = { history, plan, present };
       const findings = [
         ...(isClaimed("no-lost-writes", claimed)
-          ? findingOn("lost-write", lost, "No replica has these acknowledged writes")
+          ? findingOn("lost-write", lost, "No replica has these acknowledged writes", audited)
           : []),
-        ...(plan.repairsOnRequest ? [] : damage),
+        ...mustBeComplete.flatMap((it) => differencesOf(it, audited)),
       ];
-      const undecided = unseen.length - lost.length;
-      const whyUndecided = `No replica has ${plural(undecided, "acknowledged write")}, but the nodes may only be behind, or not store those keys. Raise --audit-timeout, and check readReplica.`;
-      const counts = replicas.map(({ node, writes: { behind, hole, present, wrong } }) => ({
-        node,
-        present: present.length,
-        holes: hole.length,
-        behind: behind.length,
-        wrong: wrong.length,
-      }));
-      const total = { acknowledged: all.length, lost: lost.length };
-      const details = { ...total, replicas: counts };
       const doubts = [
         ...(unfinished ? [unfinished] : []),
         ...ifReadOnly(history, plan),
-        ...(undecided > 0 && replicas.some((it) => !it.error) ? [{ reason: whyUndecided }] : []),
-        ...(plan.repairsOnRequest ? [] : replicas.flatMap((it) => ifStuck(it, present, plan))),
+        ...ifUndecided(absent.length - lost.length, replicas),
+        ...mustBeComplete.flatMap((it) => ifStuck(it, present, plan)),
       ];
-      const summary = [
-        plural(all.length, "acknowledged write"),
-        ...(lost.length > 0 ? [`${lost.length} lost`] : []),
-        ...counts.map((it) => `${it.present} on ${it.node}`),
-      ];
+      const total = { acknowledged: all.length, lost: lost.length };
+      const details = { ...total, replicas: replicas.map(countsOf) };
       return {
         ...withLostWrites(withDoubts(verdictOn(findings, null, { details }), doubts), total),
-        measurements: [{ name: "audit", text: summary.join(", ") }],
+        measurements: [{ name: "audit", text: summaryOf(all, lost, replicas) }],
         covered: ["audit"],
         notTested: gapsOf(replicas, plan),
       };
     },
   };
+}
+
+function onAnyReplica(
+  state: AuditRange["state"],
+  replicas: readonly Replica[],
+): ReadonlySet<Write> {
+  return new Set(replicas.flatMap(({ writes }) => writes[state]));
+}
+
+/** A hole that all replicas share is a lost write, and no difference. */
+function differencesOf({ found, node, writes }: Replica, audited: Audited) {
+  const missed = writes.hole.filter((write) => audited.present.has(write));
+  const holes = missed.filter(({ value }) => value !== null);
+  const deletes = missed.filter(({ value }) => value === null);
+  const lacks = `Node ${node} lacks ${plural(holes.length, "acknowledged write")}, although it has later ones`;
+  const keeps = `Node ${node} still has ${plural(deletes.length, "deleted key")}, although it has later writes`;
+  const differs = `Node ${node} has a wrong value, such as ${found}, for ${plural(writes.wrong.length, "key")}`;
+  return [
+    ...findingOn("replica-hole", holes, lacks, audited).map((it) => ({
+      group: holeGroup(node, holes, audited.history),
+      ...it,
+    })),
+    ...findingOn("replica-missed-delete", deletes, keeps, audited),
+    ...findingOn("replica-mismatch", writes.wrong, differs, audited),
+  ];
+}
+
+/** One finding for all of `writes`, if there are any. */
+function findingOn(anomaly: string, writes: readonly Write[], summary: string, audited: Audited) {
+  if (writes.length === 0) return [];
+  const ranges = consecutive(writes);
+  const message = text`${summary}: ${rangesText(ranges, audited.plan)}.`;
+  const ops = [...new Set(ranges.slice(0, SHOWN_RANGES).flat())].map((it) => it.acknowledged);
+  return [renderFinding({ anomaly, message, ops, ...groupOfReused(writes) }, audited.history)];
+}
+
+function ifUndecided(count: number, replicas: readonly Replica[]): readonly Doubt[] {
+  if (count === 0 || replicas.every((it) => it.error)) return [];
+  const reason = `No replica has ${plural(count, "acknowledged write")}, but the nodes may only be behind, or not store those keys. Raise --audit-timeout, and check readReplica.`;
+  return [{ reason }];
+}
+
+function countsOf({ node, writes: { behind, hole, present, wrong } }: Replica) {
+  return {
+    node,
+    present: present.length,
+    holes: hole.length,
+    behind: behind.length,
+    wrong: wrong.length,
+  };
+}
+
+function summaryOf(all: readonly Write[], lost: readonly Write[], replicas: readonly Replica[]) {
+  return [
+    plural(all.length, "acknowledged write"),
+    ...(lost.length > 0 ? [`${lost.length} lost`] : []),
+    ...replicas.map(({ node, writes }) => `${writes.present.length} on ${node}`),
+  ].join(", ");
 }
 
 function replicasIn(history: History, all: readonly Write[]): readonly Replica[] {

@@ -1,6 +1,6 @@
 // Chooses the runs of a hunt on real nodes, and learns from them. It starts no node, and knows no server and no bug.
 
-import { ranges } from "../../../workloads/registry.ts";
+import { ranges, type Workload } from "../../../workloads/registry.ts";
 import type { Capabilities } from "../../cluster/cluster.ts";
 import type { Phase } from "../../core/faults/episodes.ts";
 import type { FaultName } from "../../core/faults/faults.ts";
@@ -34,6 +34,16 @@ export interface PlannedRun {
   readonly isFirst: boolean;
 }
 
+/** The cluster and the main workload of a run. */
+interface Outline {
+  /** The plan without its episodes and its groups of clients. */
+  readonly base: Plan;
+  readonly loads: LoadSituation;
+  readonly main: Workload;
+  /** Whether the main workload has the run to itself. */
+  readonly isAlone: boolean;
+}
+
 export class Search {
   readonly workloads: readonly string[];
   readonly isAudited: boolean;
@@ -65,11 +75,21 @@ export class Search {
   }
 
   next(time: TimeLeft): PlannedRun {
-    const hunt = this.#hunt;
-    const { system } = hunt.subject;
+    const { commandFor, run } = this.#hunt;
     const isFirst = this.#count === 0;
     const seed = this.#firstSeed + this.#count++;
     this.#knowledge.nextSeed = Math.max(this.#knowledge.nextSeed, seed + 1);
+    const outline = this.#outlineOf(seed);
+    for (const fault of outline.base.faults) this.faults.add(fault);
+    const timetable = this.#timetable.fill(outline.base, time, isFirst);
+    const { phases, plan } = this.#withClients(outline, timetable);
+    const reproduce = commandFor?.(seed) ?? `${commandToReplay(plan, run.out)} --on ${plan.driver}`;
+    return { isFirst, phases, plan: { ...plan, reproduce } };
+  }
+
+  #outlineOf(seed: number): Outline {
+    const hunt = this.#hunt;
+    const { system } = hunt.subject;
     const choices = new Choices(this.#knowledge.choices, random(seed, "search", "run"));
     const cluster = chooseCluster(hunt, choices, this.#knowledge.runs === 0);
     const sized = usualPlan(hunt, this.#capabilities, cluster);
@@ -94,9 +114,15 @@ export class Search {
       workload: (audited ?? main).name,
       audit: audited !== undefined,
     };
-    const base = usualPlan(hunt, this.#capabilities, flags);
-    for (const fault of base.faults) this.faults.add(fault);
-    const { faulty, phases } = this.#timetable.fill(base, time, isFirst);
+    return { base: usualPlan(hunt, this.#capabilities, flags), isAlone, loads, main };
+  }
+
+  /** Some clients work throughout the run, and most phases add their own. */
+  #withClients(
+    { base, isAlone, loads, main }: Outline,
+    { faulty, phases }: ReturnType<Timetable["fill"]>,
+  ): Omit<PlannedRun, "isFirst"> {
+    const { choices } = loads;
     const whole = { fromMs: 0, untilMs: faulty.timeLimitMs };
     const steady = isAlone ? [loneLoad(loads, main, base)] : steadyLoads(loads, main);
     // An overloaded cluster fails over slowly.
@@ -110,15 +136,13 @@ export class Search {
       ...phases.flatMap(({ fromMs, untilMs }, at) =>
         added[at] ? { ...added[at], fromMs, untilMs } : [],
       ),
-    ].map((load) => withGivenLoad(load, base, hunt));
+    ].map((load) => withGivenLoad(load, base, this.#hunt));
     const plan =
       main.keys === undefined || base.overload
         ? withLoad(faulty, timed[0])
         : this.#grouped(faulty, timed);
-    const reproduce = `${commandToReplay(plan, hunt.run.out)} --on ${plan.driver}`;
     return {
-      isFirst,
-      plan: { ...plan, reproduce: hunt.commandFor?.(seed) ?? reproduce },
+      plan,
       phases: phases.map((it, at) => ({
         ...it,
         workloads: [...steady, added[at]].flatMap((load) => load?.workload ?? []),
