@@ -15,7 +15,7 @@ test("the store of the first tutorial builds, and its definition works", {
   cpSync(join(packageRoot(), "examples/go-store"), cwd, { recursive: true });
   chmodSync(cwd, 0o755);
   const init = await faultline("init");
-  const commands = PAGE.match(/(?<=^ {4})(?:.*go build|cp finished).*/gm);
+  const commands = PAGE.match(/(?<=^ {4})(?:CGO.*go build|cp finished).*/gm);
   expect(init.stdout).toContain(commands[0]);
   expect((await faultline("list", "systems")).stdout).toMatch(/^ *store /m);
   for (const command of commands) await execa(command, { cwd, shell: true });

@@ -9,10 +9,12 @@ export function faultsOn(driver: "local" | "docker", faults: Capabilities): Find
   const able = FAULT_NAMES.filter((fault) => faults[fault] === null);
   const count = FAULT_NAMES.length;
   const message = able.length === count ? `all ${count}` : `${able.length} of ${count}`;
+  // A fault that a driver lacks by design is not a problem with this machine.
+  const isComplete =
+    driver === "local" || FAULT_NAMES.every((it) => it === "clog" || able.includes(it));
   return {
     name: `faults, ${driver}`,
-    // The local driver lacks some faults by design, which is not a problem with this machine.
-    state: driver === "local" || able.length === count ? "ok" : "limited",
+    state: isComplete ? "ok" : "limited",
     message: `${message}: ${able.map(displayFaultName).join(", ")}`,
     faults,
   };

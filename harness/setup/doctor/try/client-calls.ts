@@ -101,6 +101,6 @@ function findingOf(name: string, { error, hasWorked, unknown }: Outcomes): Findi
     name,
     state: "limited",
     message: `an unknown outcome, without any fault: ${unknown}`,
-    fix: "If such a request has no effect, report a definite failure. If the node is not the leader, also set leader.",
+    fix: "If such a request has no effect, report a definite failure. If it is only slow, raise callTimeout.",
   };
 }

@@ -103,11 +103,15 @@ export class ClusterTrial {
   }
 
   async #transfer(nodes: readonly NodeId[]): Promise<string> {
-    const [leader, to] = await this.#leaderAndOther(nodes);
-    const before = await this.#leaders();
-    await this.#call(leader, (it) =>
-      this.#options.server.administration?.transferLeadership?.(it, to),
-    );
+    // A leader may give up if its successor is slow.
+    const { before, leader } = await this.#eventually(async () => {
+      const [leader, to] = await this.#leaderAndOther(nodes);
+      const before = await this.#leaders();
+      await this.#call(leader, (it) =>
+        this.#options.server.administration?.transferLeadership?.(it, to),
+      );
+      return { before, leader };
+    });
     return this.#eventually(async () => {
       const after = await this.#leaders();
       if (before.length === 1 && after.join() === leader)
