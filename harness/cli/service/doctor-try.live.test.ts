@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { storeProject } from "../../../cli/service/testing/stale-store.ts";
+import { storeProject } from "./testing/stale-store.ts";
 
 const MISTAKES = `count: 2,
   sharesNetwork: true,
