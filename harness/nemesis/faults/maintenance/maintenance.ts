@@ -8,6 +8,9 @@ import { MAINTENANCE_TARGETS, MaintenanceNemesis, operationsOf } from "./mainten
 
 export const maintenance: Fault = {
   ...faultOf("maintenance", "Runs the system's maintenance operations, such as an index rebuild."),
+  // Some deployments have no leader. An operation that needs one says so with `on`.
+  targets: ["one", "all"],
+  otherTargets: ["leader", "leaders"],
   options: z.object({ operation: z.string().optional() }),
   checkOptions({ operation = "" }, { operations }) {
     if (operations === undefined || operations.includes(operation)) return null;
