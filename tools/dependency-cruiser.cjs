@@ -121,7 +121,7 @@ module.exports = {
     layer("run", belowRun),
     layer("hunt", [...belowRun, harness("run")]),
     layer("suite", [...belowRun, harness("run", "hunt")]),
-    layer("setup", [...belowRun, harness("run")]),
+    layer("setup", [...belowRun, harness("run", "hunt")]),
     layer("api", [...belowRun, builtInSystems, harness("run", "hunt", "suite")]),
     only("layer-workloads", "^workloads/", [
       harness("core", "generator", "client", "checkers", "compat"),
