@@ -49,7 +49,8 @@ export async function executeStatement(
     case "insert": {
       const padding = " ".repeat(endpoint.load?.valueSize ?? 0);
       const documents = statement.rows.map(({ id, ...row }) => ({ _id: id, ...row, padding }));
-      await table.insertMany(documents, options);
+      // To keep their order, a router would send the rows to the shards nearly one by one.
+      await table.insertMany(documents, { ...options, ordered: false });
       return null;
     }
     case "update": {
