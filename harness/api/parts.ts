@@ -52,6 +52,7 @@ export {
   modelsBrokenBy,
   modelsImpliedBy,
 } from "../checkers/transactions/models.ts";
+export { rowsCheckers } from "../checkers/transactions/rows/rows-checkers.ts";
 export { rwRegister } from "../checkers/transactions/rw-register.ts";
 export {
   /** @internal */
@@ -84,6 +85,7 @@ export {
   clockSpreadMs,
 } from "../core/faults/fault-bands.ts";
 export { faultRecords, faultWindows } from "../core/faults/faults.ts";
+export { maintenanceEvent } from "../core/faults/maintenance.ts";
 export { beforeFinalReads, finalPhaseIndex } from "../core/history/final-phase.ts";
 export {
   /** @internal */
@@ -97,15 +99,16 @@ export {
   harnessNote,
 } from "../core/history/notes.ts";
 export { errorName, lineOf } from "../core/history/op.ts";
+export { TABLE_TIMEOUT_MS } from "../core/history/row-statements.ts";
 export { SkippedOperations } from "../core/history/skipped.ts";
 export {
   unknownHere as unknownOperationError,
   wrongLine as invalidLineError,
 } from "../core/history/wrong-line.ts";
-export { NEMESIS, NS_PER_MS } from "../core/ids.ts";
+export { NEMESIS, NS_PER_MS, NS_PER_S } from "../core/ids.ts";
 export { DEFAULT_TRANSACTION_SHAPE } from "../core/plans/plan.ts";
 export { durationMs } from "../core/plans/thresholds.ts";
-export { random } from "../core/random.ts";
+export { logUniform, random } from "../core/random.ts";
 export {
   /** @internal */
   millisecondsOf,
@@ -134,6 +137,7 @@ export {
 export {
   canonicalJson,
   compareJson,
+  isJsonObject,
   jsonEqual,
   /** @internal */
   membersOf,
