@@ -260,3 +260,14 @@ it("restores the members after a long fault that has left them without a leader"
   expect([...new Set(outcomes)]).toEqual(["installed", "failed", "healed"]);
   expect(onUnhealed).not.toHaveBeenCalled();
 });
+
+it("runs the basics first, even if the clients' setup has taken their whole phase", async () => {
+  const phases = phasesOf([
+    { fromMs: 0, untilMs: 3_000, steps: [step("kill", "one")] },
+    { fromMs: 3_000, untilMs: 9_000, steps: [step("pause", "one")] },
+  ]);
+  phases[0].episodes[0].name = "the leader is killed";
+  const more = { phases, gate: { heldUntilNs: (ns) => (ns < 5e9 ? 5e9 : null) } };
+  const { history } = await runFaults(new FakeCluster(5), "kill,pause", { more });
+  expect(faultWindows(history).slice(0, 2)).toMatchObject([{ fault: "kill" }, { fault: "pause" }]);
+});

@@ -1,6 +1,7 @@
-import type { Phase } from "../../core/faults/episodes.ts";
+import type { Episode, Phase } from "../../core/faults/episodes.ts";
 import { isWrite } from "../../core/history/operation-types.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
+import { CATALOG } from "./catalog.ts";
 import { GENERATED } from "./generate.ts";
 import type { EpisodeSource } from "./interpreter.ts";
 
@@ -28,9 +29,7 @@ export function inPhases(phases: readonly Phase[]): EpisodeSource {
         const neededNs = at === current && count >= length ? endedNs - startNs : 0;
         return at >= current && length > 0 && nowNs + neededNs < untilMs * NS_PER_MS;
       });
-      // A named episode may be the only try of its kind, so it can take the time of generated ones.
-      const isOwed = (phases[current]?.episodes[count]?.name ?? GENERATED) !== GENERATED;
-      const at = isOwed && phases[due]?.episodes[0]?.name === GENERATED ? current : due;
+      const at = isOwed(phases[current]?.episodes[count], phases[due]) ? current : due;
       const { episodes = [], fromMs = 0, untilMs = 0 } = phases[at] ?? {};
       const turn = at === current ? count : 0;
       const episode = episodes[turn % episodes.length];
@@ -55,4 +54,13 @@ export function inPhases(phases: readonly Phase[]): EpisodeSource {
     },
   });
   return from(0, 0, 0, 0);
+}
+
+/**
+ * Whether an episode that is late may take the time of the phase that is due. A named episode may be the only try of its
+ * kind, so it goes before generated ones. The basics go before all others, even if filling the tables took their time.
+ */
+function isOwed(late: Episode | undefined, due: Phase | undefined): boolean {
+  if (late === undefined || late.name === GENERATED || due === undefined) return false;
+  return late.name in CATALOG.basics || due.episodes[0]?.name === GENERATED;
 }
