@@ -23,6 +23,7 @@ async function eventsOf(resultOf, options = {}) {
       const run = {
         summary: { valid },
         observation: { workMs: 25_000 },
+        hasProblems: options.hasProblems,
         wasInterrupted: interrupt.aborted,
       };
       onStopped(run.observation);
@@ -43,6 +44,11 @@ test("a violation ends the next run too, which then does not count", async () =>
 test("searches on after UNKNOWN, and after a violation with keepGoing", async () => {
   expect(await eventsOf(() => "unknown")).toContain("unknown 3");
   expect(await eventsOf(() => false, { keepGoing: true })).toContain("false 3");
+});
+
+test("stops after three runs that a broken client has spoiled", async () => {
+  const events = await eventsOf(() => "unknown", { hasProblems: true, timeLimitMs: 600_000 });
+  expect(events).toMatch(/unknown 3$/);
 });
 
 test("runs several clusters at once", async () => {

@@ -20,8 +20,8 @@ export interface RunsOptions
 const SHORTEST_RUN_MS = 8_000;
 /** To exceed the budget by this share is better than to leave the time of a whole run unused. */
 const OVERRUN = 0.05;
-/** After this many clusters in a row have failed to start, something has changed on the machine. */
-const MAX_FAILED_STARTS = 3;
+/** After this many runs in a row that did not start or had problems, the machine or the client needs a fix. */
+const MAX_SPOILED_RUNS = 3;
 
 /**
  * Keeps `jobs` clusters busy until the budget is spent or a run fails. Each run is checked while the next one starts.
@@ -36,7 +36,7 @@ export async function huntRuns(options: RunsOptions): Promise<void> {
   const overheadsMs: number[] = [];
   let longestCheckMs = 0;
   let startedCount = 0;
-  let failedStarts = 0;
+  let spoiledRuns = 0;
 
   const runOne = async (planned: PlannedRun, onFree: () => void): Promise<void> => {
     const startedMs = elapsedMs();
@@ -66,9 +66,9 @@ export async function huntRuns(options: RunsOptions): Promise<void> {
         error.message,
         error.hint ? { hint: error.hint } : {},
       );
-    failedStarts = error ? failedStarts + 1 : 0;
+    spoiledRuns = error || run.hasProblems ? spoiledRuns + 1 : 0;
     options.onResult(planned, run);
-    if (failedStarts >= MAX_FAILED_STARTS || (summary.valid === false && !keepGoing)) stop.abort();
+    if (spoiledRuns >= MAX_SPOILED_RUNS || (summary.valid === false && !keepGoing)) stop.abort();
   };
 
   const keepBusy = async (): Promise<void> => {

@@ -51,6 +51,8 @@ export const realRunSchema = z.object({
   failedWorkload: z.string().optional(),
   ops: z.object({ ok: z.number(), info: z.number() }).optional(),
   wasInterrupted: z.boolean().optional(),
+  /** Whether an error outside the system spoiled the run, such as a broken client or a full disk. */
+  hasProblems: z.boolean().optional(),
   /** The fault that Faultline could not inject or undo, with the error. */
   ownFailure: z.string().optional(),
   /** Why the cluster did not start. */
@@ -129,6 +131,7 @@ function checkedRun(data: RunData, observation: Observation): RealRun {
     observation,
     failures: failuresOf(data),
     wasInterrupted: verdict.interrupted,
+    hasProblems: verdict.problems.length > 0,
     ownFailure: verdict.checkers.faultline?.reason,
     ops: verdict.ops.total,
     folder: runFolder,
