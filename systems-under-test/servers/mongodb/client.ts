@@ -12,6 +12,7 @@ import type { Json } from "../../../harness/core/values/json.ts";
 import { pauseAfterStatement } from "../load-shapes.ts";
 import {
   COLLECTION,
+  Connections,
   connectToPrimary,
   DATABASE,
   TIMEOUT_MS,
@@ -42,6 +43,7 @@ const REFUSALS: readonly unknown[] = [10107, 13435, 11000];
  */
 export class MongodbClient implements ServerClient {
   readonly #endpoint: ServerEndpoint;
+  readonly #connections = new Connections();
   #client: Promise<MongoClient> | null = null;
 
   constructor(endpoint: ServerEndpoint) {
@@ -129,7 +131,8 @@ export class MongodbClient implements ServerClient {
   }
 
   close(): void {
-    this.#client?.then((client) => client.close()).catch(() => {});
+    // A search for the primary may still open a connection.
+    void Promise.allSettled([this.#client]).then(() => this.#connections.close());
     this.#client = null;
   }
 
@@ -150,7 +153,7 @@ export class MongodbClient implements ServerClient {
   async #request<T>(
     work: (entries: Collection<Entry>, client: MongoClient) => Promise<T>,
   ): Promise<T> {
-    this.#client ??= connectToPrimary(this.#endpoint);
+    this.#client ??= this.#connections.toPrimary(this.#endpoint);
     try {
       const client = await this.#client.catch((thrown) => {
         throw new DefiniteFailure(messageOf(thrown), { served: false });
@@ -159,7 +162,7 @@ export class MongodbClient implements ServerClient {
     } catch (thrown) {
       if (thrown instanceof DefiniteFailure && thrown.served) throw thrown;
       // The next request looks up the primary again.
-      this.close();
+      this.#client = null;
       throw isRefusal(thrown) ? new DefiniteFailure(String(thrown)) : thrown;
     }
   }

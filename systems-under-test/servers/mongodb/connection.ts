@@ -4,6 +4,7 @@ import {
   type ReachedNode,
   type ServerEndpoint,
 } from "../../../harness/cluster/server/server.ts";
+import { messageOf } from "../../../harness/core/errors.ts";
 import { topologyOf } from "./topology.ts";
 
 /** Shorter than the client's request timeout. */
@@ -73,26 +74,59 @@ export async function roleOf(client: MongoClient): Promise<Role> {
   return { isWritablePrimary: ismaster, primary, secondary, hosts };
 }
 
-/**
- * Connects to the router, or else to the primary that this node reports, so a client stays on its node's side of a partition.
- * @throws DefiniteFailure if the node knows no primary.
- */
+/** One client's connections. They outlast errors, because a storm of new connections keeps a busy cluster from recovering. */
+export class Connections {
+  readonly #open = new Map<string, Promise<MongoClient>>();
+  readonly #timeoutMs: number;
+
+  constructor(timeoutMs = TIMEOUT_MS) {
+    this.#timeoutMs = timeoutMs;
+  }
+
+  /**
+   * The router, or else the primary that this node reports, so a client stays on its node's side of a partition.
+   * @throws DefiniteFailure if that node does not answer, or if there is none.
+   */
+  async toPrimary(endpoint: ServerEndpoint): Promise<MongoClient> {
+    const { router } = topologyOf(endpoint);
+    const { client, isWritablePrimary, primary } = await this.#greet(router ?? endpoint);
+    if (router || isWritablePrimary) return client;
+    const node = endpoint.nodes.find((it) => hostOf(it) === primary);
+    if (node === undefined) throw new DefiniteFailure("there is no primary");
+    return (await this.#greet(node)).client;
+  }
+
+  close(except?: MongoClient): void {
+    for (const opened of this.#open.values())
+      opened.then((it) => (it === except ? undefined : it.close())).catch(() => {});
+    this.#open.clear();
+  }
+
+  async #greet(node: ReachedNode): Promise<Role & { readonly client: MongoClient }> {
+    const address = `${node.host}:${node.port}`;
+    const opened = this.#open.get(address) ?? connectTo(node, this.#timeoutMs);
+    this.#open.set(address, opened);
+    opened.catch(() => this.#open.delete(address));
+    try {
+      const client = await opened;
+      return { ...(await roleOf(client)), client };
+    } catch (thrown) {
+      throw new DefiniteFailure(messageOf(thrown), { served: false });
+    }
+  }
+}
+
+/** A dedicated connection to the router or the primary, which the caller must close. */
 export async function connectToPrimary(
   endpoint: ServerEndpoint,
   timeoutMs = TIMEOUT_MS,
 ): Promise<MongoClient> {
-  const { router } = topologyOf(endpoint);
-  if (router) return connectTo(router, timeoutMs);
-  const own = await connectTo(endpoint, timeoutMs);
-  const { isWritablePrimary, primary } = await roleOf(own).catch((thrown) => refuse(own, thrown));
-  if (isWritablePrimary) return own;
-  const node = endpoint.nodes.find((it) => hostOf(it) === primary);
-  if (node === undefined) return refuse(own, "there is no primary");
-  await own.close();
-  return connectTo(node, timeoutMs);
-}
-
-async function refuse(client: MongoClient, why: unknown): Promise<never> {
-  await client.close();
-  throw new DefiniteFailure(String(why));
+  const connections = new Connections(timeoutMs);
+  let primary: MongoClient | undefined;
+  try {
+    primary = await connections.toPrimary(endpoint);
+    return primary;
+  } finally {
+    connections.close(primary);
+  }
 }

@@ -4,7 +4,11 @@ import { defineServerSettings, tuning, VERSION_SETTINGS } from "../server-settin
 /** A small oplog is not among them, because a secondary that falls behind its start needs an operator. */
 export const TUNING = {
   syncdelay: tuning("the seconds between two checkpoints", "1"),
-  "repl-batch-limit-operations": tuning("the oplog entries that a secondary applies at once", "10"),
+  // With smaller batches, the secondaries need minutes for a bulk insert.
+  "repl-batch-limit-operations": tuning(
+    "the oplog entries that a secondary applies at once",
+    "200",
+  ),
 };
 
 export const SETTINGS = defineServerSettings("mongodb", {
