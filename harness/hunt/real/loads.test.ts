@@ -6,7 +6,14 @@ import { phaseLoad, steadyLoads } from "./loads.ts";
 
 test("rows runs throughout on large tables, and in phases on tables down to empty ones", () => {
   const choices = new Choices({}, random(1, "loads"));
-  const at = { choices, workloads: [register, rows], nodeCount: 3, rate: 200, shapes: [] };
+  const at = {
+    choices,
+    workloads: [register, rows],
+    nodeCount: 3,
+    scale: 1,
+    rate: 200,
+    shapes: [],
+  };
   const sizesOf = (draw) =>
     Array.from({ length: 400 }, draw)
       .flat()

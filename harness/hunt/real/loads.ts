@@ -7,6 +7,7 @@ import type { LoadShape } from "../../core/plans/load.ts";
 import { DEFAULT_TRANSACTION_SHAPE, type Plan } from "../../core/plans/plan.ts";
 import { logUniform } from "../../core/random.ts";
 import type { Choices } from "./choices.ts";
+import type { Observation } from "./observe.ts";
 
 export type GroupLoad = Omit<ClientGroup, "firstKey" | "fromMs" | "untilMs">;
 
@@ -17,7 +18,9 @@ export interface LoadSituation {
   readonly audited: Workload | undefined;
   /** The number of nodes that clients connect to. */
   readonly nodeCount: number;
-  /** The system's usual rate. */
+  /** 1, or less while the system cannot keep up with its usual load. */
+  readonly scale: number;
+  /** The system's usual rate, times `scale`. */
   readonly rate: number;
   readonly shapes: readonly LoadShape[];
   readonly allowsSpares: boolean;
@@ -29,6 +32,16 @@ const MOST_CLIENTS = { ofPhase: 32, withSpares: 48 } as const;
 /** A burst sends this many times the usual rate, which is about as much as a server takes. */
 const BURST_FACTOR = 15;
 const ROWS = { most: 100_000, mostInPhase: 3_000, mostBytes: 20_000_000 } as const;
+
+const LEAST_SCALE = 1 / 16;
+
+/** An overwhelmed cluster has no leader to aim at and no write to lose. The load falls at once, and returns in steps. */
+export function nextScale(scale: number, { faults, servedShare = 1 }: Observation): number {
+  if (servedShare >= 0.5) return Math.min(1, 2 * scale);
+  // Repeated crashes alone can fail nearly all requests.
+  const isDueToFaults = faults.length > 1;
+  return isDueToFaults ? scale : Math.max(LEAST_SCALE, scale / 4);
+}
 
 /** The first workload of a run. One that cannot share its keys or its cluster can run only in this place. */
 export function mainWorkload(at: LoadSituation, mayShare: boolean): Workload {
@@ -91,12 +104,13 @@ export function loneLoad(at: LoadSituation, workload: Workload, plan: Plan): Gro
 
 /** Large tables take too long to fill for one phase, and maintenance needs them. */
 function lastingRows(at: LoadSituation): GroupLoad {
-  const { choices, nodeCount, rate, shapes } = at;
-  // A hunt has only a few runs, so chance would seldom reach the end of the range. Its first run is too short for that.
+  const { choices, nodeCount, rate, scale, shapes } = at;
+  // A hunt has only a few runs, so chance would seldom reach the end of the range. Its first run needs its time for the basics.
   const isFirst = choices.countOf("most rows", "false") === 0;
   const isLargest = choices.pick("most rows", isFirst ? [false] : [true, false]);
-  const rowCount = isLargest ? ROWS.most : spread(at, ROWS.mostInPhase, ROWS.most);
-  const valueSize = spread(at, 50, ROWS.mostBytes / rowCount);
+  const most = isFirst ? ROWS.mostInPhase : Math.round(scale * ROWS.most);
+  const rowCount = isLargest ? most : spread(at, ROWS.mostInPhase, most);
+  const valueSize = spread(at, 50, ((most / ROWS.most) * ROWS.mostBytes) / rowCount);
   return {
     workload: rows.name,
     concurrency: Math.max(8, 2 * nodeCount),

@@ -35,6 +35,8 @@ export const observationSchema = z.object({
   starved: z
     .array(z.object({ workload: z.string(), fromMs: z.number(), untilMs: z.number() }))
     .optional(),
+  /** The share of the operations that succeeded. */
+  servedShare: z.number().optional(),
   /** The faults after which a node did not come back. */
   unhealed: z.array(z.string()),
   /** The episodes that began, by their positions in the plan. */
@@ -85,7 +87,9 @@ export function observe(history: History, folder: RunFolder | null, plan: Plan):
     add("assertion", message, (heldAtMs[at] ?? 0) * NS_PER_MS);
   const { columns, lines } = history;
   const starved = new Set(plan.groups);
+  let servedCount = 0;
   for (let row = 0; row < columns.count; row++) {
+    if (columns.outcome(row) === "ok") servedCount++;
     const group =
       columns.outcome(row) === "ok" && groupOfProcess(plan, lines.process(columns.invoke(row)));
     if (group && columns.startNs(row) <= group.untilMs * NS_PER_MS) starved.delete(group);
@@ -115,6 +119,7 @@ export function observe(history: History, folder: RunFolder | null, plan: Plan):
   return {
     behaviors: [...behaviors.values()],
     faults,
+    servedShare: columns.count === 0 ? undefined : servedCount / columns.count,
     maintenance: records.flatMap(({ op }) => maintenanceEvent(op) ?? []),
     starved: [...starved],
     unhealed: [...new Map(records.map(({ record }) => [record.fault, record])).values()].flatMap(

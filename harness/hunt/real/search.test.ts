@@ -388,3 +388,29 @@ describe("a client that can delete", () => {
     expect(plan.groups.find((it) => it.workload === "ranges").isAudited).toBe(true);
   });
 });
+
+it("lowers the load after a run that overwhelmed the system, and raises it again", async () => {
+  const search = new Search(
+    await requestOf(varied, { on: "local" }),
+    ALL_CAPABILITIES,
+    noKnowledge(),
+  );
+  const rates = [0.05, 0.9, 0.9, 0.9, 0.9].map((servedShare) => {
+    const run = search.next({ leftMs: 600_000, overheadMs: 0 });
+    search.learn(run, { ...NOTHING_OBSERVED, servedShare }, 0);
+    return run.plan.groups.find((it) => it.workload === "register").rate;
+  });
+  expect(rates.map((it) => it / rates[0])).toEqual([1, 0.25, 0.5, 1, 1]);
+});
+
+it.each([
+  ["linearizable", true],
+  ["sequential", false],
+])("a %s store has spare clients: %s", async (model, expected) => {
+  const hunt = await requestOf(varied.with({ claims: [model] }), { on: "local" });
+  const { plan } = new Search(hunt, ALL_CAPABILITIES, noKnowledge()).next({
+    leftMs: 600_000,
+    overheadMs: 0,
+  });
+  expect(plan.groups.some((it) => it.hasSpares)).toBe(expected);
+});

@@ -16,6 +16,7 @@ import {
   type LoadSituation,
   loneLoad,
   mainWorkload,
+  nextScale,
   phaseLoad,
   steadyLoads,
 } from "./loads.ts";
@@ -57,6 +58,7 @@ export class Search {
   readonly #timetable: Timetable;
   readonly #firstSeed: number;
   #count = 0;
+  #scale = 1;
 
   constructor(hunt: RealHunt, capabilities: Capabilities, knowledge: Knowledge, shares = SHARES) {
     this.#timetable = new Timetable(hunt, knowledge, shares);
@@ -93,14 +95,16 @@ export class Search {
     const choices = new Choices(this.#knowledge.choices, random(seed, "search", "run"));
     const cluster = chooseCluster(hunt, choices, this.#knowledge.runs === 0);
     const sized = usualPlan(hunt, this.#capabilities, cluster);
+    // Maelstrom's default rate is too low for a search.
+    const rate = sized.binary ? 50 : sized.rate;
     const loads: LoadSituation = {
       ...workloadsOf(hunt, sized),
       choices,
       nodeCount: traitsOf(system).clientNodes(sized.nodes).length,
-      // Maelstrom's default rate is too low for a search.
-      rate: sized.binary ? 50 : sized.rate,
+      scale: this.#scale,
+      rate: Math.min(rate, Math.ceil(this.#scale * rate)),
       shapes: system.loadShapes ?? [],
-      allowsSpares: hunt.fixed.concurrency === undefined && suitsSpares(sized),
+      allowsSpares: this.#scale === 1 && needsSpares(hunt, sized),
     };
     // If workloads cannot share a run, the audited one takes turns with the others.
     const isAuditsTurn =
@@ -152,6 +156,9 @@ export class Search {
 
   /** @param nowMs the time since the start of the hunt. */
   learn(run: PlannedRun, observation: Observation, nowMs: number): void {
+    // Faults that the user has timed may be meant to stop most requests, and a hunt without faults aims for conflicts.
+    if (run.plan.phases && run.plan.faults.length > 0 && this.#hunt.fixed.rate === undefined)
+      this.#scale = nextScale(this.#scale, observation);
     this.#timetable.learn(run.plan, observation);
     for (const atMs of learnFrom(this.#knowledge, run, observation))
       this.curve.push({
@@ -165,11 +172,8 @@ export class Search {
 
   /** `check` does not load a user's configuration, so each group stores its models. */
   #grouped(plan: Plan, loads: readonly (GroupLoad & Pick<Phase, "fromMs" | "untilMs">)[]): Plan {
-    const { run, subject } = this.#hunt;
     const groups = loads.map((load, at) => {
-      const models = run.consistencyModels
-        ? plan.consistencyModels
-        : subject.system.claimOf(plan.settings, load.workload, plan.serverVersion).models;
+      const models = modelsOf(this.#hunt, plan, load.workload);
       const isAudited = plan.audit && [plan.workload, ranges.name].includes(load.workload);
       return {
         ...load,
@@ -180,6 +184,18 @@ export class Search {
     });
     return withGroups(plan, groups);
   }
+}
+
+function modelsOf({ run, subject }: RealHunt, plan: Plan, workload: string) {
+  if (run.consistencyModels) return plan.consistencyModels;
+  return subject.system.claimOf(plan.settings, workload, plan.serverVersion).models;
+}
+
+/** Sequential consistency allows the stale reads that spare clients look for, and their many sessions can leave it undecided. */
+function needsSpares(hunt: RealHunt, plan: Plan): boolean {
+  const models = modelsOf(hunt, plan, plan.workload);
+  const isOnlySequential = models?.includes("sequential") && !models.includes("linearizable");
+  return hunt.fixed.concurrency === undefined && suitsSpares(plan) && !isOnlySequential;
 }
 
 /** A given total of clients, operations or keys cannot be spread over groups that come and go. */
