@@ -18,7 +18,7 @@ import {
   type WriterId,
 } from "./register-history.ts";
 
-/** These judge each read by itself, and the source that completed last is the one that excuses the most. */
+/** These check each read by itself, and the source that completed last is the one that excuses the most. */
 const REAL_TIME_MODELS: readonly ConsistencyModel[] = [
   "regular",
   "safe",
