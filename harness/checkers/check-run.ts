@@ -78,12 +78,25 @@ export async function verdictOf(history: History, run: CheckedRun): Promise<Verd
     reason: reasonOf(valid, results, history),
     results,
   });
+  const stopped = valid === true ? problemThatStopped(history) : undefined;
+  if (stopped !== undefined) {
+    const reason = `The run was stopped early: ${stopped}`;
+    const knownFailures = known.length > 0 && { knownFailures: known };
+    return { ...verdict, ...knownFailures, valid: "unknown", reason, doubts: [{ reason }] };
+  }
   if (known.length === 0) return verdict;
   const rest = valid === true ? "No other violation was found." : verdict.reason;
   const isFirst = valid === false || results.faultline !== undefined;
   const reason = isFirst ? rest : `A known failure occurred (${known.join("; ")}). ${rest}`;
   const warnings = broadEntries(plan.knownFailures ?? [], known);
   return { ...verdict, reason: [reason, ...warnings].join(" "), knownFailures: known };
+}
+
+/** A broken client interrupts its run, whose first few operations may well be valid. */
+function problemThatStopped(history: History): string | undefined {
+  const notes = harnessNotes(history);
+  const previous = notes[notes.findIndex(({ note }) => note === "interrupted") - 1];
+  return previous?.note === "problem" ? previous.message : undefined;
 }
 
 function sdkAssertionsIn(history: History): readonly string[] {

@@ -124,3 +124,9 @@ test("a default fault that the driver lacks is listed, with the way to get it", 
     message: "The fault 'partition' was skipped: needs root.",
   });
 });
+
+test("a run that a broken client stopped is UNKNOWN, unless it has a violation", async () => {
+  const notes = [{ note: "problem", message: "stray output" }, { note: "interrupted" }, FINISHED];
+  expect((await verdictOf(GOOD, ...notes)).valid).toBe("unknown");
+  expect((await verdictOf([...GOOD, ...done("read", 1)], ...notes)).valid).toBe(false);
+});
