@@ -77,6 +77,17 @@ test.each([
   },
 );
 
+test.each([
+  [{ exitCode: 137, oomKilled: false }, true, "memory"],
+  [{ exitCode: 1, oomKilled: true }, true, "memory"],
+  [{ exitCode: 1, oomKilled: false }, true, null],
+  [{ exitCode: 137, oomKilled: false }, false, null],
+  [{ exitCode: 137, oomKilled: true }, false, null],
+])("the exit %j (memory was limited: %s) has the cause %s", (ended, wasMemoryLimited, cause) => {
+  const member = { injected: new Set(), limits: { wasMemoryLimited }, serverDisk: {} };
+  expect(causeOf(member, ended, "")).toBe(cause);
+});
+
 test("a clock counts as healed if another fault kills the node during the reset", async () => {
   const node = { state: "running" };
   const reset = async () => {

@@ -22,6 +22,7 @@ import type { ServerDisk } from "./syscalls/server-disk.ts";
 
 /** How long it may take until a node that a crash point has stopped is known to be down. */
 const KILL_MS = 3_000;
+const SIGKILL_STATUS = 137;
 
 /** A node together with its fault controls. */
 export interface DockerMember
@@ -146,11 +147,12 @@ export const DOCKER_FAULTS: FaultTable<DockerMember, PartitionedLinks, DockerNee
 /** The active fault that caused an exit, if there is evidence for one. */
 export function causeOf(
   { injected, limits, serverDisk }: DockerMember,
-  { oomKilled }: Ended,
+  { exitCode, oomKilled }: Ended,
   lastOutput: string,
   isServer = false,
 ): FaultName | null {
-  if (oomKilled && limits.wasMemoryLimited) return "memory";
+  // Docker omits its OOM flag if it learns of the exit before the kernel's OOM event.
+  if ((oomKilled || exitCode === SIGKILL_STATUS) && limits.wasMemoryLimited) return "memory";
   if (serverDisk.hasFailedCalls) return "disk-error";
   // A server's last lines are often a stack trace, and a write to a mapped file fails with SIGBUS instead of ENOSPC.
   const mayLackSpace = isServer || /ENOSPC|no space left/i.test(lastOutput);
