@@ -6,6 +6,7 @@ import type { Settings } from "../../../harness/system/system.ts";
 import { firstResponse } from "../first-response.ts";
 import { tunedValues } from "../server-settings.ts";
 import { NATS_ADMINISTRATION } from "./administration.ts";
+import { awaitPlacement, CLUSTER_NAME, hasJetStream } from "./as-role.ts";
 import { NatsClient } from "./client.ts";
 import { connectTo, openBucket } from "./connection.ts";
 import { CLIENT_PACKAGES } from "./library.ts";
@@ -34,7 +35,7 @@ export const nats: DefinedSystem = defineSystem({
         max_file_store: 134_217_728,
         ...tunedValues(TUNING, settings, "_"),
       },
-      cluster: { name: "faultline", host, port: ports.cluster, routes },
+      cluster: { name: CLUSTER_NAME, host, port: ports.cluster, routes },
     };
     return { "nats.conf": JSON.stringify(config) };
   },
@@ -44,7 +45,7 @@ export const nats: DefinedSystem = defineSystem({
   ready,
   readyTimeout: 30,
   isLeader,
-  asRole: { ready: hasJetStream },
+  asRole: { ready: hasJetStream, setup: awaitPlacement },
   administration: NATS_ADMINISTRATION,
   client: NatsClient,
   // JetStream's election timeout is 4 to 9 seconds.
@@ -119,13 +120,6 @@ async function isLeader(endpoint: ServerEndpoint): Promise<boolean> {
   } finally {
     await connection.close();
   }
-}
-
-/** JetStream responds without an error once the cluster has elected a leader. */
-async function hasJetStream(endpoint: ServerEndpoint): Promise<boolean> {
-  const request = "CONNECT {}\r\nSUB info 1\r\nPUB $JS.API.INFO info 0\r\n\r\n";
-  const isComplete = (text: string) => /^MSG .*\r\n.*\r\n/m.test(text);
-  return !(await firstResponse(endpoint, request, isComplete)).includes('"error"');
 }
 
 /** The bucket opens once a majority of the nodes has it. */
