@@ -35,6 +35,13 @@ function withNatsRole(options, use) {
   return withCluster({ system, on: "local", out }, use);
 }
 
+test("a nats role with one node accepts a bucket", async () => {
+  await withNatsRole({ count: 1 }, async ({ nodes }) => {
+    expect(await answerOf(() => nats.definition.ready(nodes[0]))).toBe(true);
+  });
+  expect.assertions(1);
+});
+
 test("a nats role accepts a replicated bucket at once, even if one node started late", async () => {
   const command = (node) => {
     const script = `sleep ${node.name === "db3" ? 2 : 0}; exec "$@"`;

@@ -35,7 +35,10 @@ export const nats: DefinedSystem = defineSystem({
         max_file_store: 134_217_728,
         ...tunedValues(TUNING, settings, "_"),
       },
-      cluster: { name: CLUSTER_NAME, host, port: ports.cluster, routes },
+      // A cluster of one node never elects a leader.
+      ...(nodes.length > 1 && {
+        cluster: { name: CLUSTER_NAME, host, port: ports.cluster, routes },
+      }),
     };
     return { "nats.conf": JSON.stringify(config) };
   },
