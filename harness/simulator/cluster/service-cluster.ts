@@ -9,12 +9,12 @@ import type { NotTested } from "../../core/verdicts/not-tested.ts";
 import type { Message } from "../../node/message.ts";
 import { EventLoop } from "../nodejs/event-loop.ts";
 import { useNetwork } from "../nodejs/hosts.ts";
-import { IoEvents } from "../nodejs/io-events.ts";
 import { CLIENT, type SimProcess } from "../nodejs/sim-process.ts";
 import { destroySockets } from "../nodejs/sockets/socket-patches.ts";
-import { Tcp } from "../nodejs/tcp/tcp.ts";
 import { untilWriting } from "../programs/until-writing.ts";
 import { hasDatabases, SQLITE_LIMIT } from "../servers/sqlite/database-files.ts";
+import { Tcp } from "../tcp/tcp.ts";
+import { IoEvents } from "../traffic/io-events.ts";
 import { ENDINGS, restart, SERVICE_FAULTS, type ServiceTarget } from "./service-faults.ts";
 import { ServiceMember } from "./service-member.ts";
 import {

@@ -10,9 +10,9 @@ import { NS_PER_MS } from "../../core/ids.ts";
 import { deriveSeed } from "../../core/random.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
-import type { Ending } from "../nodejs/incarnation.ts";
+import type { Ending } from "../engine/incarnation.ts";
 import type { ServiceNode } from "../nodejs/service-node.ts";
-import type { Tcp } from "../nodejs/tcp/tcp.ts";
+import type { Tcp } from "../tcp/tcp.ts";
 import type { ServiceMember } from "./service-member.ts";
 import { isIn, SHARED_SIM_FAULTS, type SimTarget } from "./shared-faults.ts";
 

@@ -7,7 +7,7 @@ import { ServerAdapter } from "../../cluster/server/server-adapter.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
 import type { Message } from "../../node/message.ts";
-import type { Ending } from "../nodejs/incarnation.ts";
+import type { Ending } from "../engine/incarnation.ts";
 import type { ServiceNode } from "../nodejs/service-node.ts";
 import { CLIENT, running, type SimProcess } from "../nodejs/sim-process.ts";
 import { type NodeHooks, nodeOf, type ServiceClusterOptions } from "./service-processes.ts";

@@ -6,9 +6,9 @@ import { launchOf, portsOf, roleNameOf, roleOf } from "../../cluster/server/role
 import type { Role, Server } from "../../cluster/server/server.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { deriveSeed, type Seed } from "../../core/random.ts";
+import type { ServiceObserver } from "../engine/incarnation.ts";
 import { SimClock } from "../engine/sim-clock.ts";
 import type { World } from "../engine/world.ts";
-import type { ServiceObserver } from "../nodejs/incarnation.ts";
 import { DATA_FOLDER, ServiceNode, type ServiceNodeOptions } from "../nodejs/service-node.ts";
 import { CLIENT, outside, SimProcess, type Simulation } from "../nodejs/sim-process.ts";
 import type { Engine, EngineOptions, SimulatedServer } from "../servers/server.ts";

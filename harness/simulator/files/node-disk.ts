@@ -1,5 +1,5 @@
 import { deriveSeed, drawBelow } from "../../core/random.ts";
-import type { Incarnation, Machine, NodeDisk } from "../nodejs/incarnation.ts";
+import type { Incarnation, Machine, NodeDisk } from "../engine/incarnation.ts";
 import { SyncTimes } from "../programs/sync-times.ts";
 import type { FileHost } from "./file-host.ts";
 import { createFs } from "./simulated-fs.ts";

@@ -1,7 +1,7 @@
 import { packageRoot } from "../../node/compiled-entry.ts";
 import { wordOf } from "../engine/event-hash.ts";
+import type { HashedContent, Segment } from "../engine/incarnation.ts";
 import type { World } from "../engine/world.ts";
-import type { HashedContent, Segment } from "./incarnation.ts";
 
 /** A stack frame on a line of its own or inside a JSON string. Frames differ between versions of Node.js. */
 const FRAMES = /(?:\n|\\n) +at (?:[^\n\\"]|\\[^n])*/g;

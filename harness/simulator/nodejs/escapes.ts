@@ -11,7 +11,7 @@ import tls from "node:tls";
 import tty from "node:tty";
 import v8 from "node:v8";
 import workerThreads from "node:worker_threads";
-import type { Substitutes } from "./incarnation.ts";
+import type { Substitutes } from "../engine/incarnation.ts";
 import { enableWithoutPromises } from "./internals.ts";
 import { type Patch, patchClass, patchFunction } from "./patches.ts";
 import { running, type SimProcess } from "./sim-process.ts";

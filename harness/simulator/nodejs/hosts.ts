@@ -3,9 +3,9 @@ import { isIP } from "node:net";
 import os from "node:os";
 import { nextTick } from "node:process";
 import { assert } from "../../core/assert.ts";
+import { ANY, LOOPBACK, type Port, type Tcp } from "../tcp/tcp.ts";
 import { type Patch, patchFunction } from "./patches.ts";
 import type { SimProcess, Simulation } from "./sim-process.ts";
-import { ANY, LOOPBACK, type Port, type Tcp } from "./tcp/tcp.ts";
 
 const LOOKUP_US = 100;
 
@@ -26,11 +26,6 @@ export function tcpOf({ simulation }: SimProcess): Tcp {
   return networkOf(simulation);
 }
 
-/** Hosts are numbered in the order of the plan: 10.0.0.1, 10.0.0.2, and so on. */
-export function ipOf(tcp: Tcp, host: string): string {
-  return `10.0.0.${[...tcp.options.hosts.keys()].indexOf(host) + 1}`;
-}
-
 /** The node that a name or an IP address stands for. Refuses every other host. */
 export function hostNamed(process: SimProcess, name: string, port?: Port): string {
   const tcp = tcpOf(process);
@@ -38,7 +33,7 @@ export function hostNamed(process: SimProcess, name: string, port?: Port): strin
   const lower = name.toLowerCase();
   if (LOOPBACK.test(lower) || ANY.test(lower)) return process.machine.node;
   const hosts = [...tcp.options.hosts.keys()];
-  const found = hosts.find((host) => host.toLowerCase() === lower || ipOf(tcp, host) === name);
+  const found = hosts.find((host) => host.toLowerCase() === lower || tcp.ipOf(host) === name);
   const mock = [...(tcp.options.mocks ?? [])].find(([, names]) => names.includes(lower))?.[0];
   return found ?? mock ?? refuseHost(process, port === undefined ? name : `${name}:${port}`);
 }
@@ -71,7 +66,7 @@ function addressOf(process: SimProcess, name: string): dns.LookupAddress {
   const family = isIP(name);
   if (family !== 0) return { address: name, family };
   const host = hostNamed(process, name);
-  return { address: LOOPBACK.test(name) ? "127.0.0.1" : ipOf(tcpOf(process), host), family: 4 };
+  return { address: LOOPBACK.test(name) ? "127.0.0.1" : tcpOf(process).ipOf(host), family: 4 };
 }
 
 function response<T>(process: SimProcess, value: T): Promise<T> {
@@ -89,7 +84,7 @@ function interfacesOf(process: SimProcess): NodeJS.Dict<os.NetworkInterfaceInfo[
       cidr: `${address}/8`,
     },
   ];
-  return { lo: at("127.0.0.1", true), eth0: at(ipOf(tcpOf(process), process.machine.node), false) };
+  return { lo: at("127.0.0.1", true), eth0: at(tcpOf(process).ipOf(process.machine.node), false) };
 }
 
 export const HOST_PATCHES: readonly Patch[] = [

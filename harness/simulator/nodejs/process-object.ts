@@ -4,7 +4,7 @@ import os from "node:os";
 import { Readable, Writable } from "node:stream";
 import { inspect } from "node:util";
 import v8 from "node:v8";
-import type { Uncaught } from "./incarnation.ts";
+import type { Uncaught } from "../engine/incarnation.ts";
 import { type Patch, patchFunction } from "./patches.ts";
 import type { SimProcess } from "./sim-process.ts";
 import { userStack } from "./stacks.ts";

@@ -2,8 +2,8 @@ import { AsyncResource } from "node:async_hooks";
 import { UsageError } from "../../core/errors.ts";
 import { deriveSeed, type Seed } from "../../core/random.ts";
 import type { Cancel } from "../../core/time/clock.ts";
+import { CLIENT, type Ending, type Incarnation, type Machine } from "../engine/incarnation.ts";
 import { type EventLabel, eventLabel, type World } from "../engine/world.ts";
-import type { Ending, Incarnation, Machine } from "./incarnation.ts";
 import { LoopPhases } from "./loop-phases.ts";
 import { originOf } from "./stacks.ts";
 
@@ -81,8 +81,7 @@ export class Refusal extends UsageError {
   }
 }
 
-/** The name of the process that runs the clients, the probes and the workload. */
-export const CLIENT = "client";
+export { CLIENT };
 
 /** One simulated Node.js process: its events, and the state that the patched functions keep for it. */
 export class SimProcess implements Incarnation {

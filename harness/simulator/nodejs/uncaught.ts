@@ -1,6 +1,6 @@
 import { inspect } from "node:util";
 import { errorCodeOf } from "../../core/errors.ts";
-import type { Uncaught } from "./incarnation.ts";
+import type { Uncaught } from "../engine/incarnation.ts";
 import { hidden } from "./internals.ts";
 
 const EMITTED = /\nEmitted 'error' event(?: on (.*) instance)? at:\n.*/s;

@@ -1,9 +1,9 @@
 import { createServer, type Socket } from "node:net";
 import { isDeepStrictEqual } from "node:util";
 import { deriveSeed, drawBelow } from "../../core/random.ts";
-import type { Incarnation } from "../nodejs/incarnation.ts";
+import type { Incarnation } from "../engine/incarnation.ts";
 import { StreamHandle } from "../nodejs/sockets/stream-handle.ts";
-import type { TcpTimeouts } from "../nodejs/tcp/keep-alive.ts";
+import type { TcpTimeouts } from "../tcp/keep-alive.ts";
 
 /** A response waits this long, so a crash can fall between a commit and its acknowledgment. */
 const RESPONSE_US = { least: 100, spread: 900 } as const;

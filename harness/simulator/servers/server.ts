@@ -1,5 +1,5 @@
 import type { NotTested } from "../../core/verdicts/not-tested.ts";
-import type { Incarnation, Machine } from "../nodejs/incarnation.ts";
+import type { Incarnation, Machine } from "../engine/incarnation.ts";
 
 /**
  * One way to run a third-party server in the simulator. The simulator owns the connections, the delays and the faults,

@@ -1,4 +1,4 @@
-import type { Segment } from "../nodejs/incarnation.ts";
+import type { Segment } from "../engine/incarnation.ts";
 import { httpDecoder, REQUEST_LINE } from "./http.ts";
 import { mqttDecoder } from "./mqtt.ts";
 import { postgresDecoder } from "./postgres.ts";

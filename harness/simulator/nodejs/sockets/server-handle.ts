@@ -1,8 +1,8 @@
 import { AsyncResource } from "node:async_hooks";
+import type { End } from "../../tcp/end.ts";
+import type { Address } from "../../tcp/tcp.ts";
 import { tcpOf } from "../hosts.ts";
 import type { SimProcess } from "../sim-process.ts";
-import type { End } from "../tcp/end.ts";
-import type { Address } from "../tcp/tcp.ts";
 import { trackRequests } from "./http-timeouts.ts";
 import { bindError, describe, StreamHandle } from "./stream-handle.ts";
 

@@ -1,13 +1,13 @@
 import { AsyncResource } from "node:async_hooks";
 import { isIPv6, type Socket } from "node:net";
 import { getSystemErrorMap } from "node:util";
-import { assertReachable, ipOf, tcpOf } from "../hosts.ts";
+import { MAX_READ_BYTES } from "../../tcp/chunks.ts";
+import { End } from "../../tcp/end.ts";
+import { libuvTimeouts, type TcpTimeouts } from "../../tcp/keep-alive.ts";
+import { type Address, ANY, LOOPBACK } from "../../tcp/tcp.ts";
+import { assertReachable, tcpOf } from "../hosts.ts";
 import { call, hidden, releaseParsers } from "../internals.ts";
 import { outside, type SimProcess } from "../sim-process.ts";
-import { MAX_READ_BYTES } from "../tcp/chunks.ts";
-import { End } from "../tcp/end.ts";
-import { libuvTimeouts, type TcpTimeouts } from "../tcp/keep-alive.ts";
-import { type Address, ANY, LOOPBACK } from "../tcp/tcp.ts";
 
 const ERRNOS = new Map([...getSystemErrorMap()].map(([errno, [code]]) => [code, errno]));
 
@@ -41,8 +41,7 @@ export function bindError(process: SimProcess, address: Address): number {
   const tcp = tcpOf(process);
   const { node } = process.machine;
   const { ip } = address;
-  if (!ANY.test(ip) && !LOOPBACK.test(ip) && ip !== ipOf(tcp, node))
-    return errnoOf("EADDRNOTAVAIL");
+  if (!ANY.test(ip) && !LOOPBACK.test(ip) && ip !== tcp.ipOf(node)) return errnoOf("EADDRNOTAVAIL");
   return tcp.isInUse(node, address) ? errnoOf("EADDRINUSE") : 0;
 }
 
@@ -118,7 +117,7 @@ export class StreamHandle {
     const { node } = this.#process.machine;
     const remote = port === undefined ? { ip: "", port: name } : { ip: name, port };
     const link = tcp.links.between(node, assertReachable(this.#process, remote.ip, remote.port));
-    const ownIp = LOOPBACK.test(name) || ANY.test(name) ? "127.0.0.1" : ipOf(tcp, node);
+    const ownIp = LOOPBACK.test(name) || ANY.test(name) ? "127.0.0.1" : tcp.ipOf(node);
     const ip = this.#bound && !ANY.test(this.#bound.ip) ? this.#bound.ip : ownIp;
     const local = { ip: remote.ip && ip, port: this.#bound?.port || tcp.freePort(node) };
     this.#connect = request;

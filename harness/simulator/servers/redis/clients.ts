@@ -1,6 +1,6 @@
 import type { Cancel } from "../../../core/time/clock.ts";
-import type { Incarnation } from "../../nodejs/incarnation.ts";
-import type { TcpTimeouts } from "../../nodejs/tcp/keep-alive.ts";
+import type { Incarnation } from "../../engine/incarnation.ts";
+import type { TcpTimeouts } from "../../tcp/keep-alive.ts";
 import type { Connection, ConnectionHandler } from "../connections.ts";
 import { SyncSocket } from "../lockstep/sync-socket.ts";
 import { settingIn } from "./configuration.ts";

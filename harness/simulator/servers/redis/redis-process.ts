@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Machine } from "../../nodejs/incarnation.ts";
+import type { Machine } from "../../engine/incarnation.ts";
 import { outside } from "../../nodejs/sim-process.ts";
 import type { ServerHost } from "../lockstep/server-host.ts";
 import { SyncSocket } from "../lockstep/sync-socket.ts";

@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { deriveSeed } from "../../../core/random.ts";
-import type { Incarnation } from "../../nodejs/incarnation.ts";
+import type { Incarnation } from "../../engine/incarnation.ts";
 import { acceptConnections } from "../connections.ts";
 import { nativeLibrary } from "../lockstep/native-libraries.ts";
 import { ServerHost } from "../lockstep/server-host.ts";

@@ -2,7 +2,7 @@ import type * as Fs from "node:fs";
 import { cpSync, existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { NotTested } from "../../../core/verdicts/not-tested.ts";
-import type { Machine } from "../../nodejs/incarnation.ts";
+import type { Machine } from "../../engine/incarnation.ts";
 import { outside } from "../../nodejs/sim-process.ts";
 import { scratchFolder } from "../lockstep/scratch-folder.ts";
 

@@ -1,5 +1,5 @@
 import { UsageError } from "../../../../core/errors.ts";
-import type { Incarnation } from "../../../nodejs/incarnation.ts";
+import type { Incarnation } from "../../../engine/incarnation.ts";
 import { outside } from "../../../nodejs/sim-process.ts";
 import { acceptConnections } from "../../connections.ts";
 import type { EngineRunner, ServerHost } from "../../server.ts";

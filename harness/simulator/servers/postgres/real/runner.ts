@@ -1,5 +1,5 @@
 import { deriveSeed, drawBelow } from "../../../../core/random.ts";
-import type { Incarnation } from "../../../nodejs/incarnation.ts";
+import type { Incarnation } from "../../../engine/incarnation.ts";
 import { running } from "../../../nodejs/sim-process.ts";
 import { SyncTimes } from "../../../programs/sync-times.ts";
 import { acceptConnections } from "../../connections.ts";

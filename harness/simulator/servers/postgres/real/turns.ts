@@ -1,6 +1,6 @@
 import { HarnessError } from "../../../../core/errors.ts";
 import { outside } from "../../../nodejs/sim-process.ts";
-import type { TcpTimeouts } from "../../../nodejs/tcp/keep-alive.ts";
+import type { TcpTimeouts } from "../../../tcp/keep-alive.ts";
 import type { ServerHost } from "../../lockstep/server-host.ts";
 import { SyncSocket } from "../../lockstep/sync-socket.ts";
 

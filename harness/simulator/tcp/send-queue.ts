@@ -1,5 +1,5 @@
-import { drawBelow } from "../../../core/random.ts";
-import type { Segment } from "../incarnation.ts";
+import { drawBelow } from "../../core/random.ts";
+import type { Segment } from "../engine/incarnation.ts";
 import type { Link } from "./links.ts";
 import type { Tcp } from "./tcp.ts";
 

@@ -1,10 +1,9 @@
-import type { Segment, SocketCall } from "../incarnation.ts";
-import type { SimProcess } from "../sim-process.ts";
+import type { Segment, SocketCall } from "../engine/incarnation.ts";
 import { chunksOf } from "./chunks.ts";
 import { KeepAlive } from "./keep-alive.ts";
 import { type Link, RETRANSMIT_US } from "./links.ts";
 import { type Chunk, type Control, type Packet, SendQueue } from "./send-queue.ts";
-import type { Address, Tcp } from "./tcp.ts";
+import type { Address, SocketOwner, Tcp } from "./tcp.ts";
 
 /** The sender's and the receiver's buffer together. A sender must wait once this many bytes are unread. */
 const WINDOW_BYTES = 1 << 20;
@@ -18,8 +17,13 @@ export interface Route {
   readonly remote: Address;
 }
 
-function endsOf(process: SimProcess): Set<End> {
+const owned = new WeakMap<SocketOwner, Set<End>>();
+
+function endsOf(process: SocketOwner): Set<End> {
+  const known = owned.get(process);
+  if (known) return known;
   const ends = new Set<End>();
+  owned.set(process, ends);
   process.onExit(({ by }) => {
     for (const end of ends) end.release(by === "power");
   });
@@ -47,7 +51,7 @@ export class End {
   readonly #isOpener: boolean;
   readonly #queue: SendQueue;
   /** Null once the end is closed. */
-  #process: SimProcess | null = null;
+  #process: SocketOwner | null = null;
   #peer: End | null;
   #written: Buffer[] = [];
   #received: Chunk[] = [];
@@ -100,7 +104,7 @@ export class End {
     return this.#process !== null && this.error === null;
   }
 
-  connect(process: SimProcess): void {
+  connect(process: SocketOwner): void {
     this.report("connect");
     this.#attach(process);
     if (this.#isOpen) this.#send("syn");
@@ -209,11 +213,11 @@ export class End {
     return { connection: this.connection, from, to, isFromOpener: this.#isOpener, port, data };
   }
 
-  #attach(process: SimProcess): void {
+  #attach(process: SocketOwner): void {
     if (!process.isAlive) return;
     this.#process = process;
     this.#tcp.open.add(this);
-    process.local(endsOf).add(this);
+    endsOf(process).add(this);
   }
 
   #send(kind: Control): void {
@@ -292,7 +296,7 @@ export class End {
 
   /** Freeing the window makes a blocked peer send again, which is how it learns that this end is gone. */
   #detach(): void {
-    this.#process?.local(endsOf).delete(this);
+    if (this.#process) endsOf(this.#process).delete(this);
     this.#process = null;
     this.#written = [];
     this.onChange = this.onRelease = () => {};

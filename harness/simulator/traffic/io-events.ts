@@ -1,9 +1,9 @@
 import { basename } from "node:path";
 import type { IoEvent, IoListener, IoTrap } from "../../cluster/cluster.ts";
 import type { NodeId } from "../../core/ids.ts";
-import type { Traffic } from "../traffic/text.ts";
-import { TrafficReader } from "../traffic/traffic.ts";
-import type { IoHooks, Segment } from "./incarnation.ts";
+import type { IoHooks, Segment } from "../engine/incarnation.ts";
+import type { Traffic } from "./text.ts";
+import { TrafficReader } from "./traffic.ts";
 
 const NAME_CHARS = 60;
 const STATEMENT = /^(SELECT|INSERT|UPDATE|DELETE|WITH|CREATE|ALTER|DROP|LOCK|CALL|PREPARE)$/;

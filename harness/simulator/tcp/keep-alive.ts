@@ -1,4 +1,4 @@
-import type { Cancel } from "../../../core/time/clock.ts";
+import type { Cancel } from "../../core/time/clock.ts";
 import type { Link } from "./links.ts";
 import { kernelWaitUs } from "./send-queue.ts";
 import type { Tcp } from "./tcp.ts";

@@ -1,8 +1,8 @@
-import type { Grudge, LinkConditions } from "../../../cluster/cluster.ts";
-import { type LinkBaseline, messageOutcomeOf } from "../../../cluster/common/message-outcome.ts";
-import { deriveSeed, drawBelow, random, type Seed } from "../../../core/random.ts";
-import { type EventLabel, eventLabel } from "../../engine/world.ts";
-import { CLIENT } from "../sim-process.ts";
+import type { Grudge, LinkConditions } from "../../cluster/cluster.ts";
+import { type LinkBaseline, messageOutcomeOf } from "../../cluster/common/message-outcome.ts";
+import { deriveSeed, drawBelow, random, type Seed } from "../../core/random.ts";
+import { CLIENT } from "../engine/incarnation.ts";
+import { type EventLabel, eventLabel } from "../engine/world.ts";
 
 const FASTEST_US = 50;
 const SLOWEST_US = 1_000;

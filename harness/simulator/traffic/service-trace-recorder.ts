@@ -2,11 +2,11 @@ import { TraceLog } from "../../cluster/common/trace-log.ts";
 import type { Op } from "../../core/history/op.ts";
 import { clientLane, type Inspection, type Trace } from "../../core/history/trace.ts";
 import { NEMESIS, type NodeId } from "../../core/ids.ts";
+import type { ProcessEvent, Segment, ServiceObserver } from "../engine/incarnation.ts";
 import type { World } from "../engine/world.ts";
-import { TrafficReader } from "../traffic/traffic.ts";
-import type { ProcessEvent, Segment, ServiceObserver } from "./incarnation.ts";
-import { outside, running } from "./sim-process.ts";
-import { SourceRecorder } from "./source-recorder.ts";
+import { outside, running } from "../nodejs/sim-process.ts";
+import { SourceRecorder } from "../nodejs/source-recorder.ts";
+import { TrafficReader } from "./traffic.ts";
 
 /** All clients run in one process, and often share connections, so their traffic has one lane. */
 const CLIENT_LANE = "client";

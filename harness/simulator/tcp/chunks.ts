@@ -1,4 +1,4 @@
-import { deriveSeed, drawBelow } from "../../../core/random.ts";
+import { deriveSeed, drawBelow } from "../../core/random.ts";
 import type { Link } from "./links.ts";
 
 /** libuv reads at most this much at once. */

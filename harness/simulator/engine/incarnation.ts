@@ -2,6 +2,9 @@ import type { NodeId } from "../../core/ids.ts";
 import type { Seed } from "../../core/random.ts";
 import type { Cancel } from "../../core/time/clock.ts";
 
+/** The name of the host that runs the clients, the probes and the workload. */
+export const CLIENT = "client";
+
 /** What a node keeps across restarts. */
 export interface Machine {
   readonly node: NodeId;

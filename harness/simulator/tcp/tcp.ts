@@ -1,7 +1,12 @@
-import { random } from "../../../core/random.ts";
-import type { World } from "../../engine/world.ts";
-import type { IoHooks, ServiceObserver } from "../incarnation.ts";
-import { CLIENT, type SimProcess } from "../sim-process.ts";
+import { random } from "../../core/random.ts";
+import {
+  CLIENT,
+  type Ending,
+  type IoHooks,
+  type Machine,
+  type ServiceObserver,
+} from "../engine/incarnation.ts";
+import type { World } from "../engine/world.ts";
 import { CHUNKINGS, type Chunking } from "./chunks.ts";
 import { type Link, Links, type LinksOptions } from "./links.ts";
 
@@ -20,6 +25,13 @@ export interface Address {
   readonly port: Port;
 }
 
+/** A process with sockets: a simulated Node.js process, or a stepped program. */
+export interface SocketOwner {
+  readonly machine: Machine;
+  readonly isAlive: boolean;
+  onExit(release: (ending: Ending) => void): void;
+}
+
 /** What the kernel needs of an `End`. */
 export interface Connected {
   readonly connection: number;
@@ -30,7 +42,7 @@ export interface Connected {
 }
 
 export interface Listener {
-  readonly process: SimProcess;
+  readonly process: SocketOwner;
   readonly address: Address;
   /** Receives each new connection, outside any process. */
   onConnection(end: Connected, causedIn: number): void;
@@ -83,6 +95,11 @@ export class Tcp {
   setRecovering(waiter: object, link: Link, isRecovering: boolean): void {
     if (isRecovering && link.isBetweenNodes) this.#recovering.add(waiter);
     else if (this.#recovering.delete(waiter)) this.#settledUs = this.options.world.nowUs;
+  }
+
+  /** Hosts are numbered in the order of the plan: 10.0.0.1, 10.0.0.2, and so on. */
+  ipOf(host: string): string {
+    return `10.0.0.${[...this.options.hosts.keys()].indexOf(host) + 1}`;
   }
 
   isInUse(host: string, { ip, port }: Address): boolean {

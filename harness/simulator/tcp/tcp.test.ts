@@ -1,6 +1,6 @@
 // The times are those of Linux 6, measured with packets dropped by a firewall.
 import { expect, test } from "vitest";
-import { runPrograms, type Scenario } from "../testing/run-programs.ts";
+import { runPrograms, type Scenario } from "../nodejs/testing/run-programs.ts";
 
 /** n1 echoes. n2 has an idle connection with keep-alive, one that writes at 3 s, and one that opens at 3 s. */
 const THREE_CONNECTIONS = `
