@@ -1,6 +1,6 @@
 import { clip } from "../../../core/text/visible.ts";
 import { canonicalJson, isJsonArray, type Json } from "../../../core/values/json.ts";
-import { type Observed, Predicate } from "../rows/predicate.ts";
+import { Lookup, type Observed, Predicate } from "../rows/predicate.ts";
 import { APPEND, NIL, READ, type TransactionHistory, UNKNOWN } from "./transaction-history.ts";
 
 /** Only the end of a long list is shown, because all reads share its beginning. */
@@ -47,6 +47,8 @@ export function showReading(history: TransactionHistory, op: number): string {
 }
 
 export function showObserved(key: string, observed: Observed): string {
+  if (observed instanceof Lookup)
+    return `${observed.isFound ? "found" : "did not find"} ${key} in ${observed.text}`;
   if (observed instanceof Predicate)
     return `did not find ${key} among the rows that match ${observed.text}`;
   return observed === null ? `did not find ${key}` : `read ${key} as ${showJson(observed)}`;

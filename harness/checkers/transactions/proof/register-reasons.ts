@@ -120,7 +120,8 @@ function accessText(history: TransactionHistory, transaction: number, version: n
   for (let op = firstOps[transaction] as number; op < end; op++)
     if (opKinds[op] !== READ && opVersions[op] === version)
       return isDelete ? "deleted the row" : `wrote ${vertexText(history, version)}`;
-  return isDelete ? "found the row deleted" : `read ${vertexText(history, version)}`;
+  if (isDelete) return "found the row deleted";
+  return `${history.rows ? "saw" : "read"} ${vertexText(history, version)}`;
 }
 
 /** The source vertex of an edge. */

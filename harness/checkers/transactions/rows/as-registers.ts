@@ -3,11 +3,26 @@ import { JsonNumbers } from "../../../core/values/json-numbers.ts";
 import type { PlainAnomaly } from "../anomalies/anomaly.ts";
 import { IntList } from "../input/int-list.ts";
 import { showJson, showObserved } from "../input/show.ts";
-import { READ, type TransactionHistory, UNKNOWN, WRITE } from "../input/transaction-history.ts";
+import {
+  NIL,
+  READ,
+  type TransactionHistory,
+  UNKNOWN,
+  WRITE,
+} from "../input/transaction-history.ts";
 import { type Observation, type Omissions, visitRows } from "./observations.ts";
-import { fits, type Observed, Predicate } from "./predicate.ts";
+import { fits, Lookup, type Observed, Predicate } from "./predicate.ts";
 import type { RowHistory } from "./row-history.ts";
 import { isInstalled, type RowTransaction, type RowVersion } from "./table.ts";
+
+/**
+ * Which lookups of writes count as reads. In some databases, a write looks at the latest version of its row, and not at the one in
+ * its snapshot.
+ * - `all`: sound if a transaction takes effect at one instant, or if a read may see any earlier version.
+ * - `written`: also those of the writes that changed their row. Under snapshot isolation, they replace the version in the snapshot.
+ * - `certain`: only those that are wrong in any order, and those that missed a row before its first insert, as the snapshot does.
+ */
+export type Lookups = "all" | "written" | "certain";
 
 /**
  * Translates a history on rows for the algorithms on registers. A delete writes a version of its own. A predicate read reads
@@ -18,6 +33,7 @@ import { isInstalled, type RowTransaction, type RowVersion } from "./table.ts";
 export function asRegisters(
   history: RowHistory,
   omissions: Omissions,
+  lookups: Lookups,
   mayMissPreload = false,
 ): TransactionHistory {
   const { source, table, transactions, wrongShapes } = history;
@@ -50,19 +66,12 @@ export function asRegisters(
       add(WRITE, transaction, row.number, number, value);
     },
     read(seen) {
-      const { read, row, transaction } = seen;
-      // In some databases, an update looks for the latest version of a row, and not for the one in its snapshot.
-      if (read.f === "no-row") return;
-      if (
-        mayMissPreload &&
-        !seen.own &&
-        row.versions[0].value !== null &&
-        fits(seen.observed, null)
-      )
-        return;
+      const { row, transaction } = seen;
+      if (mayMissPreload && mayPrecedePreload(history, seen, lookups)) return;
       const version = versionSeenBy(history, seen);
       if (version === undefined) anomalies.push(impossibleRead(seen));
-      else if (row.versions.length > 1) add(READ, transaction, row.number, version, seen.observed);
+      else if (row.versions.length > 1 && countsAsRead(history, seen, version, lookups))
+        add(READ, transaction, row.number, version, seen.observed);
     },
   });
   const opTransactions = owners.toArray();
@@ -98,6 +107,33 @@ export function asRegisters(
   };
 }
 
+/** Whether a preloaded row was absent, and nothing shows that the transaction is newer than the preload of that row. */
+function mayPrecedePreload(
+  { transactions }: RowHistory,
+  { observed, own, row, transaction, wasReturned }: Observation,
+  lookups: Lookups,
+): boolean {
+  if (own || row.versions[0].value === null || !fits(observed, null)) return false;
+  if (observed instanceof Lookup) return !wasReturned;
+  const isFound = (step: RowTransaction["steps"][number]) =>
+    "row" in step && step.row === row && step.lookup?.isFound;
+  return (
+    observed !== null || lookups === "certain" || !transactions[transaction]?.steps.some(isFound)
+  );
+}
+
+function countsAsRead(
+  { table }: RowHistory,
+  { observed, own }: Observation,
+  version: number,
+  lookups: Lookups,
+): boolean {
+  if (!(observed instanceof Lookup) || lookups === "all" || own !== undefined) return true;
+  if (observed.isWritten ? lookups === "written" : version === NIL) return true;
+  const written = table.writes[version];
+  return written !== undefined && !isInstalled(written);
+}
+
 function transactionColumns(transactions: readonly RowTransaction[]) {
   const processes = new JsonNumbers();
   return {
@@ -122,6 +158,7 @@ function versionSeenBy(
   let forbidden: RowVersion | undefined;
   for (const version of history.table.candidates(row, observed)) {
     if (!fits(observed, version.value)) continue;
+    if (observed instanceof Lookup && version.writer === reader && own === undefined) continue;
     const isUnborn = possible?.writer === null && possible.value === null;
     if (!isInstalled(version) || version.writer === reader) forbidden ??= version;
     else if (possible === undefined) possible = version;
@@ -146,11 +183,13 @@ function isRemovedLater(
 
 function impossibleRead({ observed, row: { key }, transaction }: Observation): PlainAnomaly {
   const [name, problem] =
-    observed instanceof Predicate
+    observed instanceof Predicate && !(observed instanceof Lookup)
       ? (["predicate-read-miss", "although every version of that row matches"] as const)
-      : observed === null
+      : fits(observed, null)
         ? (["missing-row", "although the row exists and no transaction deleted it"] as const)
-        : (["garbage-read", "which no transaction wrote"] as const);
+        : observed instanceof Lookup
+          ? (["garbage-read", "although no other transaction created that row"] as const)
+          : (["garbage-read", "which no transaction wrote"] as const);
   return {
     name,
     transactions: [transaction],

@@ -20,7 +20,7 @@ import { searchOrder } from "../order/search.ts";
 import { STRONG_MODELS } from "../serial/strong-models.ts";
 import type { RegisterAssumptions } from "../versions/register-order.ts";
 import { needsRealTime, withoutRealTime } from "../without-real-time.ts";
-import { asRegisters } from "./as-registers.ts";
+import { asRegisters, type Lookups } from "./as-registers.ts";
 import type { Omissions } from "./observations.ts";
 import type { Predicate } from "./predicate.ts";
 import type { RowHistory } from "./row-history.ts";
@@ -35,6 +35,19 @@ const WITH_REAL_TIME = [
   "strong-snapshot-isolation",
   "strict-serializable",
 ] as const;
+
+/** Strongest first. */
+const READ_COMMITTED: readonly TransactionModel[] = [
+  "strong-read-committed",
+  "strong-session-read-committed",
+  "read-committed",
+];
+
+interface Translation {
+  readonly history: TransactionHistory;
+  readonly reads: Reads;
+  readonly decider: Decider;
+}
 
 interface PredicateCheck extends Pick<CheckBudget, "allowUndecided"> {
   readonly models: readonly TransactionModel[];
@@ -77,18 +90,63 @@ export function checkOmissions(
   check: PredicateCheck,
 ): CheckerResult {
   const { assumptions, budget, mayMissPreload, models } = check;
-  const history = asRegisters(rows, omissions, mayMissPreload);
-  const reads = resolveReads(history, null);
-  const decider = deciderOf(history, reads, omissions);
-  const result = isStrictlySerializable(history, reads, budget)
-    ? resultOf(
-        withoutAnomalies(history),
-        models,
-        { ...decider, shortcuts: () => [], decide: () => true },
-        check,
-      )
-    : resultOf(analyzeRegisters(history, assumptions, null), models, decider, check);
-  return withoutRealTime(result, rows.source, models);
+  const translate = (lookups: Lookups): Translation => {
+    const history = asRegisters(rows, omissions, lookups, mayMissPreload);
+    const reads = resolveReads(history, null);
+    return { history, reads, decider: deciderOf(history, reads, omissions) };
+  };
+  const all = translate("all");
+  if (isStrictlySerializable(all.history, all.reads, budget)) {
+    const decider = { ...all.decider, shortcuts: () => [], decide: () => true as const };
+    const result = resultOf(withoutAnomalies(all.history), models, decider, check);
+    return withoutRealTime(result, rows.source, models);
+  }
+  // A translation only ever has fewer reads than `all`, so one of the same size is the same.
+  const fewer = (lookups: Lookups) => {
+    const it = rows.hasLookups ? translate(lookups) : all;
+    return it.history.opKinds.length === all.history.opKinds.length ? all : it;
+  };
+  const certain = fewer("certain");
+  const decider =
+    certain === all
+      ? all.decider
+      : byLookups({
+          all: all.decider,
+          written: fewer("written").decider,
+          certain: certain.decider,
+        });
+  const analysis = analyzeRegisters(certain.history, assumptions, null);
+  return withoutRealTime(resultOf(analysis, models, decider, check), rows.source, models);
+}
+
+/** Decides each model with the lookups that count as reads under it. */
+function byLookups(deciders: Readonly<Record<Lookups, Decider>>): Decider {
+  const deciderFor = (model: TransactionModel) => {
+    if (implies(model, "serializable") || READ_COMMITTED.includes(model)) return deciders.all;
+    return implies(model, "snapshot-isolation") ? deciders.written : deciders.certain;
+  };
+  return {
+    get obstacle() {
+      return Object.values(deciders).find(({ obstacle }) => obstacle)?.obstacle;
+    },
+    refuteLike: (model, other, budget) => deciderFor(model).refuteLike(model, other, budget),
+    shortcuts: (model) => [
+      ...new Set([...deciders.all.shortcuts(model), ...deciderFor(model).shortcuts(model)]),
+    ],
+    decide(model, budget) {
+      const decider = deciderFor(model);
+      const decision = decider.decide(model, budget);
+      // A model that holds settles the weaker ones, and read committed counts more lookups.
+      const weaker = READ_COMMITTED.find((each) => implies(model, each));
+      return decision === true && decider !== deciders.all && weaker
+        ? deciders.all.decide(weaker, budget)
+        : decision;
+    },
+  };
+}
+
+function implies(model: TransactionModel, other: TransactionModel): boolean {
+  return other === model || modelsImpliedBy(model).has(other);
 }
 
 function deciderOf(history: TransactionHistory, reads: Reads, omissions: Omissions): Decider {
@@ -108,14 +166,13 @@ function deciderOf(history: TransactionHistory, reads: Reads, omissions: Omissio
     refuteLike,
     // Real-time order leaves an open read few versions to choose from.
     shortcuts(model) {
-      const implies = (other: TransactionModel) =>
-        other === model || modelsImpliedBy(other).has(model);
+      const isStronger = (other: TransactionModel) => implies(other, model);
       const timed = hasRealTime && (hasOpenReads || omissions === "recent") ? WITH_REAL_TIME : [];
       const others =
         omissions === "all" && whyUnprovable(model) !== null
           ? (["snapshot-isolation", "serializable"] as const)
           : [];
-      return [timed.find(implies) ?? [], others.find(implies) ?? []].flat();
+      return [timed.find(isStronger) ?? [], others.find(isStronger) ?? []].flat();
     },
     decide(model, budget) {
       if (RULES[model] === null) return true;

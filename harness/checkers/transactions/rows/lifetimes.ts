@@ -1,7 +1,7 @@
 import { opRef, type Text, text } from "../../../core/verdicts/text.ts";
 import { showJson, showObserved } from "../input/show.ts";
 import { FAIL } from "../input/transaction-history.ts";
-import { fits, type Observed } from "./predicate.ts";
+import { fits, Lookup, type Observed } from "./predicate.ts";
 import {
   isInstalled,
   type Row,
@@ -62,9 +62,10 @@ export class Lifetimes {
     const isAbsent = fits(observed, null);
     // A stale read can be older than the preload.
     if (isAbsent && !reader.isFresh) return null;
+    const isOwn = ({ writer }: RowVersion) => writer?.invokedAt === reader.invokedAt;
     const fitting = this.#table
       .candidates(row, observed)
-      .filter(({ value }) => fits(observed, value));
+      .filter((it) => fits(observed, it.value) && !(observed instanceof Lookup && isOwn(it)));
     const sent = fitting.filter(({ writer }) => (writer?.invokedAt ?? -1) < reader.completedAt);
     const written = sent.filter(
       (it) =>

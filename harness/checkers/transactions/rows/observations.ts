@@ -2,7 +2,8 @@ import { watchHeap } from "../../../core/heap.ts";
 import { jsonEqual } from "../../../core/values/json.ts";
 import type { PlainAnomaly } from "../anomalies/anomaly.ts";
 import { showJson } from "../input/show.ts";
-import { fits, type Observed, type Predicate } from "./predicate.ts";
+import { FAIL } from "../input/transaction-history.ts";
+import { fits, type Lookup, type Observed, type Predicate } from "./predicate.ts";
 import type { RowHistory } from "./row-history.ts";
 import type { Row, RowRead, RowTransaction, RowValue, RowVersion } from "./table.ts";
 
@@ -15,14 +16,15 @@ const HEAP_BYTES_PER_OBSERVATION = 100;
  */
 export type Omissions = "all" | "recent";
 
-/** What one read shows about one row. */
+/** What one read, or the lookup of one write, shows about one row. */
 export interface Observation {
   readonly transaction: number;
-  readonly read: RowRead;
   readonly row: Row;
   readonly observed: Observed;
   /** The reader's own last write of the row, which the read contradicts. */
   readonly own: RowVersion | undefined;
+  /** Whether an earlier read of the transaction returned the row. */
+  readonly wasReturned: boolean;
 }
 
 export interface RowVisitor {
@@ -39,17 +41,29 @@ export function visitRows(history: RowHistory, omissions: Omissions, visitor: Ro
   const written = new Array<RowVersion | undefined>(table.rows.length);
   const returnedBy = new Array<RowRead | undefined>(table.rows.length);
   const omittedBy = new Array<RowRead | undefined>(table.rows.length);
+  /** By row: the last transaction to which a read returned it. */
+  const returnedTo = new Array<RowTransaction | undefined>(table.rows.length);
   history.transactions.forEach((reader, transaction) => {
     const ownOf = ({ number }: Row) =>
       written[number]?.writer === reader ? written[number] : undefined;
-    const observe = (read: RowRead, row: Row, observed: Observed) => {
+    const observe = (row: Row, observed: Observed) => {
       watchHeap(HEAP_BYTES_PER_OBSERVATION, "Checking the predicate reads");
       const own = ownOf(row);
+      const wasReturned = returnedTo[row.number] === reader;
       if (own === undefined || !fits(observed, own.value))
-        visitor.read({ transaction, read, row, observed, own });
+        visitor.read({ transaction, row, observed, own, wasReturned });
     };
+    // Most lookups show nothing new, and each one can cost a search.
+    const isRedundant = (row: Row, { isFound }: Lookup) =>
+      ownOf(row) === undefined &&
+      (isFound ? returnedTo[row.number] === reader : hasOneCreator(row));
     for (const step of reader.steps) {
+      if (step.f === "no-row") {
+        observe(table.rowOf(step.key), step.lookup);
+        continue;
+      }
       if ("row" in step) {
+        if (step.lookup && !isRedundant(step.row, step.lookup)) observe(step.row, step.lookup);
         written[step.row.number] = step;
         visitor.write?.(step, transaction);
         continue;
@@ -64,7 +78,8 @@ export function visitRows(history: RowHistory, omissions: Omissions, visitor: Ro
         else if (predicate !== null && isRepeated && countOf(step, [key, value]) > 1)
           visitor.anomaly(wrongRow("duplicate-row", transaction, predicate, [key, value]));
         returnedBy[row.number] = step;
-        observe(step, row, value);
+        observe(row, value);
+        if (value !== null) returnedTo[row.number] = reader;
       }
       if (predicate === null) continue;
       if (!windows.has(predicate))
@@ -84,10 +99,16 @@ export function visitRows(history: RowHistory, omissions: Omissions, visitor: Ro
           candidate.goneAt = Math.min(candidate.goneAt, reader.completedAt);
         if (!isVisible || omittedBy[row.number] === step) continue;
         omittedBy[row.number] = step;
-        observe(step, row, predicate);
+        observe(row, predicate);
       }
     }
   });
+}
+
+/** Whether a row starts absent, and is inserted only once. */
+function hasOneCreator({ versions }: Row): boolean {
+  const inserts = versions.filter(({ f, writer }) => f === "insert" && writer?.outcome !== FAIL);
+  return versions[0].value === null && inserts.length === 1;
 }
 
 /** The matching versions that the reads of one predicate may see. Readers must come in the order of invocation. */

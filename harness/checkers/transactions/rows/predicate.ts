@@ -34,6 +34,34 @@ export class Predicate {
   }
 }
 
+/** Whether a write found its row. Like a predicate that omitted a row, it shows only which versions the row did not have. */
+export class Lookup extends Predicate {
+  readonly isFound: boolean;
+  /** False for an update or a delete that found no row. */
+  readonly isWritten: boolean;
+
+  constructor(write: "an update" | "a delete" | "an insert", isFound: boolean) {
+    super(write, { name: "lookup", of: () => null }, null);
+    this.isFound = isFound;
+    this.isWritten = isFound || write === "an insert";
+  }
+
+  override matches(value: Json): boolean {
+    return (value !== null) !== this.isFound;
+  }
+}
+
+/** The lookups of writes that changed their row, and of those that did not. */
+export const WRITTEN = {
+  w: new Lookup("an update", true),
+  delete: new Lookup("a delete", true),
+  insert: new Lookup("an insert", false),
+} as const;
+export const MISSED = {
+  w: new Lookup("an update", false),
+  delete: new Lookup("a delete", false),
+} as const;
+
 /** What a read shows about one row: its value, null if it is absent, or a predicate whose result omitted the row. */
 export type Observed = Json | Predicate;
 

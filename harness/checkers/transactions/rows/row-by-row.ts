@@ -11,6 +11,7 @@ import { OK } from "../input/transaction-history.ts";
 import { comparisonIn } from "./comparison.ts";
 import { isChanging, Lifetimes, type Report, writeText } from "./lifetimes.ts";
 import { type Observation, visitRows } from "./observations.ts";
+import { Predicate } from "./predicate.ts";
 import { RowHistory } from "./row-history.ts";
 import type { RowTransaction } from "./table.ts";
 
@@ -115,12 +116,7 @@ function checkTable(history: RowHistory, guarantees: RowGuarantees, report: Repo
       name: "the operation",
       isFresh: guarantees.hasFreshReads,
     };
-    for (const {
-      observed,
-      own,
-      read: { predicate },
-      row,
-    } of observations[number] ?? []) {
+    for (const { observed, own, row } of observations[number] ?? []) {
       if (own !== undefined)
         reportOn(
           number,
@@ -129,8 +125,8 @@ function checkTable(history: RowHistory, guarantees: RowGuarantees, report: Repo
         );
       // A row can move from the part of a range that a scan has yet to read into the part that it has read.
       else if (
-        observed !== predicate ||
-        predicate?.from === predicate?.to ||
+        !(observed instanceof Predicate) ||
+        observed.from === observed.to ||
         !isChanging(row, reader)
       ) {
         const version = lifetimes.check(reader, row, observed);

@@ -15,8 +15,9 @@ import { OUTCOMES, shown } from "../input/collector.ts";
 import { isRowOperation } from "../input/micro-operation.ts";
 import { INFO, OK, type WrongShape } from "../input/transaction-history.ts";
 import { lacksReadResults, noteOther, WITHOUT_RESULT } from "../input/transaction-history-of.ts";
-import { type Predicate, parsePredicate } from "./predicate.ts";
+import { MISSED, type Predicate, parsePredicate, WRITTEN } from "./predicate.ts";
 import {
+  type MissedWrite,
   type RowRead,
   type RowTransaction,
   type RowValue,
@@ -54,10 +55,14 @@ export class RowHistory {
   readonly transactions: RowTransaction[] = [];
   readonly wrongShapes: WrongShape[] = [];
   readonly skipped = new SkippedOperations();
-  /** In a preloaded table, as in SQL, only an insert creates a row: an update or a delete of an absent row has no effect. */
   readonly isPreloaded: boolean;
   /** A response after this index proves nothing, because the table was dropped or was never ready. */
   readonly endsAt: number;
+  /**
+   * The kinds of write that depend on whether their row exists. In a preloaded table, as in SQL, that is all of them. Otherwise
+   * a write is blind, as in Elle, unless the history shows that one of its kind found no row.
+   */
+  readonly #conditional: ReadonlySet<Json>;
   readonly #predicates = new Map<string, Predicate>();
 
   /**
@@ -69,6 +74,7 @@ export class RowHistory {
     const preload = source.operations.find(({ invoke }) => invoke.f === "preload");
     this.isPreloaded = preload !== undefined;
     this.endsAt = preload === undefined ? Infinity : endOfTable(source.operations);
+    this.#conditional = new Set(this.isPreloaded ? Object.keys(WRITTEN) : missedKindsOf(source));
     if (preload !== undefined) this.#preload(preload.invoke);
     source.operations.forEach((operation, at) => {
       const { f, value } = operation.invoke;
@@ -78,6 +84,10 @@ export class RowHistory {
         this.#add(operation, stepsOf(operation.invoke), operation.completion?.value ?? null);
       else if (!ignored.includes(f)) noteOther(this.skipped, operation);
     });
+  }
+
+  get hasLookups(): boolean {
+    return this.#conditional.size > 0;
   }
 
   #preload(invoke: Op): void {
@@ -125,7 +135,7 @@ export class RowHistory {
     if (isAnswered && replies === null) this.#mismatch(operation.invoke.value, response);
     if (lacksReadResults(operation)) this.skipped.add(WITHOUT_RESULT, lineOf(operation.invoke));
     const optional =
-      this.isPreloaded && transaction.outcome === INFO ? optionalWrites(requests) : [];
+      transaction.outcome === INFO ? optionalWrites(requests, this.#conditional) : [];
     const steps = requests.map((request, at) =>
       optional.includes(request) ? null : this.#step(transaction, request, replies?.[at]),
     );
@@ -158,7 +168,7 @@ export class RowHistory {
     transaction: RowTransaction,
     request: Step,
     reply: Json | undefined,
-  ): RowVersion | RowRead | null {
+  ): RowVersion | RowRead | MissedWrite | null {
     // Destructuring by index avoids an iterator for each micro-operation.
     const { 0: f, 1: subject, 2: value = null } = request;
     const { 0: done, 2: result } =
@@ -171,9 +181,10 @@ export class RowHistory {
       return returned === null ? this.#mismatch(request, reply) : { f, predicate, returned };
     }
     if (f !== "insert" && done === "r" && result === null)
-      return { f: "no-row", predicate: null, returned: [[subject, null]] };
+      return { f: "no-row", key: subject, lookup: MISSED[f] };
     if (done !== f || !jsonEqual(result ?? null, value)) this.#mismatch(request, reply);
-    return this.table.write(f, this.table.rowOf(subject), value, transaction);
+    const lookup = done === f && this.#conditional.has(f) ? WRITTEN[f] : undefined;
+    return this.table.write(f, this.table.rowOf(subject), value, transaction, lookup);
   }
 
   #predicateOf(written: Json, invoke: Op): Predicate {
@@ -243,7 +254,24 @@ function isStep(step: Json): step is Step {
  * The updates and deletes that may have found no row. Without a response, each of them may be missing even if the
  * transaction committed, so each counts as an indeterminate transaction of its own.
  */
-function optionalWrites(requests: readonly Step[]): readonly Step[] {
+function optionalWrites(
+  requests: readonly Step[],
+  conditional: ReadonlySet<Json>,
+): readonly Step[] {
   const inserted = new Set(requests.filter(([f]) => f === "insert").map(([, key]) => key));
-  return requests.filter(([f, key]) => (f === "w" || f === "delete") && !inserted.has(key));
+  return requests.filter(([f, key]) => f !== "insert" && conditional.has(f) && !inserted.has(key));
+}
+
+/** The kinds of write, of `w` and `delete`, that found no row at least once. */
+function missedKindsOf({ operations }: History): ReadonlySet<Json> {
+  const kinds = new Set<Json>();
+  for (const { completion, invoke } of operations) {
+    const replies = completion?.type === "ok" ? completion.value : null;
+    if (!isJsonArray(invoke.value) || !isJsonArray(replies)) continue;
+    invoke.value.forEach((request, at) => {
+      const [f, reply] = [isJsonArray(request) ? request[0] : null, replies[at] ?? null];
+      if ((f === "w" || f === "delete") && isJsonArray(reply) && reply[0] === "r") kinds.add(f);
+    });
+  }
+  return kinds;
 }

@@ -3,7 +3,7 @@ import { groupBy, type Operation } from "../../../core/history/history.ts";
 import { canonicalJson, type Json } from "../../../core/values/json.ts";
 import { JsonNumbers } from "../../../core/values/json-numbers.ts";
 import { FAIL, NIL } from "../input/transaction-history.ts";
-import { fits, type Observed, Predicate } from "./predicate.ts";
+import { fits, type Lookup, type Observed, Predicate } from "./predicate.ts";
 
 /** A row with more versions than this gets an index of them. */
 const FEW_VERSIONS = 32;
@@ -17,7 +17,7 @@ export interface RowTransaction {
   /** Infinity if the outcome is unknown. */
   readonly completedAt: number;
   /** The writes, and the reads whose results are known. */
-  steps: readonly (RowVersion | RowRead)[];
+  steps: readonly (RowVersion | RowRead | MissedWrite)[];
 }
 
 export interface Row {
@@ -40,15 +40,23 @@ export interface RowVersion {
   readonly writer: RowTransaction | null;
   /** False if its transaction wrote the row again. */
   isFinal: boolean;
+  /** What the success of the write shows about the previous version, if anything. */
+  readonly lookup?: Lookup | undefined;
 }
 
 export type RowValue = readonly [key: Json, value: Json];
 
 export interface RowRead {
-  /** `no-row`: an update or a delete that found no row. */
-  readonly f: "r" | "rp" | "no-row";
+  readonly f: "r" | "rp";
   readonly predicate: Predicate | null;
   readonly returned: readonly RowValue[];
+}
+
+/** An update or a delete that found no row. */
+export interface MissedWrite {
+  readonly f: "no-row";
+  readonly key: Json;
+  readonly lookup: Lookup;
 }
 
 /** Whether other transactions may see a version. */
@@ -75,11 +83,17 @@ export class Table {
     return this.rows[number] as Row;
   }
 
-  write(f: RowVersion["f"], row: Row, value: Json, writer: RowTransaction): RowVersion {
+  write(
+    f: RowVersion["f"],
+    row: Row,
+    value: Json,
+    writer: RowTransaction,
+    lookup?: Lookup,
+  ): RowVersion {
     watchHeap(HEAP_BYTES_PER_VERSION, "Reading the rows");
     const last = row.versions.at(-1) as RowVersion;
     if (last.writer === writer) last.isFinal = false;
-    const version = { f, row, value, number: this.writes.length, writer, isFinal: true };
+    const version = { f, row, value, number: this.writes.length, writer, isFinal: true, lookup };
     row.versions.push(version);
     this.writes.push(version);
     return version;
