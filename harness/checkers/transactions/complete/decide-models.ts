@@ -15,7 +15,7 @@ export interface Decider {
   /** Other models to decide first, because that is cheaper and may settle this model. */
   shortcuts(model: TransactionModel): readonly TransactionModel[];
   /** Why a model can remain undecided, where that is not the budget. */
-  readonly obstacle?: string;
+  readonly obstacle?: string | undefined;
 }
 
 /** The budget of all other models together. They only refine the report, and simulator runs must stay fast. */
