@@ -1,5 +1,5 @@
 import { type Completion, errorName } from "../core/history/op.ts";
-import { type Outcome, REJECTED, UNAVAILABLE } from "../core/history/served.ts";
+import { MALFORMED_REPLY, type Outcome, REJECTED, UNAVAILABLE } from "../core/history/served.ts";
 import type { Json } from "../core/values/json.ts";
 import type { Body } from "../node/message.ts";
 import { CallTimeout, NodeUnreachable } from "./client.ts";
@@ -52,10 +52,19 @@ export function completionOfErrorReply(reply: Body, changesState: boolean): Comp
   return { type: definite || !changesState ? "fail" : "info", error };
 }
 
-/** A `DefiniteFailure` can say whether the request was served, which Maelstrom's codes cannot express. */
-function errorNameOf({ code, served }: Body): string {
+/** A `DefiniteFailure` can say whether the request was served, and an adapter that a result was unusable, which Maelstrom's codes cannot express. */
+function errorNameOf({ code, served, unusable }: Body): string {
+  if (unusable === true) return MALFORMED_REPLY;
   if (typeof served !== "boolean") return errorMeaning(code).name;
   return served ? REJECTED : UNAVAILABLE;
+}
+
+/** A result of the wrong type or shape. The message names the result, and what was expected. */
+export class UnusableResult extends Error {}
+
+/** An operation of several requests must complete with this failure, even if it could continue without that request. */
+export function isUnusable(completion: Completion): boolean {
+  return errorName(completion) === MALFORMED_REPLY;
 }
 
 /** A malformed reply is truncated to this length in the history. */
@@ -63,7 +72,7 @@ const MAX_REPLY_CHARACTERS = 200;
 
 /** The completion of an operation that got an unexpected reply, so its outcome is unknown. */
 export function completionOfMalformedReply(reply: Body, changesState: boolean): Completion {
-  const error = ["malformed-reply", JSON.stringify(reply).slice(0, MAX_REPLY_CHARACTERS)];
+  const error = [MALFORMED_REPLY, JSON.stringify(reply).slice(0, MAX_REPLY_CHARACTERS)];
   return { type: changesState ? "info" : "fail", error };
 }
 
@@ -79,6 +88,8 @@ export function completionOfThrown(thrown: unknown, changesState: boolean): Comp
   if (thrown instanceof NodeUnreachable) return { type: "fail", error: "unreachable" };
   if (thrown instanceof CallTimeout)
     return { type: changesState ? "info" : "fail", error: "timeout" };
+  if (thrown instanceof UnusableResult)
+    return { type: changesState ? "info" : "fail", error: [MALFORMED_REPLY, thrown.message] };
   throw thrown;
 }
 

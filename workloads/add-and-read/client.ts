@@ -17,7 +17,8 @@ export interface AddReadClientOptions extends HomeOptions {
 /** Sends adds and reads to the client's home node only. */
 export function openAddReadClient(options: AddReadClientOptions): Client {
   const { empty, operand, value: schema } = options;
-  const result = (reply: Body): Json | undefined => schema.safeParse(reply.value).data;
+  // Go writes an empty list as null.
+  const result = ({ value }: Body) => (value === null ? empty : schema.safeParse(value).data);
   return homeClient(options, ({ f, key, value }) => {
     // Maelstrom has one set or counter per cluster, so its requests have no key.
     const request = key === undefined ? { type: f } : { type: f, key };

@@ -5,8 +5,9 @@ import { UsageError } from "../../harness/core/errors.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
 import type { Json } from "../../harness/core/values/json.ts";
 import type { Body } from "../../harness/node/message.ts";
+import { orEmpty } from "../or-empty.ts";
 
-const messagesSchema = z.array(z.json());
+const messagesSchema = orEmpty(z.array(z.json()), []);
 
 /** Sends Maelstrom's `broadcast` and `read` requests to the client's home node. */
 export function openBroadcastClient(session: Session, home: NodeId, callTimeoutMs: number): Client {

@@ -6,9 +6,11 @@ import {
 import { anyValue } from "../../harness/checkers/parse-value.ts";
 import type { Client } from "../../harness/client/client.ts";
 import type { LeaderSeekerOptions } from "../../harness/client/leader-seeker.ts";
+import { isUnusable } from "../../harness/client/outcomes.ts";
 import { UsageError } from "../../harness/core/errors.ts";
 import type { Completion, Invocation } from "../../harness/core/history/op.ts";
 import type { Json } from "../../harness/core/values/json.ts";
+import { orEmpty } from "../or-empty.ts";
 import { type Answer, Routes } from "../routes.ts";
 
 /** The timeouts of the first attempt to send a message and of its retries, as fractions of the call timeout. */
@@ -23,14 +25,14 @@ const fetchOk = z.object({
   from: offset,
   next: offset,
   end: z.boolean(),
-  msgs: z.array(z.tuple([offset, anyValue])),
+  msgs: orEmpty(z.array(z.tuple([offset, anyValue])), []),
 });
 const endOk = z.object({ type: z.literal("end_transaction_ok"), committed: z.boolean() });
 const heartbeatOk = z.object({
   type: z.literal("heartbeat_ok"),
   generation: z.number(),
   committed: z.boolean(),
-  assigned: z.record(z.string(), offset.nullable()),
+  assigned: orEmpty(z.record(z.string(), offset.nullable()), {}),
 });
 
 interface GroupClientOptions extends LeaderSeekerOptions {
@@ -100,10 +102,11 @@ class GroupClient implements Client {
       this.#routes.call(key, request, produceOk, true, Math.ceil(fraction * callTimeoutMs));
     if (hasOwnClient) return attempt(1);
     const first = await attempt(FIRST_TIMEOUT);
-    if ("reply" in first || first.failure.type === "fail") return first;
+    if ("reply" in first || first.failure.type === "fail" || isUnusable(first.failure))
+      return first;
     for (const fraction of RETRY_TIMEOUTS) {
       const retry = await attempt(fraction);
-      if ("reply" in retry) return retry;
+      if ("reply" in retry || isUnusable(retry.failure)) return retry;
     }
     return first;
   }
@@ -166,6 +169,8 @@ class GroupClient implements Client {
     };
     if (this.#options.hasOwnClient) for (const partition of assigned) await fetchOne(partition);
     else await Promise.all(assigned.map(fetchOne));
+    const unusable = failures.find(isUnusable);
+    if (unusable) return unusable;
     const [failure] = failures;
     if (failure !== undefined && failures.length === assigned.length) return failure;
     const committed = reply.committed ? offsets : {};

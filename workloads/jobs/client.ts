@@ -5,6 +5,7 @@ import type { LeaderSeekerOptions } from "../../harness/client/leader-seeker.ts"
 import { UsageError } from "../../harness/core/errors.ts";
 import type { Completion, Invocation } from "../../harness/core/history/op.ts";
 import type { Json, JsonObject } from "../../harness/core/values/json.ts";
+import { orEmpty } from "../or-empty.ts";
 import { Routes } from "../routes.ts";
 
 const receiveOk = z.object({
@@ -18,11 +19,12 @@ const receiveOk = z.object({
     })
     .nullable(),
 });
+const jobsSchema = orEmpty(z.array(anyValue), []);
 const listOk = z.object({
   type: z.literal("list_ok"),
-  visible: z.array(anyValue),
-  in_flight: z.array(anyValue),
-  dead: z.array(anyValue),
+  visible: jobsSchema,
+  in_flight: jobsSchema,
+  dead: jobsSchema,
 });
 const PLAIN_OK = {
   submit: z.object({ type: z.literal("submit_ok") }),

@@ -1,10 +1,15 @@
 import { z } from "zod";
 import type { Client, Session } from "../../harness/client/client.ts";
-import { completionOfFailure, completionOfThrown } from "../../harness/client/outcomes.ts";
+import {
+  completionOfFailure,
+  completionOfThrown,
+  isUnusable,
+} from "../../harness/client/outcomes.ts";
 import { UsageError } from "../../harness/core/errors.ts";
 import type { Completion, Invocation } from "../../harness/core/history/op.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
 import type { Body } from "../../harness/node/message.ts";
+import { orEmpty } from "../or-empty.ts";
 
 export interface LogClientOptions {
   readonly session: Session;
@@ -23,11 +28,11 @@ const offset = z.number().int();
 const sendOk = z.object({ type: z.literal("send_ok"), offset });
 const pollOk = z.object({
   type: z.literal("poll_ok"),
-  msgs: z.record(z.string(), z.array(z.tuple([offset, z.json()]))),
+  msgs: orEmpty(z.record(z.string(), orEmpty(z.array(z.tuple([offset, z.json()])), [])), {}),
 });
 const listOk = z.object({
   type: z.literal("list_committed_offsets_ok"),
-  offsets: z.record(z.string(), offset),
+  offsets: orEmpty(z.record(z.string(), offset), {}),
 });
 
 /**
@@ -98,16 +103,18 @@ class LogClient implements Client {
     );
     const next = polled.map(([key, last]) => [key, Math.max(from[key] ?? 0, last + 1)]);
     this.#offsets = { ...offsets, ...Object.fromEntries(next) };
-    if (polled.length > 0) await this.#commit(Object.fromEntries(polled));
+    const failure = polled.length > 0 ? await this.#commit(Object.fromEntries(polled)) : null;
+    if (failure && isUnusable(failure)) return failure;
     return { type: "ok", value: { from, msgs } };
   }
 
   /** A failed commit does not affect the result of the poll. */
-  async #commit(offsets: Offsets): Promise<void> {
+  async #commit(offsets: Offsets): Promise<Completion | null> {
     try {
-      await this.#call({ type: "commit_offsets", offsets });
+      const reply = await this.#call({ type: "commit_offsets", offsets });
+      return reply.type === "commit_offsets_ok" ? null : completionOfFailure(reply, false);
     } catch (thrown) {
-      completionOfThrown(thrown, false);
+      return completionOfThrown(thrown, false);
     }
   }
 

@@ -4,6 +4,7 @@ import { perform } from "../../harness/client/exchange.ts";
 import { LeaderSeeker, type LeaderSeekerOptions } from "../../harness/client/leader-seeker.ts";
 import { UsageError } from "../../harness/core/errors.ts";
 import type { Completion, Invocation } from "../../harness/core/history/op.ts";
+import { exactNumber } from "../../harness/core/values/exact.ts";
 import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
 import type { Body } from "../../harness/node/message.ts";
 
@@ -24,12 +25,13 @@ export class Resource {
 
 /** The optional fields of a successful acquire. */
 const grantSchema = z.object({
-  token: z.number().int().optional(),
+  // A token beyond 2^53 arrives as a string.
+  token: z.union([z.int(), z.string().regex(/^-?\d{16,}$/)]).optional(),
   lease_ms: z.number().positive().optional(),
 });
 
 /** The tokens of the locks that the client believes it holds, by lock name. Null: the lock has no token. */
-type Held = Map<string, number | null>;
+type Held = Map<string, Json>;
 
 /** Acquires and releases locks in the system. Writes go to `resource`, which is outside the system. */
 export function openLockClient(options: LeaderSeekerOptions, resource: Resource): Client {
@@ -58,24 +60,29 @@ export function openLockClient(options: LeaderSeekerOptions, resource: Resource)
   };
 }
 
-function requestOf({ f, key = null }: Invocation, token: number | null): Body {
+function requestOf({ f, key = null }: Invocation, token: Json): Body {
   switch (f) {
     case "acquire":
       return { type: "acquire", key };
     case "release":
-      return { type: "release", key, token };
+      return { type: "release", key, token: wholeDigits(token) };
     default:
       throw new UsageError(`The workload lock does not know the operation '${f}'`);
   }
 }
 
+function wholeDigits(token: Json): Json {
+  return token === null || Number.isSafeInteger(token) ? token : canonicalJson(token);
+}
+
 function grantIn(reply: Body): Json | undefined {
   const grant = grantSchema.safeParse(reply).data;
   if (grant === undefined) return undefined;
-  const { lease_ms: leaseMs, token = null } = grant;
+  const { lease_ms: leaseMs, token: given = null } = grant;
+  const token = typeof given === "string" ? exactNumber(given) : given;
   return leaseMs === undefined ? { token } : { token, leaseMs };
 }
 
-function tokenIn({ value }: Completion): number | null {
-  return (value as { readonly token: number | null }).token;
+function tokenIn({ value }: Completion): Json {
+  return (value as { readonly token: Json }).token;
 }

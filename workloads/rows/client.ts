@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type { Client, Session } from "../../harness/client/client.ts";
 import { directRoute, perform } from "../../harness/client/exchange.ts";
+import { UnusableResult } from "../../harness/client/outcomes.ts";
 import { assertNever } from "../../harness/core/assert.ts";
 import type { Completion } from "../../harness/core/history/op.ts";
 import {
@@ -12,6 +13,7 @@ import {
 import type { NodeId } from "../../harness/core/ids.ts";
 import { logUniform, random } from "../../harness/core/random.ts";
 import type { Json } from "../../harness/core/values/json.ts";
+import { plural } from "../../harness/core/values/plural.ts";
 import type { WorkloadOptions } from "../workload.ts";
 import { type MicroOp, tablesOf } from "./dataset.ts";
 import type { RowsOp } from "./operations.ts";
@@ -99,17 +101,27 @@ export function openRowsClient(session: Session, node: NodeId, options: Workload
   };
 }
 
-/** @throws TypeError for a mistake in the client, which must not look like wrong data. */
+/** @throws UnusableResult for a mistake in the client, which must not look like wrong data. */
 function checkedResults(statements: readonly RowStatement[], results: Json): Json {
   const wrong = (value: Json, expected: string) =>
-    new TypeError(`client.rows returned ${JSON.stringify(value)?.slice(0, 100)}${expected}`);
+    new UnusableResult(`client.rows returned ${JSON.stringify(value)?.slice(0, 100)}${expected}`);
   if (!Array.isArray(results) || results.length !== statements.length)
     throw wrong(results, ": expected a list with one result for each statement");
-  return statements.map(({ type }, at) => {
-    const kind = RESULTS.get(type);
-    if (kind?.schema.safeParse(results[at]).success === false)
-      throw wrong(results[at], ` for '${type}': expected ${kind.expected}`);
-    return kind ? results[at] : null;
+  return statements.map((statement, at) => {
+    const kind = RESULTS.get(statement.type);
+    if (kind === undefined) return null;
+    // Go writes an empty list as null.
+    const result = kind === ROWS ? (results[at] ?? []) : results[at];
+    if (!kind.schema.safeParse(result).success)
+      throw wrong(result, ` for '${statement.type}': expected ${kind.expected}`);
+    // The rows of a bulk delete were inserted together, and nothing else writes them.
+    const ids = statement.type === "delete" ? statement.ids.length : 1;
+    if (kind === COUNT && result !== 0 && result !== ids)
+      throw wrong(
+        result,
+        ` for '${statement.type}' of ${plural(ids, "id")}: expected 0 or ${ids}, the number of rows that it found`,
+      );
+    return result;
   });
 }
 

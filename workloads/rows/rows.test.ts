@@ -87,7 +87,8 @@ async function runOn({ claimed = null, tamper = (result) => result, isLost = () 
     rows.checkers(claimed, {}).map((it) => it.check(history, BUDGET)),
   );
   const invoked = history.operations.map((it) => it.invoke);
-  return { invoked, sent, tables, verdicts: [...new Set(results.map((it) => it.valid))] };
+  const errors = history.ops.flatMap(({ error }) => (error ? [error] : []));
+  return { errors, invoked, sent, tables, verdicts: [...new Set(results.map((it) => it.valid))] };
 }
 
 test("a serial store passes under every shape of load, at the given rate", async () => {
@@ -122,7 +123,8 @@ test("a store without transactions gets one statement at a time", async () => {
 
 test("a result of the wrong type is the client's mistake", async () => {
   const tamper = (result, { type }) => (type === "update" ? "1" : result);
-  await expect(runOn({ tamper })).rejects.toThrow(`returned "1" for 'update'`);
+  const { errors } = await runOn({ tamper });
+  expect(errors[0]).toEqual(["malformed-reply", expect.stringContaining(`"1" for 'update'`)]);
 });
 
 test("a comparison records only what differs from the preload", () => {

@@ -1,5 +1,6 @@
 import type { Client, Session } from "../../harness/client/client.ts";
 import { directRoute, perform, type Route } from "../../harness/client/exchange.ts";
+import { isUnusable } from "../../harness/client/outcomes.ts";
 import { clockSpreadMs } from "../../harness/core/faults/fault-bands.ts";
 import { faultWindows } from "../../harness/core/faults/faults.ts";
 import { mockCalls } from "../../harness/core/history/mock-calls.ts";
@@ -59,7 +60,8 @@ async function settle(
   await poll(run, async (waitedMs) => {
     const seen = await observe(route, run, settings);
     if ("type" in seen) {
-      if (waitedMs - progressAtMs < withinMs) return `a response to '${settings.effects}'`;
+      if (!isUnusable(seen) && waitedMs - progressAtMs < withinMs)
+        return `a response to '${settings.effects}'`;
       result = seen;
       return null;
     }

@@ -5,6 +5,7 @@ import { type Exchange, type HomeOptions, homeClient } from "../../harness/clien
 import { UsageError } from "../../harness/core/errors.ts";
 import { POLL_STREAM, watchResponsesSchema } from "../../harness/core/history/watch-stream.ts";
 import type { Json } from "../../harness/core/values/json.ts";
+import { orEmpty } from "../or-empty.ts";
 
 /** The prefix of the watched keys. No key is a prefix of another. */
 export const ALL_KEYS = "k";
@@ -24,7 +25,7 @@ const VALUE_BYTES = 1_000;
 const MAX_WATCHES = 24;
 const FAR_FUTURE = 2 ** 40;
 
-const writtenSchema = z.object({ revision: z.int(), missing: z.array(z.string()) });
+const writtenSchema = z.object({ revision: z.int(), missing: orEmpty(z.array(z.string()), []) });
 const pollValueSchema = z.object({
   paused: z.boolean(),
   open: z.object({ prefix: z.string(), from: z.int().nullable(), polls: z.int() }).optional(),

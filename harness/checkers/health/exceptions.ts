@@ -1,6 +1,8 @@
 import type { History } from "../../core/history/history.ts";
 import { errorName } from "../../core/history/op.ts";
-import { canonicalJson, type Json, type JsonObject } from "../../core/values/json.ts";
+import { MALFORMED_REPLY } from "../../core/history/served.ts";
+import { oneLine } from "../../core/text/visible.ts";
+import { canonicalJson, isPair, type Json, type JsonObject } from "../../core/values/json.ts";
 import { plural } from "../../core/values/plural.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
 import { renderText } from "../../core/verdicts/render.ts";
@@ -9,12 +11,16 @@ import type { NamedChecker } from "../named-checker.ts";
 
 export const EXCEPTIONS: NamedChecker = {
   name: "exceptions",
-  summary: "errors grouped by type, and client crashes",
+  summary: "errors grouped by type, client crashes and unusable results",
   create: () => exceptions(),
 };
 
 /** The error that the runner records when a client throws an unhandled exception. */
 const CLIENT_CRASHED = "client-crashed";
+const MISTAKES: ReadonlyMap<string, string> = new Map([
+  [CLIENT_CRASHED, "The client crashed"],
+  [MALFORMED_REPLY, "An unusable result could not be checked"],
+]);
 
 interface ErrorGroup extends JsonObject {
   readonly f: string;
@@ -27,7 +33,7 @@ interface ErrorGroup extends JsonObject {
 
 /**
  * Groups errors by operation and name, most frequent first. Errors are expected during faults and are not violations. A
- * client crash is a bug in the test, so it makes the result unknown.
+ * client crash is a bug in the test, and an unusable result may hide a violation, so both make the result unknown.
  */
 export function exceptions(): Checker {
   return {
@@ -35,20 +41,26 @@ export function exceptions(): Checker {
     async check(history) {
       const groups = groupErrors(history);
       const details = { groups };
-      const crashes = groups.filter(({ error }) => error === CLIENT_CRASHED);
-      const [first] = crashes;
+      const first = groups.find(({ error }) => MISTAKES.has(error));
       if (first === undefined) return { valid: true, details };
-      const count = crashes.reduce((sum, group) => sum + group.count, 0);
+      const alike = groups.filter(({ error }) => error === first.error);
+      const count = alike.reduce((sum, group) => sum + group.count, 0);
+      const what = `${MISTAKES.get(first.error)} in ${plural(count, "operation")}`;
       return {
         valid: "unknown",
         reason: renderText(
-          text`The client crashed in ${plural(count, "operation")}, first in '${first.f}' (${opRef(first.firstIndex)}): ${canonicalJson(first.example)}.`,
+          text`${what}, first in '${first.f}' (${opRef(first.firstIndex)}): ${shown(first)}.`,
           history,
         ),
         details,
       };
     },
   };
+}
+
+function shown({ error, example }: ErrorGroup): string {
+  const detail = error === MALFORMED_REPLY && isPair(example) ? example[1] : null;
+  return typeof detail === "string" ? oneLine(detail, 300) : canonicalJson(example);
 }
 
 function groupErrors(history: History): readonly ErrorGroup[] {

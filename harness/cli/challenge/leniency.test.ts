@@ -70,3 +70,16 @@ test("a duplicate message in a read passes, but a message that was never sent do
   expect(await read(1, 1)).toEqual([false, true, 1]);
   expect(await read(1, 7, 1)).toEqual([false, false, 1]);
 });
+
+test("a malformed reply makes a run unknown, but passes a challenge", async () => {
+  const { ops } = txnHistory([
+    [0, "invoke", [read(null)]],
+    [0, "fail", [read(null)]],
+    [1, "invoke", [write(1)]],
+    [1, "ok", [write(1)]],
+    [1, "invoke", [read(null, 8)]],
+    [1, "ok", [read(1, 8)]],
+  ]);
+  const history = new History(ops.with(1, { ...ops[1], error: ["malformed-reply", "{}"] }));
+  expect(await verdictsOf(history, "6b")).toEqual(["unknown", true, 1]);
+});

@@ -1,5 +1,6 @@
 import { History, type Operation } from "../../core/history/history.ts";
-import type { Op } from "../../core/history/op.ts";
+import { errorName, type Op } from "../../core/history/op.ts";
+import { MALFORMED_REPLY } from "../../core/history/served.ts";
 import { type Json, jsonEqual } from "../../core/values/json.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import { analyze } from "../../run/analyze.ts";
@@ -27,6 +28,10 @@ const LENIENCIES: readonly Leniency[] = [
     advice: "A read should return each message only once.",
     repaired: withoutDuplicates,
   },
+  {
+    advice: "Every reply must have the type and the fields that the protocol specifies.",
+    repaired: asPlainError,
+  },
 ];
 const TOLERATED_ANOMALIES: readonly string[] = [
   "missing-null",
@@ -46,7 +51,8 @@ export async function checkLeniently(
   testCase: Case,
 ): Promise<LenientVerdict | null> {
   const findings = Object.values(verdict.checkers).flatMap((result) => result.findings ?? []);
-  if (!findings.some(({ anomaly }) => TOLERATED_ANOMALIES.includes(anomaly))) return null;
+  const isTolerated = findings.some(({ anomaly }) => TOLERATED_ANOMALIES.includes(anomaly));
+  if (!isTolerated && history.operations.flatMap(asPlainError).length === 0) return null;
   const advice: string[] = [];
   let repaired = history;
   for (const leniency of LENIENCIES) {
@@ -63,8 +69,9 @@ export async function checkLeniently(
 
 /** If the response lacks only reads, removes those reads from the invocation too. */
 function withoutMissingReads({ completion, invoke }: Operation): readonly Op[] {
+  if (completion?.type !== "ok") return [];
   const requested = microsOf(invoke);
-  const responded = completion?.type === "ok" ? microsOf(completion) : [];
+  const responded = microsOf(completion);
   if (responded.length >= requested.length) return [];
   const left = [...responded];
   const kept = requested.filter((micro) => {
@@ -96,6 +103,12 @@ function withoutDuplicates({ completion, invoke }: Operation): readonly Op[] {
     return [];
   const value = [...new Set(completion.value)];
   return value.length < completion.value.length ? [{ ...completion, value }] : [];
+}
+
+function asPlainError({ completion }: Operation): readonly Op[] {
+  return completion && errorName(completion) === MALFORMED_REPLY
+    ? [{ ...completion, error: "crash" }]
+    : [];
 }
 
 function microsOf({ f, value }: Op): readonly Micro[] {

@@ -95,7 +95,8 @@ async function run(flags: RunFlags, limits: Limits): Promise<Result> {
   const { caseAt, driver } = await openRuns(flags, { system }, printStatus);
   const testCase = await caseAt(firstSeed(flags));
   const { code, history, verdict } = await runOnce(testCase, driver, flags);
-  const lenient = code === 1 ? await checkLeniently(verdict, history, testCase) : null;
+  const lenient =
+    code === 1 || code === 2 ? await checkLeniently(verdict, history, testCase) : null;
   const finalVerdict = lenient?.verdict ?? verdict;
   const grades = gradesOf(finalVerdict, limits);
   const isMet = grades.every((grade) => grade.isMet);

@@ -148,6 +148,11 @@ test.each([
 test.each([
   ["ranges", "delete", "/404", false],
   ["ranges", "delete", "/200?body=true", null],
+  ["ranges", "delete", "/200?body=1", 1],
+  ["ranges", "delete", '/200?body={"deleted":0}', 0],
+  ["ranges", "delete", '/200?body={"found":true}', true],
+  ["ranges", "delete", '/200?body={"revision":7}', null],
+  ["unique-ids", "generate", "/200?body=9007199254740993", "9007199254740993"],
   ["ranges", "create", "/201?body=", true],
   ["ranges", "create", "/409", false],
   ["orders", "create", "/201?body=7", 7],

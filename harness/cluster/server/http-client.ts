@@ -4,9 +4,10 @@ import { UsageError } from "../../core/errors.ts";
 import { isServedStatus } from "../../core/history/served.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import { type Json, tryParseJson } from "../../core/values/json.ts";
+import { hideLongIntegers, jsonWithBigints } from "../../core/values/long-integers.ts";
 import type { ServerEndpoint } from "./endpoint.ts";
 import { NOT_LEADER, nodeAt } from "./leader-hint.ts";
-import { answerIn } from "./response-body.ts";
+import { answerIn, foundIn } from "./response-body.ts";
 import { DefiniteFailure } from "./server-client.ts";
 
 type Headers = Readonly<Record<string, string>>;
@@ -16,7 +17,7 @@ export interface HttpResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
   readonly text: string;
-  /** The parsed body, or undefined if it is not JSON. */
+  /** The parsed body, or undefined if it is not JSON. Integers beyond 2^53 are strings, so that no digit is lost. */
   // biome-ignore lint/suspicious/noExplicitAny: like JSON.parse, so that users can read fields without a cast.
   readonly json: any;
 }
@@ -228,8 +229,8 @@ function resultOf(
   if (status === ACCEPTED && !SUBMISSIONS.includes(name) && !isVouchedFor) return undefined;
   const answer = answerIn(json === undefined ? text : json, status);
   const isNegative = answer === "no" || answer === "error";
-  // Many stores confirm the delete of a missing key too, so only a denial says whether the key existed.
-  if (name === "ranges delete" && typeof body === "boolean") return body && null;
+  if (name === "ranges delete" && (!isNegative || isVouchedFor || body === false))
+    return foundIn(body);
   const isYesOrNo = ["cas", "reserve", "ranges create"].includes(name);
   if (!isYesOrNo) return isNegative && !isVouchedFor ? undefined : body;
   // A false `cas` claims that nothing changed, which an error does not prove. A false `reserve` is just not counted.
@@ -238,7 +239,7 @@ function resultOf(
 }
 
 function bodyOf({ form, json, text }: HttpRequest): { body: string | undefined; type?: string } {
-  if (json !== undefined) return { body: JSON.stringify(json), type: "application/json" };
+  if (json !== undefined) return { body: jsonWithBigints(json), type: "application/json" };
   if (form === undefined) return { body: text };
   const fields = Object.entries(form).map(([key, it]): [string, string] => [key, String(it)]);
   return { body: String(new URLSearchParams(fields)), type: "application/x-www-form-urlencoded" };
@@ -253,7 +254,7 @@ function send(options: http.RequestOptions, body?: string): Promise<HttpResponse
       response.on("end", () => {
         const { headers, statusCode: status = 0 } = response;
         const text = UTF8.decode(Buffer.concat(chunks));
-        resolve({ status, headers, text, json: jsonIn(text) });
+        resolve({ status, headers, text, json: jsonIn(hideLongIntegers(text, "")) });
       });
     };
     http.request(options, read).on("error", reject).end(body);

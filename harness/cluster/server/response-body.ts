@@ -42,6 +42,28 @@ export function answerIn(body: Json, status: number): "yes" | "no" | "error" | "
   return mayRefuse(fields, status) ? "unclear" : "yes";
 }
 
+/** Whether a result only says that the request succeeded, as `"OK"` and `{ ok: true }` do. */
+export function isAcknowledgment(result: unknown): boolean {
+  if (result === null || result === undefined) return true;
+  if (typeof result === "string") return result === "" || isSuccessWord(result);
+  if (Object.prototype.toString.call(result) !== "[object Object]") return false;
+  return Object.entries(result).every(([name, it]) =>
+    GENERAL_FLAGS.includes(name)
+      ? it === true
+      : STATUS_FIELDS.includes(name) && typeof it === "string" && isSuccessWord(it),
+  );
+}
+
+/** What the body of a successful delete says about the key: whether it existed, how many keys did, or nothing. */
+export function foundIn(body: Json): Json {
+  const { deleted, existed, found } = membersOf(body);
+  const answer = found ?? existed;
+  if (typeof answer === "boolean") return answer;
+  // Many stores confirm the delete of a missing key too, so `true` does not say that the key existed.
+  const result = deleted ?? body;
+  return result === false || typeof result === "number" ? result : null;
+}
+
 /** Whether a body reports a failure, which some services do with the status 200. */
 export function reportsFailure(body: Json | undefined): boolean {
   const fields = membersOf(body);

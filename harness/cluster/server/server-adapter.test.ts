@@ -101,7 +101,7 @@ test("an invalid return value is reported with the value", async () => {
   const { ask } = adapterOf({ cas: async () => "yes" as unknown as boolean });
   const cas: Body = { type: "cas", key: 1, from: 1, to: 2 };
   expect(await ask(cas)).toMatchObject({
-    text: expect.stringContaining("client.cas returned yes"),
+    text: expect.stringContaining('client.cas returned the string "yes"'),
   });
 });
 

@@ -1,6 +1,6 @@
 import { correlated } from "../../client/correlation.ts";
 import { CLIENT_CLOSED } from "../../client/notify-on-close.ts";
-import { TEMPORARILY_UNAVAILABLE } from "../../client/outcomes.ts";
+import { TEMPORARILY_UNAVAILABLE, UnusableResult } from "../../client/outcomes.ts";
 import { POLL_STREAM } from "../../core/history/watch-stream.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
@@ -11,6 +11,7 @@ import { proxyFor, proxyStateSchema } from "../proxy/client-proxy.ts";
 import { withRedirects } from "../proxy/redirect.ts";
 import type { PlacedEndpoint, ServerEndpoint } from "./endpoint.ts";
 import { leaderIn } from "./leader-hint.ts";
+import { isResponse } from "./returned-failures.ts";
 import { endpointIn, roleOf } from "./roles.ts";
 import type { Server } from "./server.ts";
 import {
@@ -168,12 +169,13 @@ export class ServerAdapter {
   async #inspect({ part }: Body): Promise<Body> {
     const { administration, isLeader } = this.#server;
     if (!isLeader) return errorReply(NOT_SUPPORTED, "the system does not define isLeader");
-    const [leader, members] = await Promise.all([
+    const [answer, members] = await Promise.all([
       isLeader(this.#endpoint),
       // A node can be the leader even if it cannot list the members right now.
       part !== "leader" &&
         Promise.resolve(administration?.members?.(this.#endpoint)).catch(() => undefined),
     ]);
+    const leader = isResponse(answer) ? answer.ok : answer;
     const view = { role: leader ? "leader" : "follower", leader };
     return { type: "faultline.inspect_ok", view: members ? { ...view, members } : view };
   }
@@ -188,6 +190,8 @@ function callInSession(client: ServerClient, body: Body): Promise<Body> {
 }
 
 function replyOfThrown(thrown: unknown, { nodes }: PlacedEndpoint): Body {
+  if (thrown instanceof UnusableResult)
+    return { ...errorReply(CRASH, thrown.message), unusable: true };
   const { definite, served }: Partial<DefiniteFailure> = thrown ?? {};
   if (definite !== true) return errorReply(CRASH, textOf(thrown));
   const reply = errorReply(TEMPORARILY_UNAVAILABLE, textOf(thrown));

@@ -60,3 +60,28 @@ test("replies have an operation's text, and the members that the server chose", 
     chosenMembers: ["n2"],
   });
 });
+
+test.each([
+  [() => new Response("no such route", { status: 404 }), "error"],
+  [() => [new Response(), new Response("", { status: 500 })], "error"],
+  [() => ({ statusCode: 503 }), "error"],
+  [() => ({ status: 1, stderr: "" }), "error"],
+  [() => ({ ok: 0 }), "error"],
+  [() => ({ error: "busy" }), "error"],
+  [() => new Error("busy"), "error"],
+  [() => false, "error"],
+  [() => new Response(), "ok"],
+  [() => ({ status: 200, error: null }), "ok"],
+  [() => ({ status: 0, stderr: "" }), "ok"],
+  [() => 0, "ok"],
+])("an operation such as %s ends with %s", async (run, outcome) => {
+  const { ask, words } = serverWith({
+    changeMembers: run,
+    transferLeadership: run,
+    maintenance: { run },
+  });
+  const [{ request }] = words.operationsOn(["n1"], {});
+  const change = words.changeRequest({ add: [], remove: ["n2"] });
+  for (const it of [request, change, words.transferRequest("n2")])
+    expect((await ask(it)).type.split("_").at(-1)).toBe(outcome);
+});

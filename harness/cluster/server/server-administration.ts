@@ -3,6 +3,7 @@ import type { Administration, OfferedOperation } from "../../core/faults/adminis
 import type { NodeId } from "../../core/ids.ts";
 import type { Body } from "../../node/message.ts";
 import type { ServerEndpoint } from "./endpoint.ts";
+import { throwIfAdminFailed } from "./returned-failures.ts";
 import { roleOf, rolesOf, settingsOf } from "./roles.ts";
 import type { MaintenanceOperation, Server, ServerAdministration } from "./server.ts";
 
@@ -35,7 +36,7 @@ export function serverAdministration(server: Server): Administration | undefined
   };
 }
 
-/** Executes an admin request. @throws whatever the server definition's admin function throws. */
+/** Executes an admin request. @throws whatever the server definition's admin function throws, and if it returns a failure. */
 export async function administer(
   administration: ServerAdministration | undefined,
   endpoint: ServerEndpoint,
@@ -44,12 +45,14 @@ export async function administer(
   if (request.type === MAINTENANCE_REQUEST) {
     const { chore } = maintenanceSchema.parse(request);
     const detail = await tableOf(administration).get(chore)?.run(endpoint);
+    await throwIfAdminFailed(detail);
     return { type: `${request.type}_ok`, ...(typeof detail === "string" && { detail }) };
   }
   const result =
     request.type === TRANSFER_LEADER_REQUEST
       ? await administration?.transferLeadership?.(endpoint, transferSchema.parse(request).to)
       : await administration?.changeMembers?.(endpoint, changeSchema.parse(request));
+  await throwIfAdminFailed(result);
   return { type: `${request.type}_ok`, ...choiceSchema.safeParse(result).data };
 }
 

@@ -9,7 +9,7 @@ export type MicroOperation = readonly [f: string, key: Json, value: Json];
 /**
  * A client of one node, with one method for each request type that it supports. If a call throws or times out, its
  * outcome is unknown. To report that a call definitely had no effect, throw {@link DefiniteFailure} or any error with
- * `definite: true`.
+ * `definite: true`. A result of the wrong type makes the verdict UNKNOWN.
  */
 export interface ServerClient {
   /** Returns null or undefined if the key does not exist. */
@@ -20,11 +20,11 @@ export interface ServerClient {
    * @param createIfMissing also set the key if it does not exist.
    */
   cas?(key: string, from: Json, to: Json, createIfMissing: boolean): Promise<boolean>;
-  /** Deletes the key, if it exists. A result of true or false says whether it did, and is checked. */
+  /** Deletes the key, if it exists. Returns nothing, or whether it did: true or 1, or else false or 0. */
   delete?(key: string): Promise<unknown>;
   /** Writes the value if the key does not exist. Otherwise changes nothing and returns false. */
   create?(key: string, value: Json): Promise<boolean>;
-  /** Returns all keys that start with the prefix, with their values. */
+  /** Returns all keys that start with the prefix, with their values. Null means none. */
   scan?(prefix: string): Promise<Readonly<Record<string, Json>>>;
   /** Executes the operations as one transaction, and returns them with the values of the reads filled in. */
   txn?(operations: readonly MicroOperation[]): Promise<readonly MicroOperation[]>;

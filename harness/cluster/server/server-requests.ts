@@ -1,8 +1,18 @@
-import { inspect } from "node:util";
 import { errorMeaning } from "../../client/outcomes.ts";
-import type { Json, JsonObject } from "../../core/values/json.ts";
+import { type Json, membersOf } from "../../core/values/json.ts";
 import type { Body } from "../../node/message.ts";
-import type { MicroOperation, ServerClient, ServerClients } from "./server-client.ts";
+import {
+  acquireResult,
+  booleanResult,
+  deleteResult,
+  jsonResult,
+  readResult,
+  scanResult,
+  unusable,
+  withoutBigint,
+} from "./client-results.ts";
+import { throwIfFailed } from "./returned-failures.ts";
+import type { ServerClient, ServerClients } from "./server-client.ts";
 
 const RANGE_REQUESTS = ["delete", "create", "scan"] as const;
 /** The standard request types. Any other request is passed to the client method of the same name. */
@@ -77,7 +87,7 @@ function namedIn(source: string, methods: readonly string[]): readonly string[] 
   return methods.filter((name) => new RegExp(`[{,]\\s*(async\\s+)?${name}\\s*[(:,}]`).test(source));
 }
 
-/** Calls the client method for a request and turns its result into a reply. @throws whatever the client throws. */
+/** Calls the client method for a request and turns its result into a reply. @throws whatever the client throws, or UnusableResult. */
 export async function callClient(client: ServerClient, body: Body): Promise<Body> {
   const { type } = body;
   const method = methodOf(client, type);
@@ -85,109 +95,99 @@ export async function callClient(client: ServerClient, body: Body): Promise<Body
     const hint = type === "cas" ? ": run with -w sessions" : "";
     return errorReply(NOT_SUPPORTED, `the client has no method '${type}'${hint}`);
   }
+  const call = async (...values: unknown[]): Promise<unknown> => {
+    const result = await method.apply(client, values);
+    await throwIfFailed(result);
+    return withoutBigint(result);
+  };
   if (Array.isArray(body.arguments))
-    return { type: `${type}_ok`, value: (await method.apply(client, body.arguments)) ?? null };
+    return { type: `${type}_ok`, value: ((await call(...body.arguments)) ?? null) as Json };
   const logField = LOG_REQUESTS[type];
   if (logField !== undefined && logField in body && !("value" in body)) {
-    const fields = (await method.call(client, body)) as JsonObject | undefined;
+    const result = await call(body);
+    const fields = type === "commit_offsets" ? {} : membersOf(jsonResult(type, result));
     return { ...fields, type: `${type}_ok` };
   }
   if (isUserDefined(client, body))
-    return { type: `${type}_ok`, value: (await method.call(client, operand(body.value))) ?? null };
-  return callStandard(client, method, body);
+    return { type: `${type}_ok`, value: ((await call(operand(body.value))) ?? null) as Json };
+  return callStandard(client, call, body);
 }
 
-async function callStandard(client: ServerClient, method: Method, body: Body): Promise<Body> {
+async function callStandard(client: ServerClient, call: Method, body: Body): Promise<Body> {
   const [key, type] = [String(body.key), body.type as RequestName];
   switch (type) {
     case "generate": {
-      const id = (await method.call(client, operand(body.value))) ?? null;
-      return { type: "generate_ok", id, ...("value" in body && { value: id }) };
+      const result = await call(operand(body.value));
+      // A user's workload sends a value, and decides itself what a result means.
+      if ("value" in body)
+        return {
+          type: "generate_ok",
+          id: (result ?? null) as Json,
+          value: (result ?? null) as Json,
+        };
+      const id = jsonResult(type, result);
+      if (id === null) throw unusable(type, result, "an id");
+      return { type: "generate_ok", id };
     }
     case "read": {
-      const value = (await client.read?.(key)) ?? null;
+      const value = readResult(await call(key));
       if (value === null) return errorReply(KEY_DOES_NOT_EXIST, "the key does not exist");
-      // Workloads never write strings. Reading "5" instead of 5 would look like a value that was never written.
-      if (typeof value === "string" || Number.isNaN(value))
-        throw new TypeError(
-          `client.read returned ${describe(value)}: expected the value with the type it was written with, or null`,
-        );
       return { type: "read_ok", value };
     }
     case "write":
-      await client.write?.(key, operand(body.value));
-      return { type: "write_ok" };
+    case "enqueue":
+      await call(key, operand(body.value));
+      return { type: `${type}_ok` };
     case "cas": {
       const createIfMissing = body.create_if_not_exists === true;
-      const isSet = await client.cas?.(key, operand(body.from), operand(body.to), createIfMissing);
-      if (typeof isSet !== "boolean")
-        throw new TypeError(`client.cas returned ${String(isSet)}: expected true or false`);
-      if (isSet) return { type: "cas_ok" };
+      const result = await call(key, operand(body.from), operand(body.to), createIfMissing);
+      if (booleanResult(type, result)) return { type: "cas_ok" };
       // Some clients cannot create a key with cas. Report a missing key as such, not as a lost race.
-      const isMissing = body.create_if_not_exists && ((await client.read?.(key)) ?? null) === null;
+      const isMissing = createIfMissing && readResult(await client.read?.(key)) === null;
       return isMissing
         ? errorReply(KEY_DOES_NOT_EXIST, "the key does not exist")
         : errorReply(PRECONDITION_FAILED, "the key has a different value");
     }
-    case "delete":
-      return deleteReply(await client.delete?.(key));
-    case "create":
-      return createReply(await client.create?.(key, operand(body.value)));
-    case "scan":
-      return { type: "scan_ok", value: scanned(await client.scan?.(key)) };
-    case "txn": {
-      const txn = await client.txn?.(body.txn as readonly MicroOperation[]);
-      if (!Array.isArray(txn)) throw new TypeError("client.txn must return an array");
-      return { type: "txn_ok", txn };
+    case "delete": {
+      const found = await deleteResult(await client.delete?.(key));
+      return { type: "delete_ok", ...(found !== undefined && { found }) };
     }
-    case "enqueue":
-      await client.enqueue?.(key, operand(body.value));
-      return { type: "enqueue_ok" };
+    case "create":
+      return booleanResult(type, await call(key, operand(body.value)))
+        ? { type: "create_ok" }
+        : errorReply(KEY_ALREADY_EXISTS, "the key exists");
+    case "scan":
+      return { type: "scan_ok", value: scanResult(await call(key)) };
+    case "txn": {
+      const result = await call(body.txn);
+      if (!Array.isArray(result)) throw unusable(type, result, "the list of micro-operations");
+      return { type: "txn_ok", txn: jsonResult(type, result) };
+    }
     case "dequeue":
-      return { type: "dequeue_ok", value: (await client.dequeue?.(key)) ?? null };
+      return { type: "dequeue_ok", value: jsonResult(type, await call(key)) };
     case "add":
     case "remove":
-      await method.call(client, key, operand(body.element ?? body.delta ?? body.value));
+      await call(key, operand(body.element ?? body.delta ?? body.value));
       return { type: `${type}_ok` };
     case "acquire": {
-      const grant = await client.acquire?.(key);
-      if (!grant) return errorReply(PRECONDITION_FAILED, "another client holds the lock");
-      const { leaseMs, token } = grant;
-      return {
-        type: "acquire_ok",
-        ...(token !== undefined && { token }),
-        ...(leaseMs !== undefined && { lease_ms: leaseMs }),
-      };
+      const grant = acquireResult(await call(key));
+      if (grant === null) return errorReply(PRECONDITION_FAILED, "another client holds the lock");
+      return { type: "acquire_ok", ...grant };
     }
     case "release":
-      await client.release?.(key, (body.token ?? null) as number | null);
+      await call(key, typeof body.token === "string" ? BigInt(body.token) : operand(body.token));
       return { type: "release_ok" };
     case "watch": {
-      const changes = await client.watch?.(key, (body.after ?? null) as number | null);
-      if (!changes) return errorReply(PRECONDITION_FAILED, "those changes are no longer retained");
-      return { type: "watch_ok", value: changes };
+      const result = await call(key, operand(body.after));
+      if (Array.isArray(result)) return { type: "watch_ok", value: jsonResult(type, result) };
+      if (result !== null && result !== undefined)
+        throw unusable(type, result, "a list of [revision, value], or null");
+      // The current state cannot have been discarded, so this null is an empty list, as Go writes it.
+      return operand(body.after) === null
+        ? { type: "watch_ok", value: [] }
+        : errorReply(PRECONDITION_FAILED, "those changes are no longer retained");
     }
   }
-}
-
-function deleteReply(found: unknown): Body {
-  return { type: "delete_ok", ...(typeof found === "boolean" && { found }) };
-}
-
-function createReply(isNew: unknown): Body {
-  if (typeof isNew !== "boolean")
-    throw new TypeError(`client.create returned ${String(isNew)}: expected true or false`);
-  return isNew ? { type: "create_ok" } : errorReply(KEY_ALREADY_EXISTS, "the key exists");
-}
-
-/** A Map would arrive as an empty object, and "5" as a value that was never written. */
-function scanned(result: JsonObject | undefined): JsonObject {
-  const isObject = Object.prototype.toString.call(result) === "[object Object]";
-  if (result && isObject && Object.values(result).every((it) => it === null || Number.isFinite(it)))
-    return result;
-  throw new TypeError(
-    `client.scan returned ${inspect(result).slice(0, 100)}: expected a plain object of keys and their numbers`,
-  );
 }
 
 /** `defineWorkload` sends a value and no key, which no standard request does. */
@@ -206,16 +206,12 @@ function takesKey(client: ServerClient, { type, value }: Body): boolean {
   return ["write", "enqueue", "add", "remove"].includes(type) && hasTwoParameters(type);
 }
 
-type Method = (...values: Json[]) => Promise<Json | undefined> | Json | undefined;
+type Method = (...values: unknown[]) => Promise<unknown>;
 
 function methodOf(client: ServerClient, type: string): Method | null {
   if (NO_REQUESTS.includes(type) || type in Object.prototype) return null;
   const method: unknown = Reflect.get(client, type);
   return typeof method === "function" ? (method as Method) : null;
-}
-
-function describe(value: Json): string {
-  return typeof value === "string" ? `the string ${JSON.stringify(value)}` : String(value);
 }
 
 function operand(value: Json | undefined): Json {

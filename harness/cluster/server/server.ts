@@ -26,7 +26,8 @@ export type ServerHook = (cluster: ServerCluster) => unknown;
 
 /**
  * Admin operations, each sent to one node through the server's own API. Resolve when the operation is complete. Throw
- * `DefiniteFailure` if it had no effect. After any other error, its outcome is unknown.
+ * `DefiniteFailure` if it had no effect. After any other error, its outcome is unknown. A result of false, or an HTTP
+ * response with an error status, counts as such an error.
  */
 export interface ServerAdministration {
   /** The names of the cluster's members, according to this node. */

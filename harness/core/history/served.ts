@@ -5,6 +5,8 @@ import { errorName } from "./op.ts";
 export const REJECTED = "rejected";
 /** The error of a request that the system definitely could not serve. */
 export const UNAVAILABLE = "unavailable";
+/** The error of an operation whose result no checker can use. Such a run is never valid. */
+export const MALFORMED_REPLY = "malformed-reply";
 
 /** Errors that are results: they give the checkers a fact about the data. */
 const RESULTS: ReadonlySet<unknown> = new Set([

@@ -23,6 +23,17 @@ export function showLongIntegers(json: string): string {
   return json.includes(MARK) ? json.replace(MARKED, "$1") : json;
 }
 
+/** Like `JSON.stringify`, but writes a bigint as a number. */
+export function jsonWithBigints(value: unknown): string {
+  let hasBigint = false;
+  const json = JSON.stringify(value, (_, it) => {
+    if (typeof it !== "bigint") return it;
+    hasBigint = true;
+    return `\u0000${it}`;
+  });
+  return hasBigint ? showLongIntegers(json) : json;
+}
+
 /** The body of the message on this line, with unsafe integers as strings, so that different IDs never compare equal. */
 export function exactBody<Body extends object>(body: Body, line: string): Body {
   return MAY_BE_LONG.test(line) ? JSON.parse(hideLongIntegers(line, "")).body : body;

@@ -50,3 +50,11 @@ test("a full buffer is no flush", () => {
   rpc.receive(first);
   expect(onFlush).toHaveBeenCalled();
 });
+
+test("64-bit integers keep their digits in both directions", async () => {
+  const { results, rpc, write } = withRequests(1);
+  rpc.receive('{"id":1,"result":[9007199254740993,9007199254740991,0.1234567890123456]}\n');
+  expect(await results[0]).toEqual(["9007199254740993", 2 ** 53 - 1, 0.1234567890123456]);
+  void rpc.call("release", [2n ** 53n + 1n]);
+  expect(write.mock.lastCall[0]).toContain('"params":[9007199254740993]');
+});

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { DefiniteFailure } from "../../cluster/server/server-client.ts";
 import { oneLine } from "../../core/text/visible.ts";
 import { type Json, membersOf, tryParseJson } from "../../core/values/json.ts";
+import { hideLongIntegers, jsonWithBigints } from "../../core/values/long-integers.ts";
 import { LINE_LIMIT_CHARS, LineSplitter } from "../../node/line-splitter.ts";
 
 const SHOWN_CHARACTERS = 200;
@@ -50,7 +51,7 @@ export class JsonRpc {
   /** Has no timeout, because the run has one for each operation, and a late response is still valid. */
   call(method: string, params: Json): Promise<Json> {
     const id = ++this.#lastId;
-    const line = JSON.stringify({ jsonrpc: "2.0", id, method, params });
+    const line = jsonWithBigints({ jsonrpc: "2.0", id, method, params });
     return new Promise((resolve, reject) => {
       this.#pending.set(id, { line, resolve, reject });
       this.#peer.write(`${line}\n`);
@@ -102,7 +103,12 @@ export class JsonRpc {
   }
 
   #settle(line: string): readonly [what: string, fix: string] | null {
-    const { error = null, id, jsonrpc, result } = membersOf(tryParseJson(line));
+    const {
+      error = null,
+      id,
+      jsonrpc,
+      result,
+    } = membersOf(tryParseJson(hideLongIntegers(line, "")));
     if (id === undefined && jsonrpc === undefined)
       return ["stray output", "Write one JSON-RPC response on each line, and log to stderr"];
     const pending = this.#pending.get(id);

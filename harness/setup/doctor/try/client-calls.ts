@@ -13,14 +13,13 @@ import type { Finding } from "../finding.ts";
 
 /** Faultline calls these by itself. */
 const NO_REQUESTS = ["close", "sessionToken"];
-/** How `callClient` reports a result of the wrong type. */
-const WRONG_RESULT = /^client\.\w+ (returned|must)/;
 
 interface Outcomes {
   hasWorked: boolean;
   error?: string;
   /** An unknown outcome after the first success. Earlier ones may be due to the cluster's start. */
   unknown?: string;
+  unusable?: string;
 }
 
 /** Observes which methods a server's clients have, and how their calls end. */
@@ -87,17 +86,18 @@ export class ClientCalls {
     if (reply.type === "read_ok") this.lastRead = request;
     const failure = reply.type === "error" && completionOfErrorReply(reply, true);
     const text = oneLine(String(reply.text), 300);
-    if (!failure || wasExecuted(failure)) outcomes.hasWorked = true;
+    if (reply.unusable) outcomes.unusable = text;
+    else if (!failure || wasExecuted(failure)) outcomes.hasWorked = true;
     else if (failure.type === "info" && outcomes.hasWorked) outcomes.unknown = text;
     // A follower's refusal must not hide the leader's error.
     else if (reply.leader === undefined || !outcomes.error) outcomes.error = text;
   }
 }
 
-function findingOf(name: string, { error, hasWorked, unknown }: Outcomes): Finding {
+function findingOf(name: string, { error, hasWorked, unknown, unusable }: Outcomes): Finding {
+  if (unusable !== undefined) return { name, state: "missing", message: unusable };
   if (!hasWorked) return { name, state: "missing", message: `no call succeeded: ${error}` };
   if (unknown === undefined) return { name, state: "ok", message: "" };
-  if (WRONG_RESULT.test(unknown)) return { name, state: "missing", message: unknown };
   return {
     name,
     state: "limited",
