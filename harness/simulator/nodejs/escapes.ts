@@ -75,7 +75,7 @@ export function refusedModules(process: SimProcess): Substitutes {
 }
 
 const DNS_QUERIES = Object.keys(dns.promises).filter((name) =>
-  /^(resolve(?!4)|reverse|lookupService)/.test(name),
+  /^(resolve(?![46])|reverse|lookupService)/.test(name),
 );
 
 /** The types of the real resources that Node.js creates natively. Packages create harmless types of their own. */
@@ -161,9 +161,14 @@ export const ESCAPE_PATCHES: readonly Patch[] = [
   ...refused(tls.Server.prototype, "tls.Server", ["listen"], HINTS.protocol),
   ...refused(tls.TLSSocket.prototype, "tls.TLSSocket", ["connect", "_start"], HINTS.protocol),
   ...[dns, dns.promises].flatMap(({ Resolver }) =>
-    refused(Resolver.prototype, "dns.Resolver", [...DNS_QUERIES, "resolve4"], HINTS.dns),
+    refused(
+      Resolver.prototype,
+      "dns.Resolver",
+      [...DNS_QUERIES, "resolve4", "resolve6"],
+      HINTS.dns,
+    ),
   ),
-  ...refused(http2, "http2", ["connect", "createServer", "createSecureServer"], HINTS.protocol),
+  ...refused(http2, "http2", ["createServer", "createSecureServer"], HINTS.protocol),
   ...refused(dns, "dns", DNS_QUERIES, HINTS.dns),
   ...refused(dns.promises, "dns.promises", DNS_QUERIES, HINTS.dns),
   ...refused(

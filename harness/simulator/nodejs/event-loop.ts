@@ -5,12 +5,14 @@ import { createContext, Script } from "node:vm";
 import { isInternalError } from "../../core/assert.ts";
 import { errorCodeOf, HarnessError, UsageError } from "../../core/errors.ts";
 import type { World } from "../engine/world.ts";
+import { CLIENT_PACKAGE_PATCHES } from "./client-packages.ts";
 import { CLOCK_PATCHES } from "./clocks.ts";
 import { isDebugged } from "./debugger.ts";
 import { ESCAPE_PATCHES } from "./escapes.ts";
 import { FETCH_PATCHES } from "./fetch.ts";
 import { GLOBAL_PATCHES } from "./globals.ts";
 import { HOST_PATCHES } from "./hosts.ts";
+import { HTTP2_PATCHES } from "./http2/connect.ts";
 import { clearAsyncIds, drainQueues, HTTP_PATCHES } from "./internals.ts";
 import { MOCK_TLS_PATCHES } from "./mock-tls.ts";
 import { checkAddons, setSimulating } from "./modules/addons.ts";
@@ -40,6 +42,8 @@ const PATCHES = [
   ...HOST_PATCHES,
   ...HTTP_PATCHES,
   ...FETCH_PATCHES,
+  ...HTTP2_PATCHES,
+  ...CLIENT_PACKAGE_PATCHES,
   ...MOCK_TLS_PATCHES,
   ...PROCESS_PATCHES,
   ...ESCAPE_PATCHES,

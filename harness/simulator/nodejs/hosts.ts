@@ -73,6 +73,13 @@ function response<T>(process: SimProcess, value: T): Promise<T> {
   return new Promise((resolve) => process.schedule(LOOKUP_US, "dns", () => resolve(value)));
 }
 
+/** Nodes have no IPv6 addresses. */
+function noIpv6Error(process: SimProcess, hostname: string): Error {
+  hostNamed(process, hostname);
+  const details = { code: dns.NODATA, syscall: "queryAaaa", hostname };
+  return Object.assign(new Error(`queryAaaa ENODATA ${hostname}`), details);
+}
+
 function interfacesOf(process: SimProcess): NodeJS.Dict<os.NetworkInterfaceInfo[]> {
   const at = (address: string, internal: boolean): os.NetworkInterfaceInfo[] => [
     {
@@ -98,6 +105,13 @@ export const HOST_PATCHES: readonly Patch[] = [
   patchFunction(dns, "resolve4", (process, [name, options, done = options]) => {
     const { address } = addressOf(process, name);
     process.schedule(LOOKUP_US, "dns", () => done(null, [address]));
+  }),
+  patchFunction(dns, "resolve6", (process, [name, options, done = options]) => {
+    const error = noIpv6Error(process, name);
+    process.schedule(LOOKUP_US, "dns", () => done(error));
+  }),
+  patchFunction(dns.promises, "resolve6", async (process, [name]) => {
+    throw await response(process, noIpv6Error(process, name));
   }),
   patchFunction(dns.promises, "lookup", async (process, [name, options]) =>
     response(process, options?.all ? [addressOf(process, name)] : addressOf(process, name)),

@@ -28,8 +28,8 @@ function viaSync(name: string, syncName: string): Patch {
   });
 }
 
-/** Web Crypto has no synchronous version, so the simulation waits for the real result. */
-function viaSuspension(owner: object, name: string): Patch {
+/** For work without a synchronous version, such as Web Crypto's: the simulation waits for the real result. */
+export function viaSuspension(owner: object, name: string): Patch {
   return patchFunction(owner, name, (process, args, self, original) => {
     return new Promise((resolve, reject) => {
       let settle = (): void => {};

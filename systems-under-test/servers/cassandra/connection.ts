@@ -1,4 +1,5 @@
 import type { Client, ClientOptions, types } from "cassandra-driver";
+import { clientHost } from "../../../harness/cluster/server/client-host.ts";
 import type { ReachedNode } from "../../../harness/cluster/server/endpoint.ts";
 
 /** Shorter than the system's `callTimeout`. */
@@ -9,7 +10,8 @@ export async function connectTo(
   { host, port }: ReachedNode,
   timeoutMs = TIMEOUT_MS,
 ): Promise<Client> {
-  const driver = await import("cassandra-driver");
+  const driver =
+    await clientHost.importPackage<typeof import("cassandra-driver")>("cassandra-driver");
   const endpoint = `${host}:${port}`;
   // Nodes advertise addresses of their own network, which may belong to other hosts in Faultline's.
   const addressResolution = driver.policies.defaultAddressTranslator();

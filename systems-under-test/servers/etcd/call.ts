@@ -1,7 +1,6 @@
 import type { Dispatcher } from "undici";
+import { clientHost } from "../../../harness/cluster/server/client-host.ts";
 import { DefiniteFailure } from "../../../harness/cluster/server/server-client.ts";
-
-let agent: Promise<Dispatcher> | undefined;
 
 /** Calls the JSON gateway of etcd's v3 API. @throws The error that etcd returned. */
 export async function call<Answer>(
@@ -23,9 +22,7 @@ export async function textAt(
   signal?: AbortSignal | null,
   isEnough?: (text: string) => boolean,
 ): Promise<string> {
-  // The package's main module would also install its own dispatcher for `fetch`.
-  agent ??= import("undici/lib/dispatcher/agent.js").then((it) => new it.default());
-  const dispatcher = await agent;
+  const dispatcher = await clientHost.httpAgent();
   const slash = url.indexOf("/", "http://".length);
   const request = { origin: url.slice(0, slash), path: url.slice(slash), body };
   return new Promise((resolve, reject) => {

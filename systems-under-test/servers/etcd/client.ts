@@ -1,3 +1,4 @@
+import { clientHost } from "../../../harness/cluster/server/client-host.ts";
 import type { ServerEndpoint } from "../../../harness/cluster/server/endpoint.ts";
 import {
   DefiniteFailure,
@@ -154,7 +155,9 @@ export class EtcdClient implements ServerClient {
 
   /** Loaded on first use, because every command loads this file. */
   #grpc(): Promise<EtcdConnection> {
-    this.#connection ??= import("./grpc.ts").then((it) => new it.EtcdConnection(this.#url));
+    this.#connection ??= clientHost
+      .importOwn(() => import("./grpc.ts"))
+      .then((it) => new it.EtcdConnection(this.#url));
     return this.#connection;
   }
 

@@ -1,4 +1,5 @@
 import type * as Library from "@platformatic/kafka";
+import { clientHost } from "../../../harness/cluster/server/client-host.ts";
 import type { ServerEndpoint } from "../../../harness/cluster/server/endpoint.ts";
 import { DefiniteFailure } from "../../../harness/cluster/server/server-client.ts";
 import { messageOf } from "../../../harness/core/errors.ts";
@@ -66,7 +67,7 @@ export class Brokers {
 
   /** Sends a request once. @throws DefiniteFailure if it was not sent, and BrokerError if the broker refused it. */
   async send<Response>(target: Target, request: Request<Response>): Promise<Response> {
-    const kafka = await import("@platformatic/kafka");
+    const kafka = await clientHost.importPackage<typeof Library>("@platformatic/kafka");
     let cancelTimeout = () => {};
     try {
       const connection = await this.#connect(kafka, target).catch(notSent);

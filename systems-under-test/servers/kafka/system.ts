@@ -1,3 +1,4 @@
+import { clientHost } from "../../../harness/cluster/server/client-host.ts";
 import type { ServerEndpoint } from "../../../harness/cluster/server/endpoint.ts";
 import type { ServerCluster } from "../../../harness/cluster/server/server.ts";
 import { FAULT_NAMES, type FaultName } from "../../../harness/core/faults/faults.ts";
@@ -37,7 +38,8 @@ export const kafka: DefinedSystem = defineSystem({
   dataFolder: "/var/lib/kafka/data",
   diskMegabytes: 256,
   // Loading the library takes a second, which would otherwise delay the first operations.
-  ready: (endpoint) => import("@platformatic/kafka").then(() => isReady(endpoint)),
+  ready: (endpoint) =>
+    clientHost.importPackage("@platformatic/kafka").then(() => isReady(endpoint)),
   readyTimeout: 90,
   isLeader,
   setup,

@@ -1,3 +1,4 @@
+import { clientHost } from "../../../harness/cluster/server/client-host.ts";
 import type { ReachedNode } from "../../../harness/cluster/server/endpoint.ts";
 import type { ServerCluster } from "../../../harness/cluster/server/server.ts";
 import { firstResponse } from "../first-response.ts";
@@ -9,7 +10,9 @@ import { forEachTable } from "../sql/tables.ts";
 const TIMEOUT_MS = 900;
 
 export async function connectTo({ host, port }: ReachedNode): Promise<SqlConnection> {
-  const { default: mysql } = await import("mysql2/promise");
+  const { default: mysql } = await clientHost.importPackage<{
+    default: typeof import("mysql2/promise");
+  }>("mysql2/promise");
   const connection = await mysql.createConnection({
     host,
     port,

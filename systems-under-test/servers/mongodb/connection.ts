@@ -1,4 +1,5 @@
 import type { MongoClient } from "mongodb";
+import { clientHost } from "../../../harness/cluster/server/client-host.ts";
 import type { ReachedNode, ServerEndpoint } from "../../../harness/cluster/server/endpoint.ts";
 import { DefiniteFailure } from "../../../harness/cluster/server/server-client.ts";
 import { messageOf } from "../../../harness/core/errors.ts";
@@ -17,7 +18,8 @@ async function connectTo(
   { host, port }: ReachedNode,
   timeoutMs = TIMEOUT_MS,
 ): Promise<MongoClient> {
-  const { MongoClient: Client } = await import("mongodb");
+  const { MongoClient: Client } =
+    await clientHost.importPackage<typeof import("mongodb")>("mongodb");
   // Slow work also gets longer to connect, or it would never start on a busy node.
   const connectMs = Math.max(TIMEOUT_MS, timeoutMs / 5);
   const client = new Client(`mongodb://${host}:${port}`, {

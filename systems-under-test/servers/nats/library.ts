@@ -1,6 +1,7 @@
 import type { JetStreamClient, JetStreamManager } from "@nats-io/jetstream";
 import type { KV, KvOptions } from "@nats-io/kv";
 import type * as Transport from "@nats-io/transport-node";
+import { clientHost } from "../../../harness/cluster/server/client-host.ts";
 import { installedVersion } from "../../../harness/core/optional-packages.ts";
 
 const MAINTAINED = ["@nats-io/transport-node", "@nats-io/jetstream", "@nats-io/kv"];
@@ -23,9 +24,10 @@ interface Library {
 
 export async function loadLibrary(): Promise<Library> {
   if (USES_DEPRECATED) return loadDeprecated();
-  const { connect } = await import("@nats-io/transport-node");
-  const { jetstream, jetstreamManager } = await import("@nats-io/jetstream");
-  const { Kvm } = await import("@nats-io/kv");
+  const { connect } = await clientHost.importPackage<typeof Transport>("@nats-io/transport-node");
+  const { jetstream, jetstreamManager } =
+    await clientHost.importPackage<typeof import("@nats-io/jetstream")>("@nats-io/jetstream");
+  const { Kvm } = await clientHost.importPackage<typeof import("@nats-io/kv")>("@nats-io/kv");
   return {
     connect,
     jetstream,
@@ -43,7 +45,7 @@ interface Methods {
 
 async function loadDeprecated(): Promise<Library> {
   return {
-    connect: (await import(DEPRECATED)).connect,
+    connect: (await clientHost.importPackage<typeof Transport>(DEPRECATED)).connect,
     jetstream: (it: Connection & Methods, options) => it.jetstream(options),
     jetstreamManager: (it: Connection & Methods, options) => it.jetstreamManager(options),
     createBucket: (it: JetStreamClient & Methods, name, options) => it.views.kv(name, options),

@@ -1,3 +1,4 @@
+import { clientHost } from "../../../harness/cluster/server/client-host.ts";
 import type { ReachedNode, ServerEndpoint } from "../../../harness/cluster/server/endpoint.ts";
 import type { ServerCluster } from "../../../harness/cluster/server/server.ts";
 import { firstResponse } from "../first-response.ts";
@@ -16,7 +17,7 @@ export async function connectTo(
   { host, port }: ReachedNode,
   { database, user } = POSTGRES,
 ): Promise<SqlConnection> {
-  const { default: pg } = await import("pg");
+  const { default: pg } = await clientHost.importPackage<typeof import("pg")>("pg");
   const connection = new pg.Client({
     host,
     port,

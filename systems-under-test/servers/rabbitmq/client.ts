@@ -1,4 +1,5 @@
 import type { ChannelModel, ConfirmChannel } from "amqplib";
+import { clientHost } from "../../../harness/cluster/server/client-host.ts";
 import type { ServerEndpoint } from "../../../harness/cluster/server/endpoint.ts";
 import {
   DefiniteFailure,
@@ -76,7 +77,7 @@ export class RabbitmqClient implements ServerClient {
 }
 
 async function open({ host, port }: ServerEndpoint): Promise<Opened> {
-  const { connect } = await import("amqplib");
+  const { connect } = await clientHost.importPackage<typeof import("amqplib")>("amqplib");
   const connection = await connect(`amqp://guest:guest@${host}:${port}`, { timeout: TIMEOUT_MS });
   // The pending request receives the same error.
   connection.on("error", () => {});
