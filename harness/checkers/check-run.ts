@@ -12,16 +12,11 @@ import type { CheckerResult, Validity } from "../core/verdicts/verdict.ts";
 import { doubtsOf } from "../core/verdicts/verdict.ts";
 import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 import { composeCheckers, overall } from "./compose.ts";
-import { withAgeOfLoss } from "./explain/age-of-loss.ts";
-import { withEarlierCrash } from "./explain/earlier-crash.ts";
-import { explainViolation } from "./explain/explain.ts";
-import { withServerDataLoss } from "./explain/server-data-loss.ts";
 import { hasLogResults, logs } from "./health/logs.ts";
 import { countFaults } from "./health/nemesis-coverage.ts";
 import { countOutcomes } from "./health/stats.ts";
-import { withoutKnownFailures } from "./run/known-failures.ts";
+import { amended } from "./run/amendments.ts";
 import { notTestedIn } from "./run/not-tested.ts";
-import { withOwnFailures } from "./run/own-failures.ts";
 import { type CheckedRun, checkersOf } from "./run/run-checkers.ts";
 
 export { whyUntested } from "./health/fault-gaps.ts";
@@ -45,33 +40,7 @@ export async function verdictOf(history: History, run: CheckedRun): Promise<Verd
   const { allowUndecided, checkerTimeoutMs: timeoutMs } = plan;
   const budget = { timeoutMs, memoryMb: CHECKER_MEMORY_MB, allowUndecided };
   const found = await composeCheckers(checkers, history, budget);
-  // The simulator reports its own failures as departures.
-  const checked =
-    plan.driver === "sim" ? found : await withOwnFailures(found, checkers, history, budget);
-  const departure = notesOf(harnessNotes(history), "incident").find(
-    // A run in which the program caught a refusal can be valid, but the refusal may be the cause of any other result.
-    (it) => it.kind === "departure" || (it.kind === "refusal" && overall(checked) !== true),
-  );
-  const inconclusive = departure && ({ valid: "unknown", reason: departure.message } as const);
-  const explain = (name: string, result: CheckerResult): CheckerResult => {
-    const blamed = explainViolation(name, result, history, plan.driver);
-    const grouped = traits.isOpaque
-      ? withEarlierCrash(name, withAgeOfLoss(blamed, history), history)
-      : blamed;
-    return withServerDataLoss(grouped, history);
-  };
-  // The simulator's departure from reality may have caused any violation.
-  const all = Object.fromEntries(
-    Object.entries(checked).map(([name, it]) => [
-      name,
-      inconclusive && (it.valid === false || name === "nodes") ? inconclusive : explain(name, it),
-    ]),
-  );
-  const { known, results } = withoutKnownFailures(
-    all,
-    plan.knownFailures,
-    sdkAssertionsIn(history),
-  );
+  const { known, results } = await amended(found, { history, run, checkers, budget });
   const valid = overall(results);
   const verdict = documentOf(history, run, {
     valid,
@@ -97,13 +66,6 @@ function problemThatStopped(history: History): string | undefined {
   const notes = harnessNotes(history);
   const previous = notes[notes.findIndex(({ note }) => note === "interrupted") - 1];
   return previous?.note === "problem" ? previous.message : undefined;
-}
-
-function sdkAssertionsIn(history: History): readonly string[] {
-  return harnessNotes(history).flatMap((it) => {
-    if (it.note === "assertions") return [...it.held, ...it.neverHeld];
-    return it.note === "invariant" && it.sdk ? it.name : [];
-  });
 }
 
 /** An UNKNOWN verdict with the run's statistics, for a history that has not been checked. */

@@ -37,13 +37,16 @@ export async function withOwnFailures(
     const result = results[name];
     const [first] = result ? failuresIn(result) : [];
     if (!first || (damageIndex === Infinity && INSIDE_NODES.includes(name))) continue;
-    const earlier = result?.valid === false && (await checkSafely(checker, trusted, budget));
+    if (result?.valid === false) {
+      const earlier = await checkSafely(checker, trusted, budget);
+      if (earlier.valid === false) {
+        revised[name] = earlier;
+        continue;
+      }
+    }
     const reason = `Faultline's own failure can explain ${groupName(name, first)}, so the system is not blamed for it.`;
-    const details = result?.valid === "unknown" && result.details;
-    revised[name] =
-      earlier && earlier.valid === false
-        ? earlier
-        : withDoubts({ valid: "unknown", ...(details && { details }) }, [{ reason }]);
+    const details = result?.valid === "unknown" ? result.details : undefined;
+    revised[name] = withDoubts({ valid: "unknown", ...(details && { details }) }, [{ reason }]);
   }
   return revised;
 }
