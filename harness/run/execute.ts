@@ -161,11 +161,16 @@ export function runOnCluster(
   const clients = clientsOf(
     testCase,
     stage,
-    { ...observers, onSession, traceparentOf },
+    {
+      ...observers,
+      onSession,
+      traceparentOf,
+      onCall: (process, node) => gate.onCall(process, node),
+    },
     () => journal,
   );
   const access = { ...observers, ...clients.runOptions, cluster, journal: () => journal };
-  const gate = new RecoveryGate(testCase, access);
+  const gate: RecoveryGate = new RecoveryGate(testCase, access);
   const logWatch = new LogWatch(logs, clock, testCase, folder, stage.onSdkOutput);
   const history = stage.play(() =>
     runPlan({

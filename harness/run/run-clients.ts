@@ -7,7 +7,7 @@ import { retryingSession } from "../client/retrying-session.ts";
 import type { ClusterSetup } from "../cluster/driver.ts";
 import { UsageError } from "../core/errors.ts";
 import type { Op } from "../core/history/op.ts";
-import { NEMESIS, type Process, type ProcessId } from "../core/ids.ts";
+import { NEMESIS, type NodeId, type Process, type ProcessId } from "../core/ids.ts";
 import { historyOfGroups, recoveringWorkloads } from "../core/plans/client-groups.ts";
 import { burstSizeOf, DEFAULT_TRANSACTION_SHAPE, type Plan } from "../core/plans/plan.ts";
 import { deriveSeed } from "../core/random.ts";
@@ -35,11 +35,16 @@ export interface SessionObservers {
   readonly traceparentOf?: Telemetry["traceparentOf"] | undefined;
 }
 
+interface CallObserver {
+  /** Sees each request that a workload's client sends. */
+  onCall(process: Process, node: NodeId): void;
+}
+
 /** Connects the workloads of a run to its cluster. `onOp` must see each line of the history. */
 export function clientsOf(
   testCase: Case,
   stage: ClusterSetup,
-  observers: SessionObservers & Pick<RunOptions, "interrupt" | "log">,
+  observers: SessionObservers & Pick<RunOptions, "interrupt" | "log"> & CallObserver,
   journal: () => Journal,
 ) {
   const { clock, cluster } = stage;
@@ -85,7 +90,12 @@ export function clientsOf(
         ? withContext(late.watch(opened, process), own, () => traceparentOf?.(process))
         : opened;
       if (process !== NEMESIS) onSession?.(process, session.id);
-      const open = (it: Session) => workload.openClient(it, node, options);
+      const open = (it: Session) =>
+        workload.openClient(
+          observed(it, (to) => observers.onCall(process, to)),
+          node,
+          options,
+        );
       const client = followsLeader ? followingLeader(session, clientNodes, open) : open(session);
       return groups?.closingWhenDone(process, client) ?? client;
     },
@@ -129,6 +139,17 @@ function sessionFor(process: Process, testCase: Case, { clock, cluster }: Cluste
     copies: waitsForResponse ? 1 : copies,
     repeats: usesEpisodes,
   });
+}
+
+function observed(session: Session, onCall: (node: NodeId) => void): Session {
+  return {
+    id: session.id,
+    call(node, body, timeoutMs, id, own) {
+      onCall(node);
+      return session.call(node, body, timeoutMs, id, own);
+    },
+    close: () => session.close(),
+  };
 }
 
 /** Adds the workload's name, the shape of its load and the current operation's trace context to each request. */

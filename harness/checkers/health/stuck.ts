@@ -15,8 +15,9 @@ const KINDS = {
 export function stuckNode(history: History, rules: RecoveryRules): CheckerResult | null {
   const stuck = stuckIn(history);
   if (stuck === undefined) return null;
-  const { error, index, kind, nodes, waitedMs } = stuck;
-  const [[node, ...others], [name, symptom]] = [nodes, KINDS[kind]];
+  const { error, index, kind, nodes, types, waitedMs } = stuck;
+  const [[node, ...others], [name, usual]] = [nodes, KINDS[kind]];
+  const symptom = types ? `its '${types.join("' and '")}' requests kept failing` : usual;
   const before = history.before(index);
   const episode = episodesIn(before).at(-1);
   const starts = faultRecords(before).filter(({ record }) => record.phase === "start");

@@ -171,6 +171,8 @@ const noteSchema = z.discriminatedUnion("note", [
     note: z.literal("stuck"),
     kind: z.enum(["cluster", "node", "replica"]),
     nodes: z.array(z.string()),
+    /** Present if the nodes failed only these operation types. */
+    types: z.array(z.string()).exactOptional(),
     waitedMs: z.number(),
     error: z.string(),
   }),

@@ -6,7 +6,8 @@ import type { Case } from "../case.ts";
 import { invokeUnrecorded } from "../runner/audit.ts";
 import { type ReplicaAccess, readCopies } from "../runner/read-replica.ts";
 import type { RunOptions } from "../runner/run-options.ts";
-import type { Answer, Answers } from "./answers.ts";
+import type { Answers } from "./answers.ts";
+import type { Answer } from "./healthy-answers.ts";
 
 const NO_CLIENT = { type: "fail", error: "no-client" } as const;
 export type Access = ReplicaAccess & Required<Pick<RunOptions, "clientNodes" | "openClient">>;
@@ -40,7 +41,7 @@ export class Markers {
       if (time < answers.sinceNs) return;
       if (answer.type === "ok") this.acknowledged.push(op);
       this.areWritten ||= answer.type === "ok";
-      if (this.areWritten) answers.add(node, { ...op, ...answer }, access.clientNodes.length);
+      if (this.areWritten) answers.add(node, { ...op, ...answer });
     }
     const replica = answers.part("replica", node);
     if (replica.isBack || this.acknowledged.length === 0) return;

@@ -14,15 +14,19 @@ const ANSWERS = {
   o: { type: "ok" },
   r: { type: "fail", error: "temporarily-unavailable" },
   t: { type: "info", error: "timeout" },
+  e: { type: "info", error: "crash" },
   b: { type: "ok" },
 };
 
 /**
- * Each letter is one node's answer to writes: ok, refusal, timeout, ok with a replica that is behind, or "-" if it gets
- * none. Reads always succeed. Returns "back", or the name of the failure.
+ * Each letter is one node's answer to writes: ok, refusal, timeout, another error, ok with a replica that is behind, or "-" if it gets
+ * none. Spaces separate rounds, and the last round repeats. Before the fault, there are `rounds` of them.
+ * `reads` has the same letters for reads, before and after. Returns "back", or the name of the failure.
  */
-async function outcome(before, after, { fault = {}, plan = {}, system = {} } = {}) {
-  let [nowNs, letters] = [0, before];
+async function outcome(before, after, options = {}) {
+  const { fault = {}, plan = {}, reads = ["ooo", "ooo"], rounds = 4, system = {} } = options;
+  const roundOf = (text, at) => text.split(" ")[at] ?? text.split(" ").at(-1);
+  let [nowNs, letters] = [0, roundOf(before, 0)];
   const letterOf = (node) => letters[nodes.indexOf(node)];
   const journal = new Journal({ now: () => nowNs }, (op) => gate.onOp(op));
   const call = async (node, { arguments: [keys] }) => ({
@@ -41,14 +45,18 @@ async function outcome(before, after, { fault = {}, plan = {}, system = {} } = {
     },
   );
   let round = 0;
-  const work = async () => {
+  const work = async (writes, readLetters) => {
     nowNs += 2e9;
     round++;
-    for (const [thread, letter] of [...letters].entries())
-      for (const f of letter === "-" ? ["read"] : ["read", "write"]) {
-        const op = { process: 3 * round + thread, f, value: 1 };
+    letters = writes;
+    for (const [at, node] of nodes.entries())
+      for (const [f, letter] of Object.entries({ read: readLetters[at], write: writes[at] })) {
+        if (letter === "-") continue;
+        const op = { process: 3 * round + (options.roams ? (at + round) % 3 : at), f, value: 1 };
         journal.record({ ...op, type: "invoke" });
-        journal.record({ ...op, ...ANSWERS[f === "read" ? "o" : letter] });
+        gate.onCall(op.process, node);
+        if (options.redirects) gate.onCall(op.process, nodes[0]);
+        journal.record({ ...op, ...ANSWERS[letter] });
       }
     await new Promise(setImmediate);
   };
@@ -56,13 +64,13 @@ async function outcome(before, after, { fault = {}, plan = {}, system = {} } = {
     const value = { fault: "kill", phase, outcome, target: "", nodes, description: "", ...fault };
     journal.record({ process: NEMESIS, type: "info", f: phase, value });
   };
-  await work();
+  for (let at = 0; at < rounds; at++) await work(roundOf(before, at), roundOf(reads[0], at));
   record("start", "installed");
   record("stop", "healed");
-  letters = after;
-  while (gate.stuckNs === null && round < 40) {
+  letters = roundOf(after, 0);
+  for (let at = 0; gate.stuckNs === null && at < 40; at++) {
     if (gate.heldUntilNs(nowNs) === null) return "back";
-    await work();
+    await work(roundOf(after, at), roundOf(reads[1], at));
   }
   return (await availability().check(journal.history())).doubts.map((it) => it.name).join();
 }
@@ -81,6 +89,36 @@ test.each([
 });
 
 test.each([
+  ["after one early error of another node", "ooo oor ooo", "oro", {}],
+  ["after a burst of early errors that ended", "oor oor oor ooo ooo", "oro", { rounds: 5 }],
+  ["if that error was the last answer before the fault", "ooo ooo ooo oor", "oro", {}],
+  ["if another node got no write before the fault", "-oo", "oro", {}],
+  ["if it got no request before the fault", "o-o", "oro", { reads: ["o-o", "oro"] }],
+  ["if the other nodes answer later", "-oo", "-ro oro", {}],
+  ["if another node is stuck too", "ooo", "orr", {}],
+  ["if its error is not that of the followers", "orr", "oer", {}],
+  ["if clients move between nodes", "ooo", "oro", { roams: true }],
+  ["if only its reads fail", "ooo", "ooo", { reads: ["ooo", "oro"] }],
+  ["if only its reads time out", "orr", "orr", { reads: ["ooo", "oto"] }],
+  ["if its first read comes after its first write", "ooo", "ooo", { reads: ["ooo", "o-o oro"] }],
+  ["if only its reads fail, beside markers", "ooo", "ooo", { ...audited, reads: ["ooo", "oro"] }],
+])("a node is stuck %s", async (_, before, after, options) => {
+  expect(await outcome(before, after, options)).toBe("availability/stuck: a node does not serve");
+});
+
+test.each([
+  ["a follower that was seen to refuse only once", "orr", "ror", { rounds: 1 }],
+  ["a follower after an early change of leader", "orr orr orr -oo", "orr", {}],
+  ["a follower while another follower is silent", "o--", "or-", {}],
+  ["a follower that redirects", "ooo", "ooo", { redirects: true }],
+  ["a standby beside two primaries", "oor", "roo", {}],
+  ["a witness that got one request", "oor", "oor", { rounds: 1, reads: ["oor", "oor"] }],
+  ["a read-only replica that got no write before", "oo-", "oor", {}],
+  ["a follower that refuses reads", "ooo", "ooo", { reads: ["orr", "ror"] }],
+  ["the first follower that is seen to refuse reads", "ooo", "ooo", { reads: ["o--", "ror"] }],
+  ["a node whose reads are used up", "ooo", "ooo", { reads: ["ooo", "oro ---"] }],
+  ["a node whose reads fail on every node", "ooo", "ooo", { reads: ["ooo", "rrr"] }],
+  ["a node whose reads return late", "ooo", "ooo", { reads: ["ooo", `${"oro ".repeat(20)}ooo`] }],
   ["a leader that became a follower", "orr", "ror", {}],
   ["the first follower that is seen", "o--", "ror", {}],
   ["a node whose writes are used up", "ooo", "---", {}],

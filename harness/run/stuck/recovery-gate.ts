@@ -1,6 +1,7 @@
 import { clockSpreadMs } from "../../core/faults/fault-bands.ts";
 import { type FaultRecord, faultRecord } from "../../core/faults/faults.ts";
 import type { Op } from "../../core/history/op.ts";
+import { isWrite } from "../../core/history/operation-types.ts";
 import { mayBeByDesign } from "../../core/history/served.ts";
 import { type NodeId, NS_PER_MS, NS_PER_S, type Process, type TimeNs } from "../../core/ids.ts";
 import { groupOfProcess } from "../../core/plans/client-groups.ts";
@@ -11,7 +12,7 @@ import { traitsOf } from "../../system/node-traits.ts";
 import { type Case, workloadsIn } from "../case.ts";
 import type { Journal } from "../runner/journal.ts";
 import { isExcused } from "../runner/recovery-wait.ts";
-import { Answers, type Part } from "./answers.ts";
+import { Answers, type Part, type Standing } from "./answers.ts";
 import { AwaitedOperations } from "./awaited-operations.ts";
 import { type Access, Markers } from "./markers.ts";
 
@@ -39,10 +40,10 @@ export class RecoveryGate {
   readonly #hasOwnCheck: boolean;
   readonly #case: Case;
   readonly #options: Options;
-  readonly #answers = new Answers();
+  readonly #answers: Answers;
   readonly #markers: Markers;
-  /** The clients whose latest request was sent after the latest fault. */
-  readonly #fresh = new Set<Process>();
+  /** The clients whose latest request was sent after the latest fault, and the node that got it first. */
+  readonly #fresh = new Map<Process, NodeId | null>();
   readonly #active = new Set<string>();
   readonly #untried: Set<string>;
   readonly #members: Set<NodeId>;
@@ -59,6 +60,7 @@ export class RecoveryGate {
     );
     this.#case = testCase;
     this.#options = options;
+    this.#answers = new Answers(options.clientNodes.length);
     this.#markers = new Markers(testCase);
     this.#untried = new Set(plan.phases || plan.schedule ? [] : plan.faults);
     const members = traitsOf(system).administration?.membersAtStart(plan.nodes, plan.settings);
@@ -70,16 +72,24 @@ export class RecoveryGate {
     this.awaited.onOp(op);
     if (!this.isStrict && !plan.phases) return;
     if (typeof op.process !== "number") this.#onFault(faultRecord(op), op.time);
-    else if (op.type === "invoke") this.#fresh.add(op.process);
-    else if (this.#fresh.delete(op.process) && this.#active.size === 0) {
+    else if (op.type === "invoke") this.#fresh.set(op.process, null);
+    else {
+      const asked = this.#fresh.get(op.process);
+      if (!this.#fresh.delete(op.process) || this.#active.size > 0) return;
       const { clientNodes } = this.#options;
       const home = clientNodes[(op.process % plan.concurrency) % clientNodes.length] ?? "";
-      if (!this.#markers.areWritten) this.#answers.add(home, op, clientNodes.length);
+      if (!this.#markers.areWritten) this.#answers.add(asked ?? home, op);
+      else if (!isWrite(op)) this.#answers.addToType(asked ?? home, op);
       const isAdded = op.type === "ok" && op.f === "add" && this.#markers.operation === "add";
       if (isAdded && (!plan.groups || groupOfProcess(plan, op.process)?.isAudited))
         this.#markers.acknowledged.push(op);
       if (this.#answers.sinceNs < 0) this.#probe(op.time, op.time);
     }
+  }
+
+  /** A client need not use its home node, and its completion names only the node that it called last. */
+  onCall(process: Process, node: NodeId): void {
+    if (this.#fresh.get(process) === null) this.#fresh.set(process, node);
   }
 
   /** When to ask again, or null if the next fault may start. Infinity once a node is stuck. */
@@ -100,10 +110,11 @@ export class RecoveryGate {
     const mostMs = this.#hasOwnCheck && !plan.audit ? TIMEOUT_MS : Infinity;
     const limitMs = Math.min(mostMs, system.recoveryTimeoutMs ?? Math.max(TIMEOUT_MS, slowMs));
     const isLong = nowNs - wait.fromNs >= BRIEF_MS * NS_PER_MS;
-    const stuck = missing.filter((it) => failureSince(it, wait.fromNs + limitMs * NS_PER_MS));
+    const failing = missing.filter((it) => this.#standingOf(it) === "failing");
+    const stuck = failing.filter((it) => failureSince(it, wait.fromNs + limitMs * NS_PER_MS));
     if ((isLong || !plan.phases || stuck.length > 0) && this.#isExcused(missing, limitMs))
       for (const part of missing) [part.hasWorked, part.isBack] = [false, true];
-    else if (stuck.length > 0) this.#giveUp(missing, nowNs, limitMs);
+    else if (stuck.length > 0) this.#giveUp(failing, nowNs, limitMs);
     else if (isLong && !wait.isAnnounced) {
       wait.isAnnounced = true;
       const who = missing[0]?.node || "the cluster";
@@ -143,15 +154,25 @@ export class RecoveryGate {
     const { plan, system } = this.#case;
     const gapMs = Math.min(BRIEF_MS, (10_000 * plan.nodes.length) / plan.rate);
     const patienceNs = (2 * plan.callTimeoutMs + gapMs) * NS_PER_MS;
-    const isUp = (node: NodeId) => this.#options.cluster.processes.state(node) !== "down";
-    return [...this.#answers.parts.values()].filter(
-      (it) =>
-        it.hasWorked &&
-        !it.isBack &&
-        !(it.kind === "replica" && system.repairsOnRequest) &&
-        (it.kind === "cluster" || (this.#members.has(it.node) && isUp(it.node))) &&
-        (nowNs < fromNs + patienceNs || failureSince(it, nowNs - 5 * patienceNs)),
-    );
+    // The simulator checks each operation type of a service at the end of the run.
+    const awaitsTypes = this.isStrict && !this.#hasOwnCheck;
+    return [...this.#answers.parts.values()].filter((it) => {
+      if (it.kind === "replica" && system.repairsOnRequest) return false;
+      if (it.type !== undefined && !awaitsTypes) return false;
+      if (it.kind !== "cluster" && !this.#isOwed(it.node)) return false;
+      const standing = this.#standingOf(it);
+      if (nowNs < fromNs + patienceNs) return standing !== "back";
+      return standing === "failing" && failureSince(it, nowNs - 5 * patienceNs);
+    });
+  }
+
+  #standingOf(part: Part): Standing {
+    const peers = this.#options.clientNodes.filter((it) => it !== part.node && this.#isOwed(it));
+    return this.#answers.standingOf(part, peers);
+  }
+
+  #isOwed(node: NodeId): boolean {
+    return this.#members.has(node) && this.#options.cluster.processes.state(node) !== "down";
   }
 
   /** Rounds overlap, because a write to a deposed leader can hang. Returns whether one was due. */
@@ -177,12 +198,17 @@ export class RecoveryGate {
   /** Notes the broadest failure, which explains the others. */
   #giveUp(missing: readonly Part[], nowNs: TimeNs, waitedMs: number): void {
     this.stuckNs = nowNs;
-    const { kind } = missing.find((it) => it.kind !== "replica") ?? { kind: "replica" as const };
+    const whole = missing.filter((it) => it.type === undefined);
+    const isOnlyTypes = whole.every((it) => it.kind === "replica") && whole.length < missing.length;
+    const broadest = isOnlyTypes ? missing.filter((it) => it.type !== undefined) : whole;
+    const { kind } = broadest.find((it) => it.kind !== "replica") ?? { kind: "replica" as const };
     if (kind !== "replica" && this.#hasOwnCheck) return;
-    const parts = missing.filter((it) => it.kind === (kind === "cluster" ? "node" : kind));
-    const nodes = parts.map(({ node }) => node).sort();
+    const parts = broadest.filter((it) => it.kind === (kind === "cluster" ? "node" : kind));
+    const nodes = [...new Set(parts.map(({ node }) => node))].sort();
+    const types = [...new Set(parts.flatMap(({ type }) => type ?? []))].sort();
     const error = [failureSince((parts[0] ?? missing[0]) as Part, 0)?.error].flat().join(": ");
-    this.#options.journal().note({ note: "stuck", kind, nodes, waitedMs, error });
+    const note = { note: "stuck", kind, nodes, waitedMs, error } as const;
+    this.#options.journal().note({ ...note, ...(isOnlyTypes && { types }) });
   }
 }
 
