@@ -2,6 +2,7 @@ import type { Verification } from "../cluster/cluster.ts";
 import type { ServerEndpoint } from "../cluster/server/endpoint.ts";
 import { type OldFaultSteps, optionNamed } from "../compat/old-names.ts";
 import { UsageError } from "../core/errors.ts";
+import type { ExplainsCrashes } from "../core/faults/excuses.ts";
 import { type ExplicitNodes, NODES_FORMAT } from "../core/faults/explicit-values.ts";
 import type { FaultRecord } from "../core/faults/faults.ts";
 import type { NodeId } from "../core/ids.ts";
@@ -45,6 +46,11 @@ export type CustomFault = {
   readonly name: string;
   /** The targets to rotate through. Default: one node. */
   readonly targets?: readonly NodeTarget[];
+  /**
+   * Whether a target node may panic because of the fault: `never`, `while-active`, or `from-then-on` if the fault damages
+   * its data. Default: a panic on a target node after the injection makes the run UNKNOWN.
+   */
+  readonly explainsCrashes?: ExplainsCrashes;
 } & (FaultSteps | OldFaultSteps<FaultStep>);
 
 /** The type of a user-defined fault in earlier releases. Programs may extend it, so it cannot become a union. */
@@ -99,7 +105,7 @@ class DefinedNemesis extends FaultNemesis<NodeTarget, ExplicitNodes> {
     spec: TargetSpec<NodeTarget, ExplicitNodes>,
     start: number,
   ): Promise<FaultRecord> {
-    const { name } = this.#fault;
+    const { explainsCrashes, name } = this.#fault;
     const nodes = (spec.kind === "target" && spec.among) || this.cluster.nodes;
     const isUp = (node: NodeId): boolean => this.cluster.processes.state(node) === "running";
     const order = random(this.seed, name, start).shuffle(nodes);
@@ -128,6 +134,7 @@ class DefinedNemesis extends FaultNemesis<NodeTarget, ExplicitNodes> {
         labels: START_LABELS,
         remark: chosen.remark,
       }),
+      ...(explainsCrashes && { explainsCrashes }),
       ...(hit.length > 0 && { effect: { nodes: hit } }),
     };
   }

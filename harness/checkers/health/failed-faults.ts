@@ -13,7 +13,7 @@ import { notedLines } from "../../core/history/notes.ts";
 import { type Json, membersOf } from "../../core/values/json.ts";
 import type { Doubt } from "../../core/verdicts/verdict.ts";
 import { exitGroup } from "./crash-group.ts";
-import { invokedIndex } from "./logs.ts";
+import { invokedIndex } from "./excused.ts";
 import { faultEvents } from "./nemesis-coverage-events.ts";
 
 /** These faults change a node's disk, which no heal repairs if they stop halfway. */

@@ -1,5 +1,4 @@
 import { displayFaultName } from "../../core/faults/fault-types.ts";
-import { faultRecords } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
 import { type HarnessNote, harnessNotes, notedLines } from "../../core/history/notes.ts";
 import type { Op } from "../../core/history/op.ts";
@@ -8,23 +7,11 @@ import { NS_PER_S } from "../../core/ids.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
 import type { NotTested } from "../../core/verdicts/not-tested.ts";
 import { type Finding, withDoubts } from "../../core/verdicts/verdict.ts";
-import { invokedIndex } from "./logs.ts";
+import { faultBehind } from "./excused.ts";
 
 type Violation = Extract<HarnessNote, { note: "invariant" }>;
 
 const MAX_LISTED = 20;
-/**
- * For how many seconds after its heal each disk fault still explains an I/O error. A node may take a moment to report
- * an error, and corrupted data stays. A power loss shuts the disk down just before the kill, but the restart must work.
- */
-const EXPLAINS_FOR_S: Readonly<Record<string, number>> = {
-  "disk-full": 2,
-  "disk-error": 2,
-  corruption: Infinity,
-  "stale-chunk": Infinity,
-  "power-loss": 0,
-  "crash-point": 0,
-};
 
 /**
  * Reports the first violation of each invariant or assertion inside the nodes, and the assertions that never held.
@@ -82,22 +69,7 @@ export function invariants(): Checker {
   };
 }
 
-function diskFaultBehind(
-  { node, sdk }: Violation,
-  failure: Op,
-  history: History,
-): string | undefined {
-  const records = faultRecords(history).filter(({ record }) => record.outcome !== "skipped");
-  return records.find(({ op, record: { fault, nodes, outcome, phase } }, at) => {
-    const afterS = EXPLAINS_FOR_S[fault];
-    if (afterS === undefined || phase !== "start" || invokedIndex(op, history) > failure.index)
-      return false;
-    if (outcome === "installed" && !sdk?.isProgram && !nodes.includes(node)) return false;
-    const heal = records
-      .slice(at)
-      .find(({ record }) => record.fault === fault && record.phase === "stop")?.op;
-    if (heal === undefined || sdk?.isLate) return true;
-    if (afterS === 0) return failure.index < invokedIndex(heal, history);
-    return failure.time <= heal.time + afterS * NS_PER_S;
-  })?.record.fault;
+function diskFaultBehind({ node, sdk }: Violation, op: Op, history: History): string | undefined {
+  const failure = { node: sdk?.isProgram ? null : node, op, isLate: sdk?.isLate === true };
+  return faultBehind({ ...failure, symptoms: ["disk-error"] }, history)?.fault;
 }

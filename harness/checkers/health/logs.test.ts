@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { FAULT_NAMES } from "../../core/faults/faults.ts";
 import { History } from "../../core/history/history.ts";
 import { crashIn } from "../../core/history/log-signatures.ts";
 import { noteOp } from "../../core/history/notes.ts";
@@ -39,14 +40,27 @@ test.each([
 const logged = (line, more = {}) =>
   noteOp({ note: "log", node: "n1", anomaly: "panic", line, following: [], ...more });
 const nemesis = (f, value) => ({ process: "nemesis", type: "info", f, value });
-const record = (fault, phase, outcome, nodes) =>
-  nemesis(`${phase}-${fault}`, { fault, phase, outcome, nodes, target: "one", description: "" });
-const start = (fault, node = "n1") => [
+const record = (fault, phase, outcome, nodes, more = {}) =>
+  nemesis(`${phase}-${fault}`, {
+    ...{ fault, phase, outcome, nodes, target: "one", description: "" },
+    ...more,
+  });
+const start = (fault, node = "n1", more = {}) => [
   nemesis(`start-${fault}`, {}),
-  record(fault, "start", "installed", [node]),
+  record(fault, "start", "installed", [node], more),
 ];
-const stop = (fault) => [nemesis(`stop-${fault}`, null), record(fault, "stop", "healed", ["n1"])];
+const stop = (fault, node = "n1") => [
+  nemesis(`stop-${fault}`, null),
+  record(fault, "stop", "healed", [node]),
+];
+const past = (fault, more = {}) => [...start(fault, "n1", more), ...stop(fault)];
 const PANIC = logged("panic: index out of range");
+const NIL = logged("panic: runtime error: invalid memory address or nil pointer dereference", {
+  following: ['time="10:00:01" msg="request failed: context canceled"'],
+});
+const BACKWARDS = logged("panic: the clock went backwards");
+/** Lines are a nanosecond apart, and this one is a minute after the others. */
+const later = (line) => ({ ...line, time: 60e9 });
 
 const check = (lines, options) =>
   logs(options).check(new History(lines.map((it, index) => ({ index, time: index, ...it }))), {});
@@ -70,7 +84,25 @@ test.each([
     [...start("disk-full"), ...stop("disk-full"), PANIC],
   ],
   ["such a fault is being injected", start("corruption").toSpliced(1, 0, PANIC)],
-  ["it follows a custom fault", [...start("drop-table"), PANIC]],
+  ["its data was corrupted long ago", [...past("corruption"), later(PANIC)]],
+  ["it is about the clock that is shifted", [...start("clock"), BACKWARDS]],
+  ["it is about the memory that is limited", [...start("memory"), logged("panic: bad alloc")]],
+  ["it is about the disk that is slow", [...start("disk-slow"), logged("panic: fsync stalled")]],
+  [
+    "only another node was healed",
+    [
+      ...start("disk-full"),
+      ...stop("disk-full", "n2"),
+      later(PANIC),
+      ...stop("disk-full").map(later),
+    ],
+  ],
+  ["its time is unknown", [...past("disk-error"), later(logged("panic: x", { isLate: true }))]],
+  ["a custom fault says so", [...start("own", "n1", { explainsCrashes: "while-active" }), PANIC]],
+  [
+    "a custom fault has damaged its data",
+    [...past("own", { explainsCrashes: "from-then-on" }), later(PANIC)],
+  ],
   ["the node is shutting down", [...start("terminate"), PANIC, ...stop("terminate")]],
   ["it follows a fault that the system does not tolerate", [...start("power-loss", "n2"), PANIC]],
 ])("a panic is explained if %s", async (_, lines) => {
@@ -87,7 +119,36 @@ test.each([
     "it matches the user's pattern",
     [...start("disk-full"), logged("timed out", { anomaly: "log-pattern" })],
   ],
-])("a line counts if %s", async (_, lines) => expect((await check(lines)).valid).toBe(false));
+  ["another goroutine logs a network error after it", [NIL]],
+  ["it is not about the clock that is shifted", [...start("clock"), NIL]],
+  ["it is not about the memory that is limited", [...start("memory"), NIL]],
+  ["the clock was healed long ago", [...past("clock"), later(BACKWARDS)]],
+  ["another node was corrupted", [...start("corruption", "n2"), PANIC]],
+  ["the fault was between clients and the node", [...start("lost-response"), PANIC]],
+  [
+    "the injection failed on another node",
+    [record("corruption", "start", "failed", [], { evidence: { n2: {} } }), PANIC],
+  ],
+  ["a custom fault explains nothing", [...start("own", "n1", { explainsCrashes: "never" }), PANIC]],
+  ["a custom fault is over", [...past("own", { explainsCrashes: "while-active" }), later(PANIC)]],
+  ["a custom fault hit another node", [...start("own", "n2"), PANIC]],
+])("a line counts if %s", async (_, lines) => {
+  const result = await check(lines, { beyondClaim: ["corruption", "lost-response"] });
+  expect(result.valid).toBe(false);
+});
+
+test("of all faults, only those that damage data explain a panic long after their heal", async () => {
+  const panic = later(logged("panic: slow clock, no memory"));
+  const results = await Promise.all(FAULT_NAMES.map((fault) => check([...past(fault), panic])));
+  expect(FAULT_NAMES.filter((_, at) => results[at].valid)).toEqual(["corruption", "stale-chunk"]);
+});
+
+test("a panic after a custom fault that declares nothing is a doubt with the panic's name", async () => {
+  expect(await check([...past("own"), later(PANIC)])).toMatchObject({
+    valid: "unknown",
+    doubts: [{ name: "logs/panic: panic: index out of range", node: "n1" }],
+  });
+});
 
 test.each([
   { lines: 0, skippedBytes: 0 },

@@ -1,13 +1,13 @@
 import { displayFaultName } from "../../core/faults/fault-types.ts";
-import { ADMINISTRATIVE_FAULTS, faultRecords } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
-import { environmentErrorIn } from "../../core/history/log-signatures.ts";
+import { environmentErrorIn, symptomsIn } from "../../core/history/log-signatures.ts";
 import { type HarnessNote, harnessNotes, notedLines } from "../../core/history/notes.ts";
 import type { Op } from "../../core/history/op.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
-import { withoutValues } from "../../core/verdicts/failure-groups.ts";
+import { groupName, withoutValues } from "../../core/verdicts/failure-groups.ts";
 import type { NotTested } from "../../core/verdicts/not-tested.ts";
-import type { Finding } from "../../core/verdicts/verdict.ts";
+import { type Doubt, type Finding, withDoubts } from "../../core/verdicts/verdict.ts";
+import { faultBehind } from "./excused.ts";
 
 export interface LogsOptions {
   /** The faults that the system does not claim to tolerate. Default: none. */
@@ -16,19 +16,18 @@ export interface LogsOptions {
 
 type LogNote = Extract<HarnessNote, { note: "log" }>;
 
-/**
- * The faults that give a node no reason to crash. Every other fault, including a custom one, may damage the node's data
- * or take away its resources, and stopping is then the right response.
- */
-const HARMLESS: readonly string[] = [
-  ...["partition", "packet", "clog", "bandwidth", "reset"],
-  ...["kill", "pause", "freeze", "cpu", "power-loss", "crash-point", "upgrade"],
-  ...ADMINISTRATIVE_FAULTS,
-];
+/** What may explain a crash. See `Explanation`. */
+interface Cause {
+  readonly text: string;
+  readonly isCertain: boolean;
+}
+
+/** The Go runtime states the whole cause of these in one line. Other goroutines may log anything after it. */
+const IS_COMPLETE = /^panic: runtime error: |^fatal error: concurrent map /;
 
 /**
  * Reports the panics, failed assertions and matches of the user's patterns that the run found in node logs. A crash is
- * only listed as explained if it names an error of the environment, or follows a fault that can cause it.
+ * only listed as explained if it names an error of the environment, or if a fault declares that it can cause it.
  */
 export function logs({ beyondClaim = [] }: LogsOptions = {}): Checker {
   return {
@@ -44,14 +43,17 @@ export function logs({ beyondClaim = [] }: LogsOptions = {}): Checker {
       );
       const findings = matches.flatMap(({ cause, note, op }) => (cause ? [] : findingOf(note, op)));
       const explained = matches.flatMap(({ cause, note: { line, node } }) =>
-        cause ? [{ node, line, cause }] : [],
+        cause?.isCertain ? [{ node, line, cause: cause.text }] : [],
+      );
+      const doubts = matches.flatMap(({ cause, note, op }) =>
+        cause?.isCertain === false ? doubtOf(note, op, cause) : [],
       );
       const details = { matched: findings.length, ...(explained.length > 0 && { explained }) };
       const notTested = gapsIn(history);
       const listed = notTested.length > 0 && { notTested };
       const reason = findings[0]?.message.split("\n")[0];
-      if (reason === undefined) return { valid: true, ...listed, details };
-      return { valid: false, reason, findings, ...listed, details };
+      if (reason === undefined) return withDoubts({ valid: true, ...listed, details }, doubts);
+      return withDoubts({ valid: false, reason, findings, ...listed, details }, doubts);
     },
   };
 }
@@ -65,33 +67,26 @@ export function hasLogResults(history: History): boolean {
 
 /** What explains a crash, or null. The user's own patterns always count. */
 function causeOf(
-  { anomaly, following, isLate, line, node }: LogNote,
-  { index }: Op,
+  { anomaly, following, isLate = false, line, node }: LogNote,
+  op: Op,
   history: History,
   beyondClaim: readonly string[],
-): string | null {
+): Cause | null {
   if (anomaly === "log-pattern") return null;
-  const error = environmentErrorIn([line, ...following].join("\n"));
-  if (error !== null) return error;
-  const records = faultRecords(history).filter(({ record }) => record.outcome !== "skipped");
-  const cause = records.find(({ op, record: { fault, nodes, outcome, phase } }, at) => {
-    if (phase !== "start" || invokedIndex(op, history) > index) return false;
-    if (beyondClaim.includes(fault)) return true;
-    // The record of a failed injection does not name the nodes that it may have affected.
-    if (HARMLESS.includes(fault) || (outcome === "installed" && !nodes.includes(node)))
-      return false;
-    if (fault !== "terminate" || isLate) return true;
-    // Only a crash during the shutdown itself is explained.
-    const stop = records.slice(at + 1).find(({ record }) => record.fault === fault);
-    return stop === undefined || invokedIndex(stop.op, history) > index;
-  });
-  return cause ? `the fault '${displayFaultName(cause.record.fault)}'` : null;
+  const text = [line, ...(IS_COMPLETE.test(line) ? [] : following)].join("\n");
+  const error = environmentErrorIn(text);
+  if (error !== null) return { text: error, isCertain: true };
+  const found = faultBehind({ node, symptoms: symptomsIn(text), op, isLate }, history, beyondClaim);
+  return (
+    found && { text: `the fault '${displayFaultName(found.fault)}'`, isCertain: found.isCertain }
+  );
 }
 
-/** A fault takes effect between its invocation and its record. */
-export function invokedIndex(completion: Op, { nemesisOps }: History): number {
-  const { f, index } = completion;
-  return nemesisOps.findLast((op) => op.f === f && op.index < index)?.index ?? index;
+function doubtOf(note: LogNote, op: Op, cause: Cause): Doubt {
+  const finding = findingOf(note, op);
+  const seen = finding.message.split("\n")[0]?.replace(/\.?$/, ".");
+  const reason = `${seen} That followed ${cause.text}, which does not say whether it can crash a node. Set its option explainsCrashes.`;
+  return { name: groupName("logs", finding), node: note.node, ops: finding.ops, reason };
 }
 
 function findingOf({ anomaly, following, line, node, pattern }: LogNote, { index }: Op): Finding {

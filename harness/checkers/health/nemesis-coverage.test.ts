@@ -145,6 +145,36 @@ test("a recover hook counts as the heal of a kill if operations succeed after it
   expect(await validWith("partition", "ok")).toBe("unknown");
 });
 
+describe("a run in which no fault met a working system", () => {
+  const refused = (atMs): Happening => ({ ...ok("write", atMs), type: "fail" });
+  const kill = (atMs) => [installed("kill", atMs), refused(atMs + 10), healed("kill", atMs + 100)];
+  const early = [refused(0), ...kill(100), ...kill(300), ok("write", 500)];
+
+  test.each([
+    ["nothing succeeded before the last heal", early],
+    ["only reads did", [ok("read", 50), ...early]],
+    [
+      "a request from before the faults succeeded after them",
+      [{ ...ok("write", 0), endMs: 450 }, ...early],
+    ],
+  ])("is unknown and covers no fault if %s", async (_, happenings) => {
+    const result = await check(happenings, ["kill"]);
+    expect(result).toMatchObject({ valid: "unknown", gaps: [{ subject: "any fault" }] });
+    expect(result.covered).toBeUndefined();
+  });
+
+  test("is valid with one more fault, or with a success during a fault", async () => {
+    expect((await check([...early, ...kill(600), ok("write", 800)], ["kill"])).valid).toBe(true);
+    expect((await check([...early, ok("write", 350)], ["kill"])).valid).toBe(true);
+  });
+
+  test("is valid if a program that ran during the faults succeeded later", async () => {
+    const history = historyOf([{ ...ok("driver", 0), endMs: 450 }, ...early]);
+    const checker = nemesisCoverage({ requested: ["kill"], runsPrograms: true });
+    expect((await checker.check(history, BUDGET)).valid).toBe(true);
+  });
+});
+
 test("is valid if no fault was requested", async () => {
   expect(await check([ok("read", 0)], [])).toEqual({ valid: true, details: {} });
 });

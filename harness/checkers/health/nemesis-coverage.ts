@@ -19,8 +19,9 @@ import { failedInjections, incompleteFaults, unfiredTriggers, whyUntested } from
 import { type ExpectedOperations, maintenanceCoverage } from "./maintenance-coverage.ts";
 import { type Leadership, missingFailover } from "./missing-failover.ts";
 import { type FaultEvent, faultEvents } from "./nemesis-coverage-events.ts";
+import { faultsTooEarly } from "./working-system.ts";
 
-/** The subject of the gap of a run whose faults are all optional, and all untested. */
+/** The subject of the gap of a run whose faults are all optional and untested, or all came too early. */
 const ANY_FAULT = "any fault";
 
 export function faultSubject(fault: string): string {
@@ -42,6 +43,8 @@ export interface CoverageOptions {
    * they need no communication. Default: false.
    */
   readonly mayBeSilent?: boolean;
+  /** Whether the operations are programs of a test template. Default: false. */
+  readonly runsPrograms?: boolean;
   /** Whether to list what was not tested. A simulated hunt has no use for the lists of its runs. Default: true. */
   readonly listsGaps?: boolean;
   /** Whether a run without a failover lacks one. Default: only if a fault took out a leader. */
@@ -51,6 +54,7 @@ export interface CoverageOptions {
 /**
  * Checks that the faults took effect while clients used the system, and lists those that did not. The result is unknown
  * if a requested fault was not tested, or no fault at all, because the clients may have seen only a healthy cluster.
+ * It is also unknown if no fault met a working system.
  */
 export function nemesisCoverage(options: CoverageOptions): Checker {
   const {
@@ -82,6 +86,8 @@ export function nemesisCoverage(options: CoverageOptions): Checker {
         subject: requested.includes(fault) ? faultSubject(fault) : ANY_FAULT,
         reason,
       }));
+      const early = planned.length > 0 ? faultsTooEarly(history, options.runsPrograms) : null;
+      if (early) gaps.push({ subject: ANY_FAULT, reason: early.message });
       const operations = maintenanceCoverage(history, options.operations);
       gaps.push(...operations.gaps);
       // A stuck cluster cannot restore its members.
@@ -92,6 +98,7 @@ export function nemesisCoverage(options: CoverageOptions): Checker {
       );
       const notTested = listsGaps
         ? [
+            ...(early ? [early] : []),
             ...missingFailover(history, leadership),
             ...untested,
             ...unfired.filter((it) => !untested.includes(it)),
@@ -102,7 +109,7 @@ export function nemesisCoverage(options: CoverageOptions): Checker {
             ...operations.notTested,
           ]
         : [];
-      const tested = planned.filter((fault) => !missed.some((it) => it.fault === fault));
+      const tested = planned.filter((fault) => !early && !missed.some((it) => it.fault === fault));
       const reasons = [...gaps, ...doubts].map(({ reason }) => reason);
       const result = {
         valid: true,

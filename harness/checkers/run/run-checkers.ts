@@ -87,7 +87,7 @@ export function checkersOf(run: CheckedRun, hasAssertions = false): readonly Che
       nodes: plan.nodes,
       roles: plan.roles,
     }),
-    nemesisCoverage(run.coverage),
+    nemesisCoverage({ ...run.coverage, runsPrograms }),
     ...(!isOneOfMany && traits.notesBlocking ? [blocking()] : []),
     ...(isOneOfMany || runsPrograms || run.clientsAskAllNodes
       ? []

@@ -6,7 +6,7 @@ import type { History, Operation } from "../../core/history/history.ts";
 import { harnessNotes } from "../../core/history/notes.ts";
 import { type Op, positionText } from "../../core/history/op.ts";
 import { watchesSchema, watchResponsesSchema } from "../../core/history/watch-stream.ts";
-import { invokedIndex } from "../health/logs.ts";
+import { invokedIndex } from "../health/excused.ts";
 
 /** Keys and values that are written at one revision. A null value is a delete. */
 export const batchSchema = z.array(z.tuple([z.string(), z.string().nullable()]));

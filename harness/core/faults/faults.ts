@@ -5,6 +5,7 @@ import type { Op } from "../history/op.ts";
 import type { NodeId, TimeNs } from "../ids.ts";
 import { type Json, membersOf } from "../values/json.ts";
 import { STANDARD_OPERATIONS } from "./administration.ts";
+import type { ExplainsCrashes } from "./excuses.ts";
 import type { FaultEffect } from "./explicit-values.ts";
 
 export { FAULT_NAMES, type FaultName } from "./fault-types.ts";
@@ -73,6 +74,8 @@ export interface FaultRecord {
   readonly previous?: { readonly holds: boolean | null; readonly evidence: Json };
   /** Absent for stops, for skipped starts, and in records from older versions. */
   readonly effect?: FaultEffect;
+  /** Present in the start record of a custom fault that declares it. */
+  readonly explainsCrashes?: ExplainsCrashes;
   /** Why the injection was skipped or incomplete, if the driver could not apply all of it. Listed under "Not tested". */
   readonly gaps?: readonly string[];
   /** Present in the record that heals or replaces a fault that took out a leader. */

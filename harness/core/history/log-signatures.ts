@@ -1,3 +1,4 @@
+import type { Symptom } from "../faults/excuses.ts";
 import type { LogAnomaly } from "./log-lines.ts";
 
 /**
@@ -49,4 +50,25 @@ const ENVIRONMENT_ERROR = new RegExp(
 /** The network, disk or memory error that the text names, or null. */
 export function environmentErrorIn(text: string): string | null {
   return ENVIRONMENT_ERROR.exec(text)?.[0].replace(/^: /, "") ?? null;
+}
+
+/** `invalid memory address` is a nil pointer. The time field of a log line is not about clocks. */
+const SYMPTOMS: readonly (readonly [Symptom, RegExp])[] = [
+  [
+    "memory",
+    /memory(?! address)|alloc|\bOOM|\bkilled\b|SIGKILL|SIGBUS|signal 9\b|mmap|create.*thread/i,
+  ],
+  [
+    "clock",
+    /clock|SystemTime|\btime(?!=|stamp=|(?:stamp)?":)|duration|\blease|expir|skew|drift|backward|monotonic|\bfuture\b/i,
+  ],
+  [
+    "stall",
+    /\bslow|\bstall|stuck|\bhung\b|watchdog|too long|\btook\b|deadline|semaphore wait|latency|f(?:data)?sync/i,
+  ],
+];
+
+/** What the text of a logged crash is about. */
+export function symptomsIn(text: string): readonly Symptom[] {
+  return ["crash", ...SYMPTOMS.flatMap(([symptom, words]) => (words.test(text) ? symptom : []))];
 }

@@ -1,6 +1,7 @@
 import type Dockerode from "dockerode";
 import type { Verification } from "../../../cluster/cluster.ts";
 import { NOT_RUNNING } from "../../../cluster/common/process-faults.ts";
+import { AFTER_HEAL_MS } from "../../../core/faults/excuses.ts";
 import type { InjectionOf } from "../../../core/faults/fault-types.ts";
 import { waitUntil } from "../../common/process-state.ts";
 import { SerialQueue } from "../../common/serial-queue.ts";
@@ -19,19 +20,24 @@ export class NodeLimits {
   readonly #active = new Map<Limit["kind"], Limit>();
   /** When the kernel refuses an update, Docker restores all limits, which would undo a concurrent update. */
   readonly #updates = new SerialQueue();
-  /** Whether memory was limited since the last start. Docker can report an OOM kill after the limit was removed. */
-  wasMemoryLimited = false;
+  /** When the memory limit of the current container ended. Infinity while it lasts. */
+  #limitedUntilMs = -Infinity;
 
   constructor(docker: Dockerode, node: DockerNode) {
     this.#docker = docker;
     this.#node = node;
   }
 
+  /** Whether a memory limit can explain a kill now. Docker can report an OOM kill after the limit was removed. */
+  get wasMemoryLimited(): boolean {
+    return performance.now() <= this.#limitedUntilMs + EXIT_REPORT_DELAY_MS + AFTER_HEAL_MS;
+  }
+
   async set(limit: Limit): Promise<Verification> {
     this.#active.set(limit.kind, limit);
     const verification = await this.#update((limits) => {
       if (limit.kind === "cpu") return limits.limitCpu(limit.percent);
-      this.wasMemoryLimited = true;
+      this.#limitedUntilMs = Infinity;
       return limits.limitMemory(limit.megabytes);
     });
     return verification ?? NOT_RUNNING;
@@ -43,12 +49,14 @@ export class NodeLimits {
       kind === "cpu" ? limits.removeCpuLimit() : limits.removeMemoryLimit(),
     );
     this.#active.delete(kind);
+    if (kind === "memory" && verification?.holds !== false)
+      this.#limitedUntilMs = Math.min(this.#limitedUntilMs, performance.now());
     return verification ?? { holds: true, evidence: { state: "down" } };
   }
 
   /** Applies the limits to the node's new container once it is ready, so that they do not affect startup. */
   async onReady(): Promise<void> {
-    this.wasMemoryLimited = false;
+    this.#limitedUntilMs = -Infinity;
     for (const limit of this.#active.values()) await this.set(limit);
   }
 
