@@ -19,7 +19,7 @@ import { amended } from "./run/amendments.ts";
 import { notTestedIn } from "./run/not-tested.ts";
 import { type CheckedRun, checkersOf } from "./run/run-checkers.ts";
 
-export { whyUntested } from "./health/fault-gaps.ts";
+export { tookEffect } from "./health/fault-gaps.ts";
 export type { Leadership } from "./health/missing-failover.ts";
 export { faultSubject } from "./health/nemesis-coverage.ts";
 export { programs, programsCompleted } from "./programs.ts";

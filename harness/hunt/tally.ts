@@ -35,6 +35,9 @@ const MAX_KINDS = 100;
 /** With a larger share of idle runs, a hunt tests too little to count as valid. */
 const MAX_IDLE_SHARE = 0.1;
 
+/** A hunt on real nodes has only a few runs. With this many, one of them may be idle. */
+const RUNS_FOR_ONE_IDLE = 3;
+
 /** The running totals of a hunt. Memory use does not grow with the number of seeds. */
 export class Tally {
   seeds = 0;
@@ -64,9 +67,11 @@ export class Tally {
   /** The number of runs in which each coverage mark occurred. */
   readonly #marks = new Map<string, number>();
   readonly #models = new Map<string, ModelCount>();
+  #isReal = false;
 
   add(seed: Seed, run: RunSummary): void {
     this.seeds++;
+    this.#isReal ||= run.evidence !== undefined;
     this.events += run.eventCount;
     this.virtualMs += run.virtualMs;
     this.cpuMs += run.cpuMs;
@@ -99,7 +104,8 @@ export class Tally {
   }
 
   get hasTooManyIdle(): boolean {
-    return this.idle > MAX_IDLE_SHARE * this.seeds;
+    const least = this.#isReal && this.seeds >= RUNS_FOR_ONE_IDLE ? 1 : 0;
+    return this.idle > Math.max(least, MAX_IDLE_SHARE * this.seeds);
   }
 
   /** Whether the hunt is UNKNOWN unless it found a violation. */

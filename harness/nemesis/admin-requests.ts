@@ -8,9 +8,13 @@ import type {
   OfferedOperation,
 } from "../core/faults/administration.ts";
 import type { FaultName } from "../core/faults/faults.ts";
-import type { NodeId } from "../core/ids.ts";
+import { type NodeId, NS_PER_MS } from "../core/ids.ts";
 import type { Clock } from "../core/time/clock.ts";
+import { sleep } from "../core/time/waiting.ts";
 import { whyNotAdministrable } from "./parse-faults.ts";
+
+const EFFECT_MS = 3_000;
+const POLL_MS = 50;
 
 /** The system's admin operations and its initial members. */
 export interface Administered {
@@ -31,6 +35,25 @@ export function administeredFor(
   throw new UsageError(`The fault '${fault}' is not supported here: ${why}`, {
     hint: "Remove it, or choose a system that supports this admin operation.",
   });
+}
+
+/**
+ * Repeats `look` until it shows the effect of an acknowledged request, or the time is up. A real server may acknowledge
+ * a request before it has executed it. In the simulator, waiting would move the faults of saved schedules.
+ * @returns what it saw last.
+ */
+export async function awaitEffect<T>(
+  { driver }: Cluster,
+  clock: Clock,
+  look: () => Promise<T>,
+  isSettled: (seen: T) => boolean,
+): Promise<T> {
+  const endNs = clock.now() + (driver === "sim" ? 0 : EFFECT_MS * NS_PER_MS);
+  for (;;) {
+    const seen = await look();
+    if (isSettled(seen) || clock.now() >= endNs) return seen;
+    await sleep(clock, POLL_MS);
+  }
 }
 
 /** `open`: the outcome is unknown, and the request may take effect at any later time. */

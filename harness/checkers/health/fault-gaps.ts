@@ -26,6 +26,14 @@ export function whyUntested(fault: string, history: History): NotTested | null {
   );
 }
 
+/** Whether some injection had a verified effect, even if the system then served too little for a test. */
+export function tookEffect(fault: string, history: History): boolean {
+  return (
+    startsOf(fault, history).some(({ outcome, isEvident }) => outcome === "installed" && isEvident) &&
+    (droppedNothing(fault, history) ?? affectedNothing(fault, history)) === null
+  );
+}
+
 /** The injections that had no effect, for a fault that other injections did test. */
 export function failedInjections(fault: string, history: History): NotTested | null {
   const starts = startsOf(fault, history);

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { whyUntested } from "../../checkers/check-run.ts";
+import { tookEffect } from "../../checkers/check-run.ts";
 import { episodesIn } from "../../core/faults/episodes.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
 import { ioSiteSchema } from "../../core/faults/io-sites.ts";
@@ -111,11 +111,11 @@ export function observe(history: History, folder: RunFolder | null, plan: Plan):
   const invokedMs = (op: Op): number =>
     (history.nemesisOps.findLast((it) => it.f === op.f && it.index < op.index) ?? op).time /
     NS_PER_MS;
-  const tested = [...new Set(records.map(({ record }) => record.fault))].filter(
-    (it) => whyUntested(it, history) === null,
+  const effective = [...new Set(records.map(({ record }) => record.fault))].filter(
+    (it) => tookEffect(it, history),
   );
   const faults = records.flatMap(({ op, record: { fault, isUnconfirmed, outcome, target } }) =>
-    outcome === "installed" && !isUnconfirmed && tested.includes(fault)
+    outcome === "installed" && !isUnconfirmed && effective.includes(fault)
       ? { fault, target, atMs: invokedMs(op) }
       : [],
   );

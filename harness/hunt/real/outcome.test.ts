@@ -8,7 +8,8 @@ import { ALL_CAPABILITIES, planOf } from "../../run/plan/plan.ts";
 import { runFlagsOf } from "../../run/plan/run-request.ts";
 import { caseFor } from "../subject.ts";
 import { Tally } from "../tally.ts";
-import { notTestedOf, verdictOf } from "./outcome.ts";
+import { observe } from "./observe.ts";
+import { neverInjected, notTestedOf, verdictOf } from "./outcome.ts";
 import { failuresOf } from "./real-run.ts";
 import { summaryOf } from "./summary.ts";
 
@@ -206,6 +207,33 @@ describe("a hunt", () => {
     expect(huntOf([...others, slow], { load: 9 }).valid).toBe(true);
     expect(huntOf([...others, slow]).valid).toBe("unknown");
     expect(huntOf([...others, slow, slow, slow], { load: 9 }).valid).toBe("unknown");
+  });
+
+  test("excuses one overloaded run among the few runs of a short hunt", async () => {
+    const good = await runWith([]);
+    const checkers = { linearizable: { valid: "unknown", reason: "timed out" } };
+    const slow = { ...good, valid: "unknown", checkers, doubts: [{ reason: "timed out" }] };
+    const validOf = (...runs) => huntOf(runs, { load: 9 }).valid;
+    expect(validOf(good, good, slow)).toBe(true);
+    expect(validOf(good, slow)).toBe("unknown");
+    expect(validOf(good, good, good, slow, slow)).toBe("unknown");
+  });
+
+  test("counts a verified fault after which the system never served again", async () => {
+    const lines = historyWith([]).nemesisOps.filter(({ f }) => f.endsWith("-partition"));
+    const write = (index, time, type) => [
+      { index, time, process: 0, type: "invoke", f: "write", key: 0, value: index },
+      { index: index + 1, time: time + 1, process: 0, type, f: "write", key: 0, value: index },
+    ];
+    const during = write(lines[1].index + 1, lines[1].time + 1e9, "fail");
+    const history = new History([...write(0, 0, "ok"), ...lines, ...during].sort((a, b) => a.index - b.index));
+    const observation = observe(history, null, PLAN);
+    expect(observation.faults).toMatchObject([{ fault: "partition" }]);
+    const outcome = { runs: [{ observation }], search: { faults: new Set(PLAN.faults) } };
+    expect(neverInjected(outcome)).toEqual(["power-loss"]);
+    expect(observe(historyWith(["silent partition"]), null, PLAN).faults).toMatchObject([
+      { fault: "power-loss" },
+    ]);
   });
 
   test("needs a fault that no run tried only if the user named it", async () => {

@@ -51,17 +51,17 @@ export function verdictOf(outcome: RealOutcome): { valid: Validity; reason: stri
   if (own) return { valid: "unknown", reason: `${own} ${none}.` };
   if (tally.unknownKinds.size > 0) return unknown("some runs were UNKNOWN");
   // A fault that the user named must be tested. Of the others, a short hunt can try only some.
-  const missing = neverInjected(outcome);
+  const missing = [...search.faults].filter((it) => !tally.covered.has(faultSubject(it)));
   if (missing.length > 0 && (!usual.optionalFaults || missing.length === search.faults.size))
-    return unknown(`these faults never took effect: ${missing.join(", ")}`);
+    return unknown(`no run tested these faults: ${missing.map(displayFaultName).join(", ")}`);
   if (tally.isInconclusive)
     return unknown(`no run tested: ${tally.openGaps.map((it) => it.subject).join(", ")}`);
   return { valid: true, reason: `${none}.` };
 }
 
-export function neverInjected({ search, tally }: RealOutcome): readonly string[] {
+export function neverInjected({ runs, search }: RealOutcome): readonly string[] {
   return [...search.faults]
-    .filter((it) => !tally.covered.has(faultSubject(it)))
+    .filter((name) => !runs.some((it) => it.observation.faults.some(({ fault }) => fault === name)))
     .map(displayFaultName);
 }
 

@@ -87,7 +87,7 @@ export class Search {
     for (const fault of outline.base.faults) this.faults.add(fault);
     const timetable = this.#timetable.fill(outline.base, outline.main.name, time, isFirst);
     const { phases, plan } = this.#withClients(outline, timetable);
-    const reproduce = commandFor?.(seed) ?? `${commandToReplay(plan, run.out)} --on ${plan.driver}`;
+    const reproduce = commandFor?.(seed) ?? commandToReplay(plan, run.out);
     return { isFirst, phases, plan: { ...plan, reproduce } };
   }
 

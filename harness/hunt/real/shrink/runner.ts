@@ -68,7 +68,7 @@ export class LiveRunner {
   async run(given: Plan, interrupt: AbortSignal): Promise<LiveRun> {
     const { driver, out, subject } = this.#options;
     const started = { ...given, startedAt: new Date().toISOString() };
-    const plan = { ...started, reproduce: `${commandToReplay(started, out)} --on ${given.driver}` };
+    const plan = { ...started, reproduce: commandToReplay(started, out) };
     const folder = createRunFolder(this.#scratch, plan);
     let run: LiveRun = { outcome: "unknown", text: "interrupted", injected: 0 };
     try {

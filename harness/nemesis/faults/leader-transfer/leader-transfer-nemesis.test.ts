@@ -6,13 +6,13 @@ import {
 } from "../../testing/administered-cluster.ts";
 import { LeaderTransferNemesis } from "./leader-transfer-nemesis.ts";
 
-function start() {
+function start(meanwhile = () => {}) {
   const cluster = new AdministeredCluster(5);
   cluster.elect("n1");
   const administered = {
     administration: FAKE_ADMINISTRATION,
     membersAtStart: ["n1", "n2", "n3"],
-    clock: instantClock(),
+    clock: instantClock(meanwhile),
   };
   const nemesis = new LeaderTransferNemesis(cluster, 3, administered);
   return { cluster, nemesis, invoke: nemesis.invoke.bind(nemesis) };
@@ -76,4 +76,24 @@ test("a transfer that is aimed at a paused node goes to that node", async () => 
   await cluster.processes.pause("n3");
   const { effect } = await invoke("hand-over", { target: "member", among: ["n3"] });
   expect(effect.handOver.to).toBe("n3");
+});
+
+test("a real server may acknowledge a transfer before it ends", async () => {
+  const later: (() => void)[] = [];
+  const { cluster, invoke } = start(() => later.shift()?.());
+  const openSession = () => ({ call: async () => ({ type: "transfer_ok" }) });
+  Object.assign(cluster, { driver: "local", openSession });
+  const value = { handOver: { ask: "n1", to: "n3" } };
+  expect(await invoke("hand-over", value)).toMatchObject({
+    outcome: "skipped",
+    description: "leadership transfer from n1 to n3: acknowledged, but n1 still leads",
+  });
+  later.push(
+    () => cluster.views.set("n1", { leader: false }),
+    () => cluster.elect("n3"),
+  );
+  expect(await invoke("hand-over", value)).toMatchObject({
+    outcome: "installed",
+    nodes: ["n1", "n3"],
+  });
 });

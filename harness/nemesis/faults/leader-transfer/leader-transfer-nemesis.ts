@@ -5,7 +5,7 @@ import {
 } from "../../../core/faults/explicit-values.ts";
 import type { FaultRecord } from "../../../core/faults/faults.ts";
 import { random, type Seed } from "../../../core/random.ts";
-import { type Administered, AdminRequests } from "../../admin-requests.ts";
+import { type Administered, AdminRequests, awaitEffect } from "../../admin-requests.ts";
 import type { TargetSpec } from "../../attempt.ts";
 import { FaultNemesis } from "../../fault-nemesis.ts";
 import type { UnderWay } from "../../package.ts";
@@ -90,12 +90,20 @@ export class LeaderTransferNemesis extends FaultNemesis<
     // A real server may hold an election before it has a new leader.
     const timeoutMs = (this.cluster.driver === "sim" ? 1 : 3) * TIMEOUT_MS;
     const answer = await this.#requests.ask(ask, request, timeoutMs);
-    const leaders = await findLeaders(this.cluster);
+    const hasMoved = (leaders: readonly string[]) => leaders.length > 0 && !leaders.includes(ask);
+    const leaders = await awaitEffect(
+      this.cluster,
+      this.#administered.clock,
+      () => findLeaders(this.cluster),
+      (seen) => answer.kind !== "done" || hasMoved(seen),
+    );
     this.#pending = null;
-    const isVerified = leaders.length > 0 && !leaders.includes(ask);
-    const outcome = isVerified
-      ? `${leaders.join(" ")} is the leader`
-      : `${answer.kind} (${answer.text})`;
+    const isVerified = hasMoved(leaders);
+    const whyNot =
+      answer.kind === "done"
+        ? `acknowledged, but ${leaders.length > 0 ? `${ask} still leads` : "no node leads yet"}`
+        : `${answer.kind} (${answer.text})`;
+    const outcome = isVerified ? `${leaders.join(" ")} is the leader` : whyNot;
     return {
       ...facts,
       outcome: isVerified ? "installed" : "skipped",

@@ -84,7 +84,7 @@ test("rivals: both the outgoing leader and its successor get a change", async ()
   expect(cluster.asked.toSorted()).toEqual(["n1", "n1", "n1", "n2"]);
 });
 
-test("a change that is refused, times out or is not verified is skipped", async () => {
+test("a change that is refused or times out is skipped, and one that is not verified has failed", async () => {
   const { ask, cluster } = start("n1");
   cluster.answers.set("n1", 11);
   expect(await ask(ADD_N4)).toMatchObject({
@@ -99,7 +99,7 @@ test("a change that is refused, times out or is not verified is skipped", async 
   cluster.answers.clear();
   cluster.deaf = ["n1", "n2", "n3"];
   const unseen = await ask(ADD_N4);
-  expect(unseen.outcome).toBe("skipped");
+  expect(unseen).toMatchObject({ outcome: "failed", nodes: ["n4"] });
   expect(unseen.description).toBe(
     "n1: +n4, acknowledged but not verified on a majority of the members",
   );
@@ -188,4 +188,14 @@ test("a change in progress is reported", async () => {
   const { effect } = await done;
   expect(begun).toMatchObject({ f: "change-members", record: { outcome: "skipped", effect } });
   expect(nemesis.underWay()).toBeNull();
+});
+
+test("the members of a real cluster get time to learn of an acknowledged change", async () => {
+  const { ask, cluster, meanwhile } = start("n1");
+  Object.assign(cluster, { driver: "local", deaf: ["n2", "n3"] });
+  meanwhile.push(
+    () => {},
+    () => cluster.views.set("n2", { members: cluster.membersBy("n1") }),
+  );
+  expect(await ask(ADD_N4)).toMatchObject({ outcome: "installed", nodes: ["n4"] });
 });

@@ -4,7 +4,7 @@ import type { FaultRecord } from "../../../core/faults/faults.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../../core/ids.ts";
 import { random, type Seed } from "../../../core/random.ts";
 import type { NodeView } from "../../../node/program.ts";
-import type { Administered } from "../../admin-requests.ts";
+import { type Administered, awaitEffect } from "../../admin-requests.ts";
 import type { TargetSpec } from "../../attempt.ts";
 import { FaultNemesis } from "../../fault-nemesis.ts";
 import type { UnderWay } from "../../package.ts";
@@ -50,7 +50,8 @@ type Views = ReadonlyMap<NodeId, NodeView>;
  * that can still start.
  *
  * A change that is refused or times out is recorded as skipped, because the system may decide when to allow changes.
- * The record of a timed-out change notes that it may still take effect.
+ * The record of a timed-out change notes that it may still take effect. A change that was acknowledged, but that no
+ * majority reports, is recorded as failed.
  */
 export class MembershipNemesis extends FaultNemesis<MembershipTarget, ExplicitChanges> {
   readonly #administered: Administered;
@@ -196,7 +197,16 @@ export class MembershipNemesis extends FaultNemesis<MembershipTarget, ExplicitCh
     target: string,
     results: readonly (ChangeAttempt | string)[],
   ): Promise<FaultRecord> {
-    return membershipRecord(target, results, await this.#requests.reportedMembers());
+    const done = results.flatMap((it) =>
+      typeof it !== "string" && it.answer.kind === "done" ? it : [],
+    );
+    const reported = await awaitEffect(
+      this.cluster,
+      this.#administered.clock,
+      () => this.#requests.reportedMembers(),
+      (seen) => done.length === 0 || done.some(({ wanted }) => isReportedByMajority(seen, wanted)),
+    );
+    return membershipRecord(target, results, reported);
   }
 
   protected override async stop(): Promise<FaultRecord> {

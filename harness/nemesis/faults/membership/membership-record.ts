@@ -23,13 +23,12 @@ export function membershipRecord(
     );
     return { ...facts, outcome: "skipped", nodes: [], description, evidence: null };
   }
-  const verified = asked.filter(
-    ({ answer, wanted }) => answer.kind === "done" && isReportedByMajority(reported, wanted),
-  );
-  const nodes = verified.flatMap(({ change }) => [...change.add, ...change.remove]);
+  const done = asked.filter(({ answer }) => answer.kind === "done");
+  const verified = done.filter(({ wanted }) => isReportedByMajority(reported, wanted));
+  const nodes = (verified.length > 0 ? verified : done).flatMap(({ change }) => [...change.add, ...change.remove]);
   return {
     ...facts,
-    outcome: verified.length > 0 ? "installed" : "skipped",
+    outcome: verified.length > 0 ? "installed" : done.length > 0 ? "failed" : "skipped",
     nodes: [...new Set(nodes)].toSorted(),
     description: asked
       .map((each) => describeChangeAttempt(each, verified.includes(each)))
