@@ -180,8 +180,9 @@ export abstract class ContainerNode<
     } catch (thrown) {
       await this.end(incarnation, "SIGKILL").catch(() => {});
       const message = `${id} did not start: ${messageOf(thrown)}.\n${container.lastOutput()}`;
+      const isTooSmall = this.#incarnations === 1 && /no space left on device/i.test(message);
       throw new NodeStartError(message, {
-        hint: "The node's full output is in its stderr.log, under `nodes` in the run folder.",
+        hint: `${isTooSmall ? "Its disk is full, so raise diskMegabytes. " : ""}The node's full output is in its stderr.log, under \`nodes\` in the run folder.`,
       });
     }
     await this.onReady();

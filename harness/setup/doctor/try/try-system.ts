@@ -1,12 +1,10 @@
-import type { Driver } from "../../../cluster/driver.ts";
+import { WORKLOADS } from "../../../../workloads/registry.ts";
 import type { ServerEndpoint } from "../../../cluster/server/endpoint.ts";
 import { rolesOf } from "../../../cluster/server/roles.ts";
 import { trackingEndpoints } from "../../../cluster/server/tracked-endpoints.ts";
-import { HarnessError, UsageError } from "../../../core/errors.ts";
+import { UsageError } from "../../../core/errors.ts";
 import type { NodeId } from "../../../core/ids.ts";
-import { overridden } from "../../../core/values/overridden.ts";
-import { openRuns, runCase } from "../../../hunt/run-case.ts";
-import { caseOf } from "../../../run/case.ts";
+import { openRuns } from "../../../hunt/run-case.ts";
 import { runFlagsOf } from "../../../run/plan/run-request.ts";
 import { additionsFor } from "../../../system/additions.ts";
 import { findSystem } from "../../../system/find-system.ts";
@@ -16,10 +14,12 @@ import type { System } from "../../../system/system.ts";
 import type { DoctorRequest } from "../examine.ts";
 import type { Finding } from "../finding.ts";
 import { ClientCalls } from "./client-calls.ts";
-import { ClusterTrial } from "./cluster-trial.ts";
 import { trialPlans } from "./trial-plans.ts";
+import { tryPlan, workloadsOf } from "./try-plan.ts";
 
 const TIME_LIMIT_S = 4;
+/** A JVM can take many seconds to serve its first write. */
+const COLD_TIME_LIMIT_S = 30;
 
 /**
  * Runs a system's workloads briefly and without faults, and then tries its probes, its admin operations and a restart.
@@ -34,78 +34,40 @@ export async function trySystem(
   const { on = server.existing || rolesOf(server).every((it) => it.command) ? "local" : "docker" } =
     request;
   const settings = settingsOf(system, versions[0]);
-  const flags = runFlagsOf(
-    { system: system.name, on, out, settings, faults: "none", timeLimit: TIME_LIMIT_S },
-    system,
-  );
+  const flagsFor = (timeLimit: number) =>
+    runFlagsOf({ system: system.name, on, out, settings, faults: "none", timeLimit }, system);
+  const flags = flagsFor(TIME_LIMIT_S);
   const endpoints = new Map<NodeId, ServerEndpoint>();
   const calls = new ClientCalls(server);
   const nodes = trackingEndpoints(calls.server, endpoints);
   const { driver } = await openRuns(flags, { system: { ...system, nodes } }, log);
   const plans = trialPlans(flags, system, driver.capabilities);
+  const setup = { calls, driver, endpoints, flags, interrupt, log, server, system };
   const findings: Finding[] = [];
-  for (const plan of plans) {
+  let mayBeCold = true;
+  for (const [at, plan] of plans.entries()) {
     interrupt.throwIfAborted();
-    const name = plan.groups?.map((it) => it.workload).join(", ") ?? plan.workload;
-    log(`Trying ${name} on ${plan.driver}.`);
-    const stage: Driver["stage"] = (...staged) => {
-      const inner = driver.stage(...staged);
-      const { capabilities } = driver;
-      const trial = new ClusterTrial({
-        ...inner,
-        capabilities,
-        endpoints,
-        interrupt,
-        plan,
-        server,
-        system,
-      });
-      const cluster = overridden(inner.cluster, {
-        start: () => inner.cluster.start().then(() => trial.awaitLeader()),
-        openSession: () => calls.watch(inner.cluster.openSession()),
-        // Admin operations come after the run, because they may need its tables.
-        stop: async () => {},
-      });
-      const thenTry = async <T>(run: () => Promise<T>): Promise<T> => {
-        const history = await run();
-        if (plan === plans[0]) findings.push(...(await trial.run(calls.lastRead)));
-        return history;
-      };
-      return {
-        ...inner,
-        cluster,
-        play: (run) => inner.play(() => thenTry(run).finally(() => inner.cluster.stop())),
-      };
-    };
-    try {
-      const { data, folder } = await runCase(caseOf(plan, system), { ...driver, stage }, flags, {
-        interrupt,
-        log,
-      });
-      const { problems, reason, valid } = data.verdict;
-      const [why = valid === true ? null : reason] = problems;
-      findings.push(
-        why === null
-          ? { name: "workloads", state: "ok", message: `${name}: valid without faults` }
-          : {
-              name: "workloads",
-              state: "missing",
-              message: `${name}: ${why}`,
-              fix: `No fault was injected. The report and the logs are in ${folder.path}`,
-            },
+    log(`Trying ${workloadsOf(plan).join(", ")} on ${plan.driver}.`);
+    const isCold = (): boolean => mayBeCold && calls.coldMethods.length > 0;
+    let tried = await tryPlan(plan, setup, () => at === 0 && !isCold());
+    if (!tried.isFinal && !interrupt.aborted && isCold()) {
+      log(
+        `Most calls of ${calls.coldMethods.join(", ")} failed. Trying again for ${COLD_TIME_LIMIT_S} s, in case the nodes are slow to warm up.`,
       );
-      // The calls of a run that was stopped would only repeat its problem.
-      if (problems.length > 0) return findings;
-    } catch (thrown) {
-      if (!(thrown instanceof HarnessError)) throw thrown;
-      const { hint: fix = "Check command, ports and ready.", message } = thrown;
-      return [...findings, { name: "start", state: "missing", message, fix }];
+      const longer = trialPlans(flagsFor(COLD_TIME_LIMIT_S), system, driver.capabilities)[at];
+      tried = await tryPlan(longer ?? plan, setup, () => at === 0);
+      mayBeCold = !calls.hasFailingMethod;
     }
+    findings.push(...tried.findings);
+    if (tried.isFinal) return findings;
   }
+  const expected = plans
+    .flatMap(workloadsOf)
+    .flatMap((name) => WORKLOADS.find((it) => it.name === name)?.requests ?? []);
   const additions = additionsFor(system, plans[0]?.nodes.length ?? 1).map(
     (it): Finding => ({ name: "to test more", state: "limited", message: `Add ${it}.` }),
   );
-  return [...calls.findings(), ...findings, ...additions];
+  return [...calls.findings(expected), ...findings, ...additions];
 }
 
 async function subjectOf({ config, names, versions }: DoctorRequest, registry: Registry) {
