@@ -2,6 +2,7 @@
 
 import { join, resolve } from "node:path";
 import { messageOf } from "../../core/errors.ts";
+import { displayFaultName } from "../../core/faults/fault-types.ts";
 import { appendTo, assertWritable, makeFolder, writeWhole } from "../../core/files/files.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
@@ -94,6 +95,9 @@ export async function huntReal(
     onResult(planned, run) {
       outcome.elapsedMs = elapsedMs();
       record(outcome, planned, run, printStatus);
+      const resting = search.restingFaults.map(displayFaultName).join(", ");
+      if (resting && run.observation.stuckAfter?.length && planned.plan.phases)
+        printStatus(`  To test the other faults, the next runs leave out: ${resting}.`);
       pruner?.add(run);
       save();
     },

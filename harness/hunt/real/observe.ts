@@ -7,7 +7,7 @@ import { maintenanceEvent } from "../../core/faults/maintenance.ts";
 import { beforeFinalReads } from "../../core/history/final-phase.ts";
 import type { History } from "../../core/history/history.ts";
 import { templateOf } from "../../core/history/log-lines.ts";
-import { harnessNotes } from "../../core/history/notes.ts";
+import { harnessNotes, stuckIn } from "../../core/history/notes.ts";
 import type { Op } from "../../core/history/op.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import { groupOfProcess } from "../../core/plans/client-groups.ts";
@@ -41,6 +41,8 @@ export const observationSchema = z.object({
   preloadMs: z.number().optional(),
   /** The faults after which a node did not come back. */
   unhealed: z.array(z.string()),
+  /** The faults of the episode after which the run waited in vain for a node. */
+  stuckAfter: z.array(z.string()).optional(),
   /** The episodes that began, by their positions in the plan. */
   episodes: z.array(z.object({ phase: z.int(), position: z.int(), atMs: z.number() })).default([]),
   /** The number of changes of leader, whatever caused them. */
@@ -111,8 +113,8 @@ export function observe(history: History, folder: RunFolder | null, plan: Plan):
   const invokedMs = (op: Op): number =>
     (history.nemesisOps.findLast((it) => it.f === op.f && it.index < op.index) ?? op).time /
     NS_PER_MS;
-  const effective = [...new Set(records.map(({ record }) => record.fault))].filter(
-    (it) => tookEffect(it, history),
+  const effective = [...new Set(records.map(({ record }) => record.fault))].filter((it) =>
+    tookEffect(it, history),
   );
   const faults = records.flatMap(({ op, record: { fault, isUnconfirmed, outcome, target } }) =>
     outcome === "installed" && !isUnconfirmed && effective.includes(fault)
@@ -131,6 +133,7 @@ export function observe(history: History, folder: RunFolder | null, plan: Plan):
     preloadMs: preloadNs / NS_PER_MS,
     maintenance: records.flatMap(({ op }) => maintenanceEvent(op) ?? []),
     starved: [...starved],
+    stuckAfter: faultsBeforeStuck(history),
     unhealed: [...new Map(records.map(({ record }) => [record.fault, record])).values()].flatMap(
       (it) => (it.phase === "stop" && it.outcome === "failed" ? it.fault : []),
     ),
@@ -147,4 +150,12 @@ export function observe(history: History, folder: RunFolder | null, plan: Plan):
     workMs:
       columns.count && Math.min(plan.timeLimitMs, beforeFinalReads(history).endNs / NS_PER_MS),
   };
+}
+
+function faultsBeforeStuck(history: History): string[] {
+  if (stuckIn(history) === undefined) return [];
+  const fromIndex = episodesIn(history).at(-1)?.op.index ?? 0;
+  return faultRecords(history).flatMap(({ op, record: { fault, outcome, phase } }) =>
+    op.index > fromIndex && phase === "start" && outcome !== "skipped" ? fault : [],
+  );
 }

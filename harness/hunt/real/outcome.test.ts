@@ -226,7 +226,9 @@ describe("a hunt", () => {
       { index: index + 1, time: time + 1, process: 0, type, f: "write", key: 0, value: index },
     ];
     const during = write(lines[1].index + 1, lines[1].time + 1e9, "fail");
-    const history = new History([...write(0, 0, "ok"), ...lines, ...during].sort((a, b) => a.index - b.index));
+    const history = new History(
+      [...write(0, 0, "ok"), ...lines, ...during].sort((a, b) => a.index - b.index),
+    );
     const observation = observe(history, null, PLAN);
     expect(observation.faults).toMatchObject([{ fault: "partition" }]);
     const outcome = { runs: [{ observation }], search: { faults: new Set(PLAN.faults) } };

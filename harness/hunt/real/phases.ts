@@ -21,6 +21,8 @@ export interface Situation extends Setting {
   readonly failoverMs: number;
   readonly restartMs: number;
   readonly rejoinMs: number;
+  /** Whether what has never been tried comes before the basics. */
+  readonly isUntriedFirst?: boolean;
   /** Repeats an episode that reached something new. Null if there is none. */
   readonly vary: ((choices: Choices) => Drawn) | null;
 }
@@ -78,6 +80,8 @@ export function choosePhase(
   choices: Choices,
   shares: typeof SHARES,
 ) {
+  if (at.isUntriedFirst && canUse("untried", at, choices))
+    return filled("untried", at, choices, PHASE_MS, (own, n) => episodeOf("untried", n, at, own));
   const basics = possibleIn("basics", at).filter(
     ({ name }) => choices.countOf("basics", name) <= 0,
   );

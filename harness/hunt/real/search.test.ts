@@ -97,6 +97,25 @@ describe("the search on real nodes", () => {
     expect(distinct(runs, (it) => JSON.stringify(it.settings))).toEqual(['{"segment":"10"}', "{}"]);
   });
 
+  it("moves on to other faults after one has left the cluster stuck, and returns to it later", async () => {
+    const observe = (_, faults) => {
+      const at = faults.findIndex(({ fault }) => fault === "partition");
+      if (at < 0) return {};
+      return { faults: faults.slice(0, at + 1), episodes: [], stuckAfter: ["partition"] };
+    };
+    const runs = await runsOf(varied, { nodeCount: 3 }, { count: 8, observe });
+    const has = (fault) => runs.map((it) => it.plan.faults.includes(fault));
+    expect(has("partition").slice(0, 5)).toEqual([true, false, false, false, true]);
+    expect(has("partition").slice(5)).not.toContain(true);
+    expect(runs[1].phases[0].theme).toBe("untried");
+    const alone = await runsOf(
+      varied,
+      { nodeCount: 3, faults: "partition" },
+      { count: 2, observe },
+    );
+    expect(alone[1].plan.faults).toEqual(["partition"]);
+  });
+
   it("gives each main workload every client fault, as soon as the basics are done", async () => {
     const kafka = SYSTEMS.find((it) => it.name === "kafka");
     const [, ...runs] = await runsOf(kafka, { runTime: 600 }, { count: 3 });

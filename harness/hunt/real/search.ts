@@ -78,6 +78,12 @@ export class Search {
       for (const fault of usual.faults) delete knowledge.choices[`${TRIED}: ${fault}`];
   }
 
+  /** The faults that the next run leaves out, because a cluster got stuck after them. */
+  get restingFaults(): readonly FaultName[] {
+    const used = this.#timetable.resting.without([...this.faults]);
+    return [...this.faults].filter((it) => !used.includes(it));
+  }
+
   next(time: TimeLeft): PlannedRun {
     const { commandFor, run } = this.#hunt;
     const isFirst = this.#count === 0;

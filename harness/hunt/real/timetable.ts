@@ -8,6 +8,7 @@ import { variation } from "./feedback.ts";
 import type { Observation } from "./observe.ts";
 import { choosePhase, PHASE_MS, type PlannedPhase, type SHARES, type Situation } from "./phases.ts";
 import type { RealHunt } from "./real-request.ts";
+import { RestingFaults } from "./resting-faults.ts";
 import { faultsFor } from "./search-space.ts";
 import type { Knowledge } from "./store.ts";
 
@@ -23,6 +24,7 @@ const RECOVERY_MS = 1_000;
 
 /** Divides each run into phases, at the pace that the hunt has measured. */
 export class Timetable {
+  readonly resting = new RestingFaults();
   readonly #hunt: RealHunt;
   readonly #knowledge: Knowledge;
   readonly #shares: typeof SHARES;
@@ -42,6 +44,7 @@ export class Timetable {
   learn(plan: Plan, observation: Observation): void {
     for (const fault of observation.unhealed)
       this.#fatal.add(fault === "crash-point" ? "power-loss" : fault);
+    this.resting.learn(observation);
     this.#failoversOf(plan).push(...observation.failoversMs);
     this.#restartsMs.push(...observation.restartsMs);
     this.#leaderHits.push(...observation.leaderHits);
@@ -95,7 +98,14 @@ export class Timetable {
         random(base.seed, "search", phases.length),
       );
       const situation = this.#situationOf(base, choices, runMs - fromMs < 2 * PHASE_MS);
-      const phase = choosePhase(situation, mainWorkload, choices, this.#shares);
+      // Another of the basics may leave the cluster stuck in the same way, and end this run too.
+      const isUntriedFirst = this.resting.names.length > 0 && fromMs < runMs / 2;
+      const phase = choosePhase(
+        { ...situation, isUntriedFirst },
+        mainWorkload,
+        choices,
+        this.#shares,
+      );
       // A phase that is cut short is wasted, so the last one may overrun, within the user's time and budget.
       const untilMs = Math.min(
         fromMs + phase.lengthMs,
@@ -124,13 +134,14 @@ export class Timetable {
     const seemsLeaderless = this.#leaderHits.length > 1 && !this.#leaderHits.includes(true);
     const hasLeaders =
       system.hasLeaders !== false && (!seemsLeaderless || choices.share("leader", 0.1));
-    const faults = plan.faults.filter((it) => isLast || !this.#fatal.has(it));
+    const faults = this.resting.without(plan.faults).filter((it) => isLast || !this.#fatal.has(it));
     const [replicas = []] = choices.stream.shuffle(Object.values(replicasOf(plan, system)));
     const setting = {
       ...faultsFor({ ...plan, faults }, { ...system, hasLeaders }),
       replicas: choices.stream.shuffle(replicas),
       sites: (feedback && (known[nodeCount] ?? Object.values(known)[0])) || [],
-      keepsPower: !isLast && this.#fatal.has("power-loss"),
+      keepsPower:
+        (!isLast && this.#fatal.has("power-loss")) || this.resting.names.includes("power-loss"),
     };
     const failoverMs = median(this.#failoversOf(plan)) ?? assumedFailoverMs(system);
     return {
