@@ -12,7 +12,7 @@ import { joinText, opRange, type Text, text } from "../../core/verdicts/text.ts"
 import { type Doubt, withDoubts } from "../../core/verdicts/verdict.ts";
 import { isClaimed } from "../by-claim.ts";
 import { verdictOn, withLostWrites } from "../findings.ts";
-import { failedStartName } from "../health/failed-faults.ts";
+import { exitName } from "../health/exit-name.ts";
 
 const SHOWN_RANGES = 3;
 
@@ -163,7 +163,7 @@ function whyUnfinished(replicas: readonly Replica[], history: History): Doubt | 
     const reason = `The replica on ${node} could not be audited: ${error.split("\n")[0]?.replace(/\.?$/, ".")}`;
     // Any other error of a restart is the driver's.
     return isDown && error.includes("did not start")
-      ? { name: failedStartName(error), node, reason }
+      ? { ...exitName("no-restart", error), node, reason }
       : { reason };
   }
   if (notedLines(history).some(({ note }) => note.note === "audit-end")) return null;

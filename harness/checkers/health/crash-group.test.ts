@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { IncidentLog } from "../../cluster/common/incident-log.ts";
 import { harnessNotes, noteOp } from "../../core/history/notes.ts";
 import { HistoryBuilder } from "../../history/reading/history-builder.ts";
-import { crashGroup, exitGroup } from "./crash-group.ts";
+import { crashGroup } from "./crash-group.ts";
 
 /** The group of an exit, which must be the same if an earlier release has stored it. */
 function groupOf(lines, uncaught) {
@@ -52,29 +52,4 @@ test("the uncaught error that the simulator names counts, even if its start is c
   const uncaught = { how: "an unhandled rejection", error: "Refused: job 4" };
   groupOf([], { ...uncaught, error: "Error: long ".repeat(30) });
   expect(groupOf([IN_PG], uncaught)).toBe("Refused: job * at pg/lib/client.js:132");
-});
-
-test.each([
-  [
-    "panic: index * is out of range",
-    ["panic: index 7 is out of range", "goroutine 1 [running]:", "main.failed()"],
-  ],
-  [
-    "Caused by: java.io.IOException: epoch * is old",
-    [
-      "java.lang.RuntimeException: cannot run",
-      "Caused by: java.io.IOException: epoch 3 is old",
-      "at a.Error",
-      "ERROR Exiting",
-    ],
-  ],
-  [
-    "the log is torn",
-    ["thread 'main' panicked at src/log.rs:9:5:", "the log is torn", "note: set RUST_BACKTRACE"],
-  ],
-  ["no snapshot", ['{"level":"fatal","ts":"2026-01-02","msg":"no snapshot"}', "bye"]],
-  ["the lock file exists", ["starting", "2026/01/02 03:04:05 the lock file exists"]],
-  ["status 1", []],
-])("the exit of a real node is named '%s'", (name, lines) => {
-  expect(exitGroup(["n1 exited with status 1.", ...lines].join("\n    "))).toBe(name);
 });

@@ -1,4 +1,3 @@
-import { messageIn } from "../../core/history/log-lines.ts";
 import type { Incident } from "../../core/history/notes.ts";
 import { withoutValues } from "../../core/verdicts/failure-groups.ts";
 
@@ -23,29 +22,4 @@ export function crashGroup({ how, message, uncaught }: Incident): string {
   // The name must not depend on the folder of the checkout.
   const site = own?.replace(/.*[\\/]/, "") ?? places[0]?.replace(IN_PACKAGE, "");
   return `${withoutValues(error)}${site === undefined ? "" : ` at ${site}`}`;
-}
-
-/** The kinds of lines that say why a program ended, the most specific first. */
-const CAUSES = [
-  /panicked at|\bpanic:|\bfatal error:|\w(?:Error|Exception)(?::|$)|^Error\b/,
-  /\b(?:fatal|panic|assertion)\b/i,
-  /\b(?:error|cannot|failed)\b/i,
-];
-
-/**
- * Names the exit or the failed start of a real node, in any language, by the line of its output that best explains it.
- * @param message how the node ended, and then the end of its output, indented.
- */
-export function exitGroup(message: string): string {
-  const [how = "", ...rest] = message.split("\n");
-  const output = rest
-    .filter((it) => /^\s+\S/.test(it) && !/^\s+at /.test(it))
-    .map((it) => it.trim());
-  const [cause] = CAUSES.flatMap((kind) => output.findLast((it) => kind.test(it)) ?? []);
-  // The last line before a signal is about something else.
-  const line = cause ?? (/\bSIG[A-Z]+/.test(how) ? undefined : output.at(-1));
-  if (line === undefined) return /SIG[A-Z]+|status \d+/.exec(how)?.[0] ?? "no output";
-  // Rust prints the message below the place.
-  const told = /panicked at.*:$/.test(line) ? output[output.lastIndexOf(line) + 1] : undefined;
-  return withoutValues(messageIn(told ?? line).replaceAll(/[[\]{}]/g, ""));
 }

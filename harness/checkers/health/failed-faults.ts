@@ -12,8 +12,8 @@ import type { History } from "../../core/history/history.ts";
 import { notedLines } from "../../core/history/notes.ts";
 import { type Json, membersOf } from "../../core/values/json.ts";
 import type { Doubt } from "../../core/verdicts/verdict.ts";
-import { exitGroup } from "./crash-group.ts";
 import { invokedIndex } from "./excused.ts";
+import { exitName } from "./exit-name.ts";
 import { faultEvents } from "./nemesis-coverage-events.ts";
 
 /** These faults change a node's disk, which no heal repairs if they stop halfway. */
@@ -75,13 +75,9 @@ export function failedRestarts(history: History): readonly (Doubt & { readonly f
       const node = FAILED_START.exec(error)?.[1];
       if (node === undefined) return [];
       const reason = `The fault '${displayFaultName(fault)}' was never healed: ${error.split("\n")[0]} See nodes/${node}/stderr.log.`;
-      return { fault, name: failedStartName(error), node, reason };
+      return { fault, ...exitName("no-restart", error), node, reason };
     }),
   );
-}
-
-export function failedStartName(error: string): string {
-  return `nodes/no-restart: ${exitGroup(error)}`;
 }
 
 /** A heal is retried, so only the last one counts. A `recover` hook may have completed it. */

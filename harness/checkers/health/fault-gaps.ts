@@ -29,8 +29,9 @@ export function whyUntested(fault: string, history: History): NotTested | null {
 /** Whether some injection had a verified effect, even if the system then served too little for a test. */
 export function tookEffect(fault: string, history: History): boolean {
   return (
-    startsOf(fault, history).some(({ outcome, isEvident }) => outcome === "installed" && isEvident) &&
-    (droppedNothing(fault, history) ?? affectedNothing(fault, history)) === null
+    startsOf(fault, history).some(
+      ({ outcome, isEvident }) => outcome === "installed" && isEvident,
+    ) && (droppedNothing(fault, history) ?? affectedNothing(fault, history)) === null
   );
 }
 

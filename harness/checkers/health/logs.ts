@@ -1,4 +1,5 @@
 import { displayFaultName } from "../../core/faults/fault-types.ts";
+import { causeIn } from "../../core/history/crash-cause.ts";
 import type { History } from "../../core/history/history.ts";
 import { environmentErrorIn, symptomsIn } from "../../core/history/log-signatures.ts";
 import { type HarnessNote, harnessNotes, notedLines } from "../../core/history/notes.ts";
@@ -8,6 +9,7 @@ import { groupName, withoutValues } from "../../core/verdicts/failure-groups.ts"
 import type { NotTested } from "../../core/verdicts/not-tested.ts";
 import { type Doubt, type Finding, withDoubts } from "../../core/verdicts/verdict.ts";
 import { faultBehind } from "./excused.ts";
+import { groupOfCause } from "./exit-name.ts";
 
 export interface LogsOptions {
   /** The faults that the system does not claim to tolerate. Default: none. */
@@ -96,7 +98,11 @@ function findingOf({ anomaly, following, line, node, pattern }: LogNote, { index
     "log-pattern": `a line that matches ${pattern}`,
   }[anomaly];
   const message = [`Node ${node} logged ${what}: ${line}`, ...following].join("\n");
-  return { anomaly, group: pattern ?? withoutValues(line), message, ops: [index] };
+  const old = withoutValues(line);
+  const group = pattern ?? groupOfCause(causeIn([line, ...following]) ?? line);
+  const isRenamed = pattern === undefined && group !== old && /[a-z]{3}/i.test(old);
+  const oldName = isRenamed && { oldName: `logs/${anomaly}: ${old}` };
+  return { anomaly, group, ...oldName, message, ops: [index] };
 }
 
 function gapsIn(history: History): readonly NotTested[] {

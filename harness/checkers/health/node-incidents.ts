@@ -1,8 +1,9 @@
-import { type Incident, notedLines } from "../../core/history/notes.ts";
+import { crashLoggedAt, type Incident, notedLines } from "../../core/history/notes.ts";
 import type { JsonObject } from "../../core/values/json.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
 import { type Finding, withDoubts } from "../../core/verdicts/verdict.ts";
-import { crashGroup, exitGroup } from "./crash-group.ts";
+import { crashGroup } from "./crash-group.ts";
+import { exitName } from "./exit-name.ts";
 
 export interface NodeIncidentsOptions {
   /** If true, only a known fault or the node's own code can stop a node, so an unexpected exit is a violation. */
@@ -25,7 +26,7 @@ export function nodeIncidents(options: NodeIncidentsOptions = {}): Checker {
     anomalies: { crash: "A node exited although no fault stopped it." },
     async check(history) {
       const incidents = notedLines(history).flatMap(({ note, op }) =>
-        note.note === "incident" ? [{ ...note, index: op.index }] : [],
+        note.note === "incident" ? [{ ...note, index: op.index, time: op.time }] : [],
       );
       const ends = incidents.filter((incident) => incident.kind === "exited");
       const exited = ends.filter(({ cause }) => cause === undefined);
@@ -43,8 +44,8 @@ export function nodeIncidents(options: NodeIncidentsOptions = {}): Checker {
       const doubts = [
         ...exited
           .filter((it) => !crashes.includes(it))
-          .map(({ message, node }) => ({
-            name: `nodes/exit: ${exitGroup(message)}`,
+          .map(({ message, node, time }) => ({
+            ...exitName("exit", message, crashLoggedAt(history, node, time)),
             node,
             reason: exitText(node, firstLine(message)),
           })),

@@ -50,9 +50,12 @@ function withOnlyNew(
   isNew: (name: string) => boolean,
 ): CheckerResult {
   if (result.valid === true) return result;
+  const isUnlisted = (name: string, oldName = name) => isNew(name) && isNew(oldName);
   const violations = result.valid === false ? failuresIn(result) : [];
-  const findings = violations.filter((it) => isNew(groupName(checker, it)));
-  const doubts = doubtsOf(result).filter(({ name }) => name === undefined || isNew(name));
+  const findings = violations.filter((it) => isUnlisted(groupName(checker, it), it.oldName));
+  const doubts = doubtsOf(result).filter(
+    ({ name, oldName }) => name === undefined || isUnlisted(name, oldName),
+  );
   if (findings.length === violations.length && doubts.length === doubtsOf(result).length)
     return result;
   const { findings: _findings, lostWrites: _lostWrites, ...rest } = result;

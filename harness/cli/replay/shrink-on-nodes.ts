@@ -113,8 +113,8 @@ function textOf(result: ShrinkResult): string {
     `  search  ${countOf(runs, "run")} in ${seconds(tookMs)}; ${ENDS[end]}`,
     ...others,
     `  reason  ${kept.verdict.reason}`,
-    ...storyLines(serverStoryOf(kept, runner.fingerprint ?? "")).map((it) =>
-      clip(it, (process.stdout.columns || 120) - 1),
+    ...storyLines(serverStoryOf(kept, runner.fingerprint ?? "", { isUnderHeadline: true })).map(
+      (it) => clip(it, (process.stdout.columns || 120) - 1),
     ),
     `  report  ${kept.runFolder}/report.html`,
     `  replay  ${kept.verdict.reproduce}`,
@@ -132,7 +132,9 @@ function documentOf({ found, history, planFile }: Recording, result: ShrinkResul
     recorded: found,
     otherFingerprints: [...runner.others],
     folder: kept?.runFolder ?? null,
-    story: storyDocument(kept && serverStoryOf(kept, runner.fingerprint ?? "")),
+    story: storyDocument(
+      kept && serverStoryOf(kept, runner.fingerprint ?? "", { isUnderHeadline: true }),
+    ),
     withoutFaults: result.withoutFaults ? factsOf(result.withoutFaults, []) : null,
     unknownRuns: result.unknowns.length,
     original: factsOf(original, history ? faultWindows(history) : faultsIn(original.plan)),

@@ -5,7 +5,13 @@ import { membersOf } from "../values/json.ts";
 import { shutdownNs } from "./evidence.ts";
 import { explicitNodeFaultsSchema } from "./explicit-values.ts";
 import { displayFaultName, isMomentary } from "./fault-types.ts";
-import { type FaultWindow, faultRecord, faultRecords, faultWindows } from "./faults.ts";
+import {
+  type FaultRecord,
+  type FaultWindow,
+  faultRecord,
+  faultRecords,
+  faultWindows,
+} from "./faults.ts";
 
 /**
  * The periods in which each fault may have affected the system: from the request to inject it, which can be seconds
@@ -32,7 +38,8 @@ export function failedInjections(history: History): readonly FaultWindow[] {
     const responses = record.operation ? Object.entries(membersOf(record.evidence)) : [];
     const open = responses.flatMap(([node, it]) => (membersOf(it).kind === "open" ? node : []));
     const isInterrupted = record.outcome === "skipped" && open.length > 0;
-    if (!(record.outcome === "failed" || isInterrupted) || record.phase !== "start") return [];
+    const mayHaveEffect = record.outcome === "failed" || isInterrupted || isUnrefused(record);
+    if (!mayHaveEffect || record.phase !== "start") return [];
     const nodes = isInterrupted ? open : record.nodes;
     const fromNs = history.view(requestTimes).get(op) ?? op.time;
     return {
@@ -43,6 +50,13 @@ export function failedInjections(history: History): readonly FaultWindow[] {
       toNs: op.time,
     };
   });
+}
+
+/** Whether a skipped membership change or leadership transfer was acknowledged, or got no response. */
+function isUnrefused({ evidence, outcome }: FaultRecord): boolean {
+  const { asked = evidence } = membersOf(evidence);
+  const answers = [asked].flat().map((it) => String(membersOf(it).answer));
+  return outcome === "skipped" && answers.some((it) => /^(?:done|open): /.test(it));
 }
 
 /** The time of the request for each fault record. Requests and records are paired by `f`. */

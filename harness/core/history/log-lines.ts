@@ -85,16 +85,3 @@ export function templateOf(line: string): string {
 export function noteLine(event: string, detail: Json): string {
   return `${event} ${JSON.stringify(detail)}`;
 }
-
-const TIMESTAMP =
-  /^(?:\[\d+\] |\d+:\w |raft)?\[?(?:\d{4}[-/]\d\d[-/]\d\d|\d\d \w{3} \d{4})[T ]+[\d:.,+Z-]+(?: UTC)?\]?\s*/;
-/** The thread, the level and the logger. A level above INFO is kept. */
-const JAVA_PREFIX = /^(?:\[.*?\] )?(?:INFO|(WARN |ERROR )).*? - /;
-
-/** A log line from its message on. A JSON line is not parsed, because its end may be cut off. */
-export function messageIn(line: string): string {
-  const [, message, fields = ""] =
-    /^\{.*?"(?:msg|message)": ?"((?:\\.|[^"\\])*)",?(.*?)\}?$/.exec(line) ?? [];
-  if (message !== undefined) return `${message} ${fields.replaceAll('"', "")}`.trim();
-  return line.replace(TIMESTAMP, "").replace(JAVA_PREFIX, "$1").replaceAll(/\s+/g, " ").trim();
-}

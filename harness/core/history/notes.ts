@@ -18,6 +18,9 @@ export const MOCK_FAULTS = [
 ] as const;
 export type MockFault = (typeof MOCK_FAULTS)[number];
 
+/** A driver can take this long to notice that a node has exited. */
+const CRASH_TO_EXIT_MS = 3_000;
+
 const incidentSchema = z.object({
   node: z.string(),
   /**
@@ -239,6 +242,19 @@ export function hasCrashed(history: History): boolean {
   return harnessNotes(history).some(
     (it) => it.note === "incident" && it.kind === "exited" && it.cause === undefined,
   );
+}
+
+/** The lines of the crash that a node logged as it exited. Either note can come first. */
+export function crashLoggedAt(history: History, node: string, exitNs: TimeNs): readonly string[] {
+  const { note } =
+    notedLines(history).find(
+      ({ note, op }) =>
+        note.note === "log" &&
+        note.node === node &&
+        note.anomaly !== "log-pattern" &&
+        Math.abs(op.time - exitNs) < CRASH_TO_EXIT_MS * NS_PER_MS,
+    ) ?? {};
+  return note?.note === "log" ? [note.line, ...note.following] : [];
 }
 
 export function stuckIn(history: History) {

@@ -26,6 +26,8 @@ export interface Finding {
   readonly group?: string;
   /** The failure's name, if it does not follow from the checker, the anomaly and the group. See `groupName`. */
   readonly name?: string;
+  /** The name that earlier releases gave this failure, if it differs. It still matches known failures. */
+  readonly oldName?: string;
   /** The `group` of a crash that came first, and so may have caused this failure. */
   readonly afterCrash?: string;
   /** In an invalid result: the claimed models allow this anomaly, so it is not one of the failures. */
@@ -95,6 +97,8 @@ export interface Doubt {
   readonly reason: string;
   /** Present if the system failed, as in `nodes/exit: out of memory`. Only such a doubt can be a known failure. */
   readonly name?: string;
+  /** The name that earlier releases gave this failure, if it differs. It still matches known failures. */
+  readonly oldName?: string;
   /** The node whose log explains the failure. */
   readonly node?: string;
   /** Indexes of the history lines that led to the failure, ascending. */

@@ -20,3 +20,14 @@ test("keeps the cause above a long Java stack trace", () => {
   output.close();
   expect(output.text()).toMatch(/No space left\n.*java:0.*\n.*java:1.*\n.*\n +Shutting down$/);
 });
+
+test("keeps the panic above the stacks of many goroutines", () => {
+  const output = new LastOutput(join(mkdtempSync(join(tmpdir(), "last-output-")), "stderr.log"));
+  const stack = (id) => `goroutine ${id} [select]:\nmain.serve()\n\t/src/main.go:9 +0x1d\n\n`;
+  const stacks = Array.from({ length: 3_000 }, (_, id) => stack(id)).join("");
+  writeSync(output.stderrFd, `started\nfatal error: concurrent map writes\n\n${stacks}`);
+  output.close();
+  const lines = output.log().split("\n");
+  expect(lines[1]).toBe("    fatal error: concurrent map writes");
+  expect(lines.length).toBeLessThan(50);
+});

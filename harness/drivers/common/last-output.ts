@@ -1,9 +1,12 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { LOG_LIMIT_BYTES, limitLog } from "../../cluster/common/log-limit.ts";
+import { startsCrash } from "../../core/history/crash-cause.ts";
 
 const LINES = 32;
 const LINE_CHARS = 2_000;
-const STDERR_TAIL_BYTES = 64 * 1024;
+/** Go can print the stacks of all goroutines after a crash. */
+const STDERR_TAIL_BYTES = 1024 * 1024;
+const CRASH_LINES = 6;
 /** One stack trace of a JVM would fill all lines and hide its cause, so only its first frames are kept. */
 const LONG_JAVA_TRACE = /((?:^\tat .*\n){2})(?:\tat .*\n)+/gm;
 /** How often to check the log size. A node that writes at full speed can fill a disk within minutes. */
@@ -67,14 +70,21 @@ export class LastOutput {
     const fromByte = Math.max(Math.min(this.#startByte, endByte), endByte - STDERR_TAIL_BYTES);
     const bytes = Buffer.alloc(endByte - fromByte);
     readSync(this.stderrFd, bytes, 0, bytes.length, fromByte);
-    return bytes
+    const lines = bytes
       .toString("utf8")
       .replace(LONG_JAVA_TRACE, "$1\t...\n")
       .split("\n")
       .filter(Boolean)
-      .slice(-LINES)
       .map((line) => line.slice(0, LINE_CHARS));
+    return [...earlierCrashIn(lines), ...lines.slice(-LINES)];
   }
+}
+
+/** The start of a crash report that is longer than the last lines. */
+function earlierCrashIn(lines: readonly string[]): readonly string[] {
+  const at = lines.findLastIndex(startsCrash);
+  const cut = lines.length - LINES;
+  return at < 0 || at >= cut ? [] : [...lines.slice(at, Math.min(at + CRASH_LINES, cut)), "[...]"];
 }
 
 function titled(title: string, lines: readonly string[]): readonly string[] {

@@ -8,9 +8,11 @@ import {
   faultRecords,
 } from "../../core/faults/faults.ts";
 import { momentText } from "../../core/faults/schedule.ts";
+import { causeIn, outputIn } from "../../core/history/crash-cause.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
-import type { Operation } from "../../core/history/history.ts";
-import { harnessNote } from "../../core/history/notes.ts";
+import type { History, Operation } from "../../core/history/history.ts";
+import { messageIn } from "../../core/history/log-record.ts";
+import { crashLoggedAt, harnessNote } from "../../core/history/notes.ts";
 import type { Op } from "../../core/history/op.ts";
 import { durationText } from "../../core/text/numbers.ts";
 import type { ReportFinding } from "../facts/report-findings.ts";
@@ -39,7 +41,7 @@ const VERBS = new Map<string, readonly [start: string, end: string]>([
 /** The operations, faults, calls of mocks and crashes that lead to a finding. Every driver has these. */
 export function historySteps(data: RunData, finding: ReportFinding, faults?: Faults): Step[] {
   const operations = operationSteps(data, finding);
-  const notes = finding.nemesisOps.flatMap(noteSteps);
+  const notes = finding.nemesisOps.flatMap((op) => noteSteps(op, data.history));
   const fromUs = Math.min(...[...operations, ...notes].map(({ atUs }) => atUs));
   const told = faults ?? likelyFaults(data, finding, fromUs);
   return [...operations, ...faultSteps(data, told, endOf(finding)), ...notes];
@@ -160,7 +162,7 @@ function forcedKill(record: FaultRecord | undefined): string {
   return `, ${who}killed when the grace period of ${graceMs / 1_000} s ran out`;
 }
 
-function noteSteps(op: Op): readonly Step[] {
+function noteSteps(op: Op, history: History): readonly Step[] {
   const note = harnessNote(op);
   switch (note?.note) {
     case "call": {
@@ -171,15 +173,21 @@ function noteSteps(op: Op): readonly Step[] {
     case "supervised-exit":
     case "incident": {
       const [how = ""] = note.message.replace(`${note.node} `, "").split(/\.?\n/);
-      const text = [how, ...(ERROR_LINE.exec(note.message) ?? [])]
+      const output = [...crashLoggedAt(history, note.node, op.time), ...outputIn(note.message)];
+      const cause = note.uncaught === undefined ? causeIn(output) : null;
+      const text = [how, cause ?? ERROR_LINE.exec(note.message)?.[0] ?? []]
+        .flat()
         .map((it) => it.trim())
         .join(": ");
       return [stepAt(op.time, note.node, text, "crash", WEIGHTS.crash)];
     }
     case "invariant":
       return [stepAt(op.time, note.node, note.message, "crash", WEIGHTS.crash)];
-    case "log":
-      return [stepAt(op.time, note.node, `logged: ${note.line}`, "crash", WEIGHTS.crash)];
+    case "log": {
+      const cause = note.pattern ? null : causeIn([note.line, ...note.following]);
+      const text = `logged: ${cause ?? messageIn(note.line)}`;
+      return [stepAt(op.time, note.node, text, "crash", WEIGHTS.crash)];
+    }
     default:
       return [];
   }

@@ -1,5 +1,7 @@
+import { isStackFrame } from "../../core/history/crash-cause.ts";
 import { groupBy } from "../../core/history/history.ts";
-import { messageIn, templateOf } from "../../core/history/log-lines.ts";
+import { templateOf } from "../../core/history/log-lines.ts";
+import { messageIn } from "../../core/history/log-record.ts";
 import type { TimedLogLine } from "../run-data.ts";
 import { stepAt } from "./history-steps.ts";
 import type { Step } from "./step.ts";
@@ -9,7 +11,6 @@ const MAX_REPEATS = 12;
 /** One event, such as a start, logs many rare lines. A story takes at most this many from one node within a second. */
 const MAX_PER_BURST = 2;
 const BURST_US = 1_000_000;
-export const STACK_FRAME = /^\s+(?:at |\.\.\. \d|\/)|^\s*$/;
 
 /** Points for what a line is about, in words that all servers share. */
 const TOPICS: readonly (readonly [points: number, words: RegExp])[] = [
@@ -18,7 +19,7 @@ const TOPICS: readonly (readonly [points: number, words: RegExp])[] = [
     /\btrunc|\broll(?:ed|ing)? ?back|corrupt|mismatch|diverg|inconsisten|discard|\bgap\b|\btorn\b/i,
   ],
   [2, /\b(?:leader|leading|primary|elect|promot|epoch|snapshot|compact|recover|restor|abort)/i],
-  [1, /\b(?:warn(?:ing)?|error|fatal|panic)\b|^\S+ (?:\S+ )?[WEF] /i],
+  [1, /\b(?:warn(?:ing)?|error|fatal|panic)\b/i],
   // A server lists its settings at each start, and every fault breaks connections.
   [
     -4,
@@ -34,7 +35,7 @@ export function logSteps(
   count: number,
 ): readonly Step[] {
   const all = lines
-    .filter(({ text }) => !STACK_FRAME.test(text))
+    .filter(({ text }) => !isStackFrame(text))
     .map((line) => ({ ...line, text: messageIn(line.text) }));
   const steps = [...groupBy(all, ({ text }) => templateOf(text)).values()].flatMap(
     (alike): Step[] => {

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { History } from "../../core/history/history.ts";
-import { messageIn } from "../../core/history/log-lines.ts";
 import { renderRun } from "../report.ts";
+import { renderTerminalSummary } from "../terminal/terminal-summary.ts";
 import { runData } from "../testing/run-fixture.ts";
-import { serverStoryOf } from "./server-story.ts";
+import { serverStories, serverStoryOf } from "./server-story.ts";
 
 const SECOND = 1e9;
 const operation = (f, value, type = "ok") => [
@@ -92,6 +92,7 @@ test("the story of a cycle ends before the read that only shows its order", () =
 test("a failure to recover ends with the log of the node that fails", () => {
   const { steps } = serverStoryOf(DATA, "availability/no-recovery");
   expect(steps).toMatchObject([
+    { who: "n2", text: expect.stringContaining("last success") },
     { kind: "fault" },
     { who: "n2", remarks: [{ text: "n2 is stuck" }] },
   ]);
@@ -101,14 +102,101 @@ test("a failure to recover shows the error behind a log that repeats itself", ()
   const logLines = [logged(3, "ERROR cannot write, so stopping")];
   const nodeLogs = [{ ...DATA.nodeLogs[0], tail: "retry 1\nretry 2\n" }];
   const { steps } = serverStoryOf({ ...DATA, logLines, nodeLogs }, "availability/no-recovery");
-  expect(steps.slice(1)).toMatchObject([
+  expect(steps.slice(2)).toMatchObject([
     { text: "log: ERROR cannot write, so stopping" },
     { remarks: [{ text: "retry 2" }] },
   ]);
 });
 
-test.each([
-  ["2026-01-02 03:04:05.678 UTC [7] LOG:  redo done", "[7] LOG: redo done"],
-  ["[Peer[id=3]] WARN org.example.Learner - too old - closing", "WARN too old - closing"],
-  ['{"level":"info","ts":"2026","msg":"saved","index":4,"path":"/da', "saved index:4,path:/da"],
-])("the message of %s", (line, message) => expect(messageIn(line)).toBe(message));
+test("the story is about the same key as the headline", () => {
+  const findings = [
+    { anomaly: "stale", key: "late", ops: [0, 1, 4, 5], message: "m" },
+    { anomaly: "stale", key: "early", ops: [0, 1], message: "m" },
+  ];
+  const data = runData(HISTORY, { valid: false, checkers: { reads: { valid: false, findings } } });
+  expect(serverStories(data).map(([, { finding }]) => finding.key)).toEqual(["late"]);
+});
+
+const note = (value, f = value.note) => ({ process: "nemesis", type: "info", f, value });
+const episode = (number, name) => [
+  note({ episode: { number, name } }, "kill"),
+  kill("start", "installed"),
+  kill("stop", "healed"),
+];
+
+/** One line of the history a second. */
+function doubtfulRun(lines, checker, doubt, logLines = []) {
+  const history = new History(lines.map((it, index) => ({ index, time: index * SECOND, ...it })));
+  const doubts = [{ reason: "r", ...doubt }];
+  const checkers = { [checker]: { valid: "unknown", reason: "r", doubts } };
+  return { ...runData(history, { valid: "unknown", checkers, doubts }), logLines };
+}
+
+test("the story of stuck nodes starts where each last worked, and has its first new error", () => {
+  const on = (node, ...facts) => operation(...facts).map((it) => ({ ...it, node }));
+  const lines = [
+    ...on("n3", "write", 1),
+    ...on("n2", "write", 2),
+    ...on("n3", "write", 3, "fail"),
+    ...episode(1, "first"),
+    ...on("n2", "write", 4, "fail"),
+    ...episode(2, "second"),
+    ...episode(3, "third"),
+    ...on("n2", "read", 2),
+    note({ note: "stuck", kind: "node", nodes: ["n2", "n3"], waitedMs: 1, error: "" }),
+  ];
+  const name = "availability/stuck: a node does not serve";
+  const logLines = [
+    [0, "n2", "03:04:05 ERROR a.Peer - lost peer 1"],
+    [1.5, "n3", '{"level":"error","ts":1,"msg":"the main loop ended"}'],
+    [7, "n2", "03:04:12 ERROR a.Peer - lost peer 3"],
+    [8, "n2", "03:04:13 ERROR a.Log - the log is closed"],
+  ].map(([seconds, node, text]) => ({ ...logged(seconds, text), node }));
+  const data = doubtfulRun(lines, "availability", { name, node: "n2", ops: [15, 19] }, logLines);
+  const told = serverStoryOf(data, name).steps.filter(({ kind }) => kind !== "fault");
+  expect(told.map(({ text, who }) => `${who}: ${text}`)).toEqual([
+    "n3: last success, before any fault: write 1 → ok",
+    "n3: first error: ERROR the main loop ended",
+    "n2: last success, before any fault: write 2 → ok",
+    "episode 1: first",
+    "n2: first error: ERROR the log is closed",
+    "episode 3: third",
+    "n2: nodes/n2/stderr ends with:",
+  ]);
+  const plan = { ...data.plan, driver: "local" };
+  expect(renderTerminalSummary({ ...data, plan }, { color: false, width: 120 })).toContain(
+    "last success",
+  );
+});
+
+test("the story of an exit has the panic, and the unverified removal before it", () => {
+  const removal = {
+    ...KILL,
+    fault: "membership",
+    phase: "start",
+    outcome: "skipped",
+    nodes: [],
+    description: "n1: -n2, acknowledged",
+    evidence: { asked: [{ answer: "done: n1 answered" }] },
+  };
+  const lines = [
+    ...operation("add", 1),
+    note(null, "change-members"),
+    note({ note: "log", node: "n2", anomaly: "panic", line: "panic: nil map", following: [] }),
+    note({
+      note: "incident",
+      kind: "exited",
+      node: "n2",
+      message: "n2 exited.\n    \t/a.go:1 +0x1",
+    }),
+    note(removal, "change-members"),
+  ];
+  const name = "nodes/exit: panic: nil map";
+  const { steps } = serverStoryOf(doubtfulRun(lines, "nodes", { name, node: "n2" }), name);
+  expect(steps.map(({ text }) => text)).toEqual([
+    "last success: add 1 → ok",
+    expect.stringContaining("n1: -n2, acknowledged"),
+    "exited: panic: nil map",
+    "nodes/n2/stderr ends with:",
+  ]);
+});

@@ -1,7 +1,9 @@
 import { type FaultWindow, faultRecords } from "../../core/faults/faults.ts";
+import { isErrorLine, isStackFrame } from "../../core/history/crash-cause.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
-import { messageIn, templateOf } from "../../core/history/log-lines.ts";
-import { harnessNotes, notedLines } from "../../core/history/notes.ts";
+import { templateOf } from "../../core/history/log-lines.ts";
+import { messageIn } from "../../core/history/log-record.ts";
+import { harnessNotes, notedLines, stuckIn } from "../../core/history/notes.ts";
 import { isWrite } from "../../core/history/operation-types.ts";
 import { groupName } from "../../core/verdicts/failure-groups.ts";
 import { failuresIn, resultsNamed } from "../../core/verdicts/named-failure.ts";
@@ -11,29 +13,42 @@ import { type ReportFinding, reportFindingsOf } from "../facts/report-findings.t
 import type { RunData } from "../run-data.ts";
 import { nodeOf } from "../text/operations.ts";
 import { historySteps, stepAt } from "./history-steps.ts";
-import { logSteps, STACK_FRAME } from "./log-steps.ts";
+import { logSteps } from "./log-steps.ts";
 import { NO_CODE, type Step } from "./step.ts";
 import type { Story } from "./story.ts";
+import { FIRST_ERROR, lastWorkOf } from "./stuck-steps.ts";
 import { toldEpisodes } from "./told-episodes.ts";
 
 const NS_PER_US = 1_000;
 const MAX_ROWS = 20;
 const MAX_PER_CHECKER = 3;
+const LEAST_FAULTS = 2;
 const MAX_LOG_LINES = 6;
 const MAX_ERRORS = 3;
-const ERROR_LEVEL = /\b(?:error|fatal|panic)\b/i;
+const MAX_BROKEN_NODES = 5;
 /** How long after an event a server may log it. */
 const MARGIN_NS = 2e9;
 
+interface StoryOptions {
+  readonly maxRows?: number;
+  /** Tells the finding that the verdict's reason describes, which is the checker's first. Default: the earliest. */
+  readonly isUnderHeadline?: boolean;
+}
+
 /**
- * Tells the first occurrence of a failure on real nodes: the episodes before it, its operations, and rare log lines. If
- * the system did not recover, the story ends with the end of a node's log. Null if the run has no such failure.
+ * Tells a failure on real nodes: the episodes before it, its operations, and rare log lines. If the system did not recover,
+ * the story starts where each broken node last worked, and ends with a node's log. Null if the run has no such failure.
  * @param failure the name of its group.
  */
-export function serverStoryOf(data: RunData, failure: string, maxRows = MAX_ROWS): Story | null {
+export function serverStoryOf(
+  data: RunData,
+  failure: string,
+  { isUnderHeadline = false, maxRows = MAX_ROWS }: StoryOptions = {},
+): Story | null {
   const [[checker, result] = []] = Object.entries(resultsNamed(data.verdict.checkers, failure));
+  const { findings = [] } = result ?? {};
   const lastOf = (it: Finding): number => it.blame?.contradicted ?? it.ops.at(-1) ?? Infinity;
-  const first = result?.findings?.toSorted((a, b) => lastOf(a) - lastOf(b))[0];
+  const [first] = isUnderHeadline ? findings : findings.toSorted((a, b) => lastOf(a) - lastOf(b));
   if (checker === undefined || first === undefined) return null;
   const { anomaly, blame } = first;
   const node = result?.doubts?.find(({ name }) => name === first.name)?.node;
@@ -45,7 +60,10 @@ export function serverStoryOf(data: RunData, failure: string, maxRows = MAX_ROWS
   );
   if (finding === undefined) return null;
   const isUnrecovered = anomaly === "no-recovery" || result?.valid === "unknown";
-  const { goodNs, wrongNs } = momentsOf(finding, first, data);
+  const { goodNs: blamedNs, wrongNs } = momentsOf(finding, first, data);
+  const broken = isUnrecovered ? brokenNodes(checker, node, data) : [];
+  const work = broken.map((it) => lastWorkOf(data, it, wrongNs ?? data.history.endNs));
+  const goodNs = Math.min(blamedNs, ...work.flatMap((it) => it.goodNs ?? []));
   const episodes = toldEpisodes(data, goodNs, wrongNs);
   // A long counterexample keeps its start and its end.
   const half = Math.floor(maxRows / 6);
@@ -55,7 +73,7 @@ export function serverStoryOf(data: RunData, failure: string, maxRows = MAX_ROWS
   const faults = episodes
     .flatMap((it) => it.faults)
     .sort((a, b) => distanceOf(a) - distanceOf(b))
-    .slice(0, maxRows - otherRows - half - episodes.length);
+    .slice(0, Math.max(LEAST_FAULTS, maxRows - otherRows - half - episodes.length));
   const titles = episodes.flatMap(({ faults: own, fromNs, label }): Step | [] => {
     const hidden = own.filter((it) => !faults.includes(it)).length;
     const text = `${label?.name ?? "a chain of faults"}${hidden ? ` (${hidden} of ${own.length} faults not shown)` : ""}`;
@@ -70,10 +88,11 @@ export function serverStoryOf(data: RunData, failure: string, maxRows = MAX_ROWS
   const operations = all.filter(({ kind }) => kind === "operation");
   const omitted = isUnrecovered ? operations : operations.slice(half, -half);
   const missed = anomaly === "lost-write" && blame && !blame.isCounter ? operations.at(-1) : null;
-  const known = all
+  const known = [...all, ...work.flatMap((it) => it.steps)]
     .filter((it) => !omitted.includes(it))
     .map((it) => (it === missed ? { ...it, text: `misses the write: ${it.text}` } : it));
-  const room = Math.max(1, Math.min(MAX_LOG_LINES, maxRows - known.length - titles.length));
+  const knownRows = known.length + known.flatMap((it) => it.remarks).length + titles.length;
+  const room = Math.max(1, Math.min(MAX_LOG_LINES, maxRows - knownRows));
   const fromNs = Math.min(goodNs, episodes[0]?.fromNs ?? goodNs - MARGIN_NS);
   const logs = isUnrecovered
     ? logEnd(data, room, known, node)
@@ -83,17 +102,27 @@ export function serverStoryOf(data: RunData, failure: string, maxRows = MAX_ROWS
 }
 
 /** The stories of the first failures of each checker, by the failure's name. Violations come first. */
-export function serverStories(data: RunData, maxRows?: number) {
+export function serverStories(data: RunData, maxRows = MAX_ROWS) {
   const results = Object.entries(data.verdict.checkers);
   results.sort(([, a], [, b]) => Number(b.valid === false) - Number(a.valid === false));
   return results.flatMap(([checker, result]) => {
     const names = new Set(failuresIn(result).map((it) => groupName(checker, it)));
     return [...names].slice(0, MAX_PER_CHECKER).flatMap((name) => {
-      const story = serverStoryOf(data, name, maxRows);
+      const story = serverStoryOf(data, name, { isUnderHeadline: true, maxRows });
       // A counterexample shows operations better.
       return story?.steps.some(({ kind }) => kind !== "operation") ? [[name, story] as const] : [];
     });
   });
+}
+
+/** If the whole system is down, each node that got requests counts. */
+function brokenNodes(checker: string, blamed: string | undefined, { history }: RunData) {
+  // A replica that lacks writes may well serve its clients.
+  if (checker === "audit") return [];
+  if (checker !== "availability") return blamed === undefined ? [] : [blamed];
+  const { nodes = [] } = stuckIn(history) ?? {};
+  const all = nodes.length > 0 ? nodes : history.operations.flatMap((it) => nodeOf(it) ?? []);
+  return [...new Set(all)].sort().slice(0, MAX_BROKEN_NODES);
 }
 
 /** The history lines to tell. The first read that missed a write says more than the final read. */
@@ -171,17 +200,18 @@ function logEnd(
   const logs = nodeLogs.filter((it) => it.tail.trim() !== "" && it.node === (node ?? it.node));
   const log = logs.find((it) => failed && it.node === nodeOf(failed)) ?? logs[0];
   if (log === undefined) return [];
-  const lines = log.tail.split("\n").filter((line) => !STACK_FRAME.test(line));
+  const lines = log.tail.split("\n").filter((line) => !isStackFrame(line));
   const last = lines.slice(-count).map(messageIn);
   const templates = last.map(templateOf);
   const remarks = last
     .filter((text, at) => templates.lastIndexOf(templateOf(text)) === at)
     .map((text) => ({ text, ...NO_CODE }));
   // A node that stops serving can go on logging, which pushes the cause out of the last lines.
-  const errors = logLines.filter(
+  const hasError = told.some(({ text, who }) => who === log.node && text.startsWith(FIRST_ERROR));
+  const errors = (hasError ? [] : logLines).filter(
     (it) =>
       it.node === log.node &&
-      ERROR_LEVEL.test(it.text) &&
+      isErrorLine(it.text) &&
       !templates.includes(templateOf(messageIn(it.text))),
   );
   const title = `nodes/${log.node}/${log.name} ends with:`;

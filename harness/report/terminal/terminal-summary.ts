@@ -1,10 +1,11 @@
 import { episodesIn } from "../../core/faults/episodes.ts";
+import { causeIn, outputIn } from "../../core/history/crash-cause.ts";
 import { countText } from "../../core/text/numbers.ts";
 import { commandsOf } from "../facts/commands.ts";
 import { type ReportFinding, reportFindingsOf } from "../facts/report-findings.ts";
 import type { RunData } from "../run-data.ts";
 import { serverStories } from "../story/server-story.ts";
-import { storyOf } from "../story/story.ts";
+import { type Story, storyOf } from "../story/story.ts";
 import { storyLines } from "../story/story-lines.ts";
 import { type Line, type LineOptions, renderLines } from "../text/terminal-line.ts";
 import { counterexampleLines } from "./counterexample-lines.ts";
@@ -43,12 +44,25 @@ export function renderTerminalSummary(data: RunData, options: TerminalOptions): 
 
 /** A counterexample of operations explains itself. A story is for what programs, mocks and faults did in between. */
 function storyLinesOf(data: RunData, [finding]: readonly ReportFinding[]): readonly Line[] {
+  if (data.plan && data.plan.driver !== "sim" && data.verdict.valid === "unknown")
+    return laidOut(headlineStory(data)).map((it) => ({ ...it, spare: true }));
   const isOfOperations = finding?.nemesisOps.length === 0 && finding.operations.length > 1;
   if (data.plan === null || finding?.graph || (isOfOperations && !data.messages?.frames)) return [];
   const hasEpisodes = data.plan.driver !== "sim" && episodesIn(data.history).length > 0;
-  const [told] = hasEpisodes && data.verdict.valid === false ? serverStories(data, STORY_ROWS) : [];
-  const lines = storyLines(told?.[1] ?? storyOf(data, STORY_ROWS));
-  return lines.map((text) => ({ label: null, text, isLaidOut: true }));
+  const told = hasEpisodes && data.verdict.valid === false ? headlineStory(data) : null;
+  return laidOut(told ?? storyOf(data, STORY_ROWS));
+}
+
+/** The story of the failure that the verdict's reason describes, and of no other. */
+function headlineStory(data: RunData): Story | null {
+  const { doubts, valid, violations } = data.verdict;
+  const headline = valid === false ? violations?.[0] : doubts?.[0]?.name;
+  if (headline === undefined) return null;
+  return serverStories(data, STORY_ROWS).find(([name]) => name === headline)?.[1] ?? null;
+}
+
+function laidOut(story: Story | null): readonly Line[] {
+  return storyLines(story).map((text) => ({ label: null, text, isLaidOut: true }));
 }
 
 function measurementLines({ verdict }: RunData): readonly Line[] {
@@ -61,7 +75,7 @@ function problemLines({ verdict: { incidents, problems } }: RunData): readonly L
   const lines: Line[] = [];
   const [incident] = incidents;
   if (incident) {
-    const text = `${countText(incidents.length)}, first: ${incident.node} ${incident.kind}: ${firstAndLastLine(incident.message)}`;
+    const text = `${countText(incidents.length)}, first: ${incident.node} ${incident.kind}: ${incidentText(incident.message)}`;
     lines.push({ label: "incidents", text, style: "yellow", rows: 2 });
   }
   const [problem] = problems;
@@ -74,10 +88,12 @@ function problemLines({ verdict: { incidents, problems } }: RunData): readonly L
   return lines;
 }
 
-/** The first line of an incident (what happened) and its last line (the end of the node's stderr). */
-function firstAndLastLine(message: string): string {
+/** The first line of an incident (what happened) and its cause, or else the end of the node's stderr. */
+function incidentText(message: string): string {
   const lines = message.trim().split("\n");
-  return lines.length === 1 ? message : `${lines[0]} … ${lines.at(-1)?.trim()}`;
+  return lines.length === 1
+    ? message
+    : `${lines[0]} … ${causeIn(outputIn(message)) ?? lines.at(-1)?.trim()}`;
 }
 
 function commandLines(data: RunData, { reportPath }: TerminalOptions): readonly Line[] {

@@ -25,7 +25,10 @@ export function membershipRecord(
   }
   const done = asked.filter(({ answer }) => answer.kind === "done");
   const verified = done.filter(({ wanted }) => isReportedByMajority(reported, wanted));
-  const nodes = (verified.length > 0 ? verified : done).flatMap(({ change }) => [...change.add, ...change.remove]);
+  const nodes = (verified.length > 0 ? verified : done).flatMap(({ change }) => [
+    ...change.add,
+    ...change.remove,
+  ]);
   return {
     ...facts,
     outcome: verified.length > 0 ? "installed" : done.length > 0 ? "failed" : "skipped",
