@@ -150,7 +150,8 @@ test("the story of stuck nodes starts where each last worked, and has its first 
     [0, "n2", "03:04:05 ERROR a.Peer - lost peer 1"],
     [1.5, "n3", '{"level":"error","ts":1,"msg":"the main loop ended"}'],
     [7, "n2", "03:04:12 ERROR a.Peer - lost peer 3"],
-    [8, "n2", "03:04:13 ERROR a.Log - the log is closed"],
+    [8, "n2", "thread 'raft' panicked at src/log.rs:9:5:"],
+    [8, "n2", "the log is closed"],
   ].map(([seconds, node, text]) => ({ ...logged(seconds, text), node }));
   const data = doubtfulRun(lines, "availability", { name, node: "n2", ops: [15, 19] }, logLines);
   const told = serverStoryOf(data, name).steps.filter(({ kind }) => kind !== "fault");
@@ -159,7 +160,7 @@ test("the story of stuck nodes starts where each last worked, and has its first 
     "n3: first error: ERROR the main loop ended",
     "n2: last success, before any fault: write 2 → ok",
     "episode 1: first",
-    "n2: first error: ERROR the log is closed",
+    "n2: first error: the log is closed",
     "episode 3: third",
     "n2: nodes/n2/stderr ends with:",
   ]);

@@ -1,14 +1,14 @@
 // Where each node that did not recover last worked, and what it logged then.
 
 import { faultBands } from "../../core/faults/fault-bands.ts";
-import { isErrorLine } from "../../core/history/crash-cause.ts";
+import { causeIn, isErrorLine, startsCrash } from "../../core/history/crash-cause.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { templateOf } from "../../core/history/log-lines.ts";
 import { logRecordOf, messageIn } from "../../core/history/log-record.ts";
 import { operationType } from "../../core/history/operation-types.ts";
 import { wasServed } from "../../core/history/served.ts";
 import type { NodeId, TimeNs } from "../../core/ids.ts";
-import type { RunData } from "../run-data.ts";
+import type { RunData, TimedLogLine } from "../run-data.ts";
 import { callText, nodeOf, resultText } from "../text/operations.ts";
 import { stepAt } from "./history-steps.ts";
 import { NO_CODE, type Step } from "./step.ts";
@@ -49,7 +49,7 @@ export function lastWorkOf(data: RunData, node: NodeId, untilNs: TimeNs): LastWo
       // A node without clients has nothing to succeed at.
       ...(own.length > 0 ? [step] : []),
       ...(error
-        ? [stepAt(error.time, node, `${FIRST_ERROR}${messageIn(error.text)}`, "program")]
+        ? [stepAt(error.time, node, `${FIRST_ERROR}${errorText(data, error)}`, "program")]
         : []),
     ],
   };
@@ -88,4 +88,11 @@ function firstErrorOf({ logLines = [] }: RunData, node: NodeId, goodNs: TimeNs, 
     late[0] ??
     own.find(({ text, time }) => time >= goodNs && logRecordOf(text).level === "WARN")
   );
+}
+
+/** The message of a crash can be on the next line. */
+function errorText({ logLines = [] }: RunData, error: TimedLogLine): string {
+  const next = logLines.slice(logLines.indexOf(error) + 1).find(({ node }) => node === error.node);
+  const cause = startsCrash(error.text) ? causeIn([error.text, next?.text ?? ""]) : null;
+  return cause ?? messageIn(error.text);
 }
