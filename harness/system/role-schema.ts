@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { programProbesOf } from "../cluster/server/client-program.ts";
 import type { ServerNode } from "../cluster/server/endpoint.ts";
 import { listens } from "../cluster/server/listens.ts";
 import type {
@@ -180,6 +181,8 @@ export function roleFrom(options: ParsedRole, needsPort: boolean, defaultSetting
     return checked("ports", `node ${index}`, portsSchema, named ?? { client });
   };
   const hasPort = Object.keys(portsAt(0)).length > 0;
+  const isOpen: Role["ready"] = hasPort ? listens : () => true;
+  const { isLeader, ready } = programProbesOf(options.client);
   return {
     ...same,
     defaultSettings,
@@ -193,10 +196,11 @@ export function roleFrom(options: ParsedRole, needsPort: boolean, defaultSetting
         ? resultOf("env", stringsSchema, env)
         : ({ name, port }) => ({ ...(hasPort && { PORT: String(port) }), NODE: name, ...env }),
     isImageWhole: options.image !== undefined && !commandInImage,
-    ready: options.ready ?? (hasPort ? listens : () => true),
+    // A program that connects as it starts would exit again and again while the port is closed.
+    ready: options.ready ?? (ready ? async (it) => (await isOpen(it)) && ready(it) : isOpen),
     gracePeriodMs: gracePeriod && Math.ceil(1_000 * gracePeriod),
     readyTimeoutMs: readyTimeout && Math.ceil(1_000 * readyTimeout),
-    isLeader: options.isLeader ?? leads,
+    isLeader: options.isLeader ?? leads ?? isLeader,
   };
 }
 

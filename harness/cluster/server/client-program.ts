@@ -10,7 +10,7 @@ import type { Role } from "./server.ts";
 export interface ClientProgramOptions<Method extends string = string> {
   /** The program and its arguments, for one node. It starts on this machine, in the folder of the configuration file. */
   readonly command: readonly string[] | ((endpoint: ServerEndpoint) => readonly string[]);
-  /** The client methods that the program implements. */
+  /** The client methods that the program implements. `ready` and `isLeader` also become the probes, unless the definition has its own. */
   readonly methods: readonly Method[];
 }
 
@@ -23,7 +23,15 @@ export interface ProgramSession {
 /** A run owns the processes, and gives its clients access to them. */
 export interface ProgramEndpoint extends ServerEndpoint {
   readonly openProgram?: (command: ClientProgramOptions["command"]) => ProgramSession;
+  readonly probeProgram?: (
+    command: ClientProgramOptions["command"],
+    probe: Probe,
+  ) => Promise<boolean>;
 }
+
+const PROBES = ["ready", "isLeader"] as const;
+export type Probe = (typeof PROBES)[number];
+type Probes = Partial<Record<Probe, (endpoint: ProgramEndpoint) => Promise<boolean>>>;
 
 export const wordsSchema = z.array(z.string()).refine(([first]) => Boolean(first));
 const OPTIONS = ["command", "methods"];
@@ -40,14 +48,11 @@ export function clientProgram<const Method extends string>(
   assertValid({ ...options });
   class Client {
     static readonly isProgram = true;
+    static readonly probes = probesOf(options);
     readonly #session: ProgramSession;
 
     constructor({ openProgram }: ProgramEndpoint) {
-      if (!openProgram)
-        throw new UsageError(
-          "Pass the result of clientProgram as the client of a system or a role",
-        );
-      this.#session = openProgram(options.command);
+      this.#session = (openProgram ?? outsideRun)(options.command);
     }
 
     close(): void {
@@ -67,6 +72,22 @@ export function clientProgram<const Method extends string>(
 
 export function hasClientProgram({ client }: Role): boolean {
   return client !== undefined && "isProgram" in client;
+}
+
+/** The probes that a client program answers. Any other client has none. */
+export function programProbesOf(client: Role["client"]): Probes {
+  return client && "isProgram" in client && "probes" in client ? (client.probes as Probes) : {};
+}
+
+function probesOf({ command, methods }: ClientProgramOptions): Probes {
+  const probes: Probes = {};
+  for (const name of PROBES.filter((it) => methods.includes(it)))
+    probes[name] = ({ probeProgram }) => (probeProgram ?? outsideRun)(command, name);
+  return probes;
+}
+
+function outsideRun(): never {
+  throw new UsageError("Pass the result of clientProgram as the client of a system or a role");
 }
 
 function assertValid(options: ClientProgramOptions): void {

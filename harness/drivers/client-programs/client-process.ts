@@ -1,16 +1,38 @@
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import { createWriteStream, mkdirSync } from "node:fs";
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
+import type {
+  ProgramHost,
+  ProgramLaunch,
+  StartedProgram,
+} from "../../cluster/server/program-host.ts";
+import { createRealClock } from "../../core/time/real-clock.ts";
 import { killGroup } from "../local/kill-group.ts";
-import type { Reaper } from "../local/reaper.ts";
-import { JsonRpc, type RpcPeer } from "./json-rpc.ts";
+import { type Reaper, RUN_VARIABLE, startReaper } from "../local/reaper.ts";
 
 /** How long a program may take to exit after the end of its input, and its output may stay open after its exit. */
 const GRACE_MS = 500;
 const STDERR_CHARACTERS = 1_000;
 
-export interface ClientProcessOptions extends Omit<RpcPeer, "write"> {
-  readonly command: readonly string[];
+/** Runs client programs as processes of this machine. @param folder their working directory. */
+export function localProgramHost(folder: string, nodesPath: string): ProgramHost {
+  const runId = randomUUID();
+  const env = { ...process.env, [RUN_VARIABLE]: runId };
+  const logOf = (node: string): string => join(nodesPath, node, "client.log");
+  let reaper: Reaper | undefined;
+  return {
+    clock: createRealClock(),
+    logOf,
+    start(launch) {
+      reaper ??= startReaper(runId);
+      return new ClientProcess({ ...launch, env, folder, log: logOf(launch.node), reaper });
+    },
+    close: async () => reaper?.close(),
+  };
+}
+
+interface ClientProcessOptions extends ProgramLaunch {
   readonly folder: string;
   readonly env: NodeJS.ProcessEnv;
   /** Stderr is appended to this file. */
@@ -19,9 +41,7 @@ export interface ClientProcessOptions extends Omit<RpcPeer, "write"> {
 }
 
 /** One start of a client program, in a process group of its own. */
-export class ClientProcess {
-  readonly rpc: JsonRpc;
-  /** Resolves to a text such as `exited with status 1`, when all output has been read. */
+class ClientProcess implements StartedProgram {
   readonly ended: Promise<string>;
   isRunning = true;
   endOfStderr = "";
@@ -39,10 +59,9 @@ export class ClientProcess {
     const child = spawn(file, args, { cwd: folder, env, detached: true });
     this.#child = child;
     if (child.pid) reaper.watch(child.pid);
-    this.rpc = new JsonRpc({ ...peer, write: (text) => this.#write(text) });
     // A write fails if the program has exited, which is reported anyway.
     child.stdin.on("error", () => {});
-    child.stdout.setEncoding("utf8").on("data", (chunk) => this.rpc.receive(chunk));
+    child.stdout.setEncoding("utf8").on("data", (chunk) => peer.onStdout(chunk));
     child.stderr.on("data", (chunk) => {
       this.endOfStderr = `${this.endOfStderr}${chunk}`.slice(-STDERR_CHARACTERS);
     });
@@ -58,11 +77,9 @@ export class ClientProcess {
         setTimeout(() => pipe.destroy(), GRACE_MS).unref();
     });
     this.ended = new Promise((resolve) =>
-      child.once("close", (status, signal) => {
-        const how = signal ? `was ended by ${signal}` : `exited with status ${status}`;
-        this.rpc.abandon(`the client program ${how}`);
-        resolve(how);
-      }),
+      child.once("close", (status, signal) =>
+        resolve(signal ? `was ended by ${signal}` : `exited with status ${status}`),
+      ),
     );
   }
 
@@ -74,7 +91,7 @@ export class ClientProcess {
   }
 
   /** Requests that start together share one system call. */
-  #write(text: string): void {
+  write(text: string): void {
     const { stdin } = this.#child;
     if (!stdin.writable) return;
     if (!stdin.writableCorked) {

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { clientProgram } from "../../cluster/server/client-program.ts";
+import { localProgramHost } from "./client-process.ts";
 import { ClientPrograms } from "./client-programs.ts";
 
 /** It ignores the end of its input. */
@@ -19,7 +20,7 @@ function start(command, firstResponseMs = 60_000) {
   const folder = mkdtempSync(join(tmpdir(), "faultline-client-"));
   const programs = new ClientPrograms({
     folder,
-    nodesPath: folder,
+    host: localProgramHost(folder, folder),
     firstResponseMs,
     printStatus() {},
   });

@@ -1,39 +1,49 @@
-import { randomUUID } from "node:crypto";
-import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import {
   type ClientProgramOptions,
   hasClientProgram,
+  type Probe,
   type ProgramEndpoint,
   type ProgramSession,
+  programProbesOf,
   wordsSchema,
 } from "../../cluster/server/client-program.ts";
 import type { ServerEndpoint } from "../../cluster/server/endpoint.ts";
+import type { ProgramHost, StartedProgram } from "../../cluster/server/program-host.ts";
 import type { Server } from "../../cluster/server/server.ts";
 import { DefiniteFailure } from "../../cluster/server/server-client.ts";
 import { mapRoles } from "../../cluster/server/tracked-endpoints.ts";
 import { messageOf } from "../../core/errors.ts";
-import type { NodeId } from "../../core/ids.ts";
-import { harmless } from "../../core/text/visible.ts";
-import { type Reaper, RUN_VARIABLE, startReaper } from "../local/reaper.ts";
-import { ClientProcess, cannotStart } from "./client-process.ts";
+import { type NodeId, NS_PER_MS } from "../../core/ids.ts";
+import { harmless, oneLine } from "../../core/text/visible.ts";
+import type { Cancel } from "../../core/time/clock.ts";
+import { sleep } from "../../core/time/waiting.ts";
+import { cannotStart } from "./client-process.ts";
+import { JsonRpc } from "./json-rpc.ts";
 
 const RESTART_DELAY_MS = 100;
 /** A program that exits this often before the run's first response does not work at all. */
 const MAX_EARLY_EXITS = 5;
+/** The session of the probes. Those of clients count from 1. */
+const PROBE_SESSION = 0;
 
 export interface ClientProgramsOptions {
+  readonly host: ProgramHost;
+  /** The programs' working directory, for messages. */
   readonly folder: string;
-  readonly nodesPath: string;
   readonly firstResponseMs: number;
   readonly printStatus: (message: string) => void;
+}
+
+interface Running {
+  readonly process: StartedProgram;
+  readonly rpc: JsonRpc;
 }
 
 /** A command of one node, across restarts. */
 interface Program {
   readonly node: NodeId;
   readonly command: readonly string[];
-  process: ClientProcess | null;
+  running: Running | null;
   exitCount: number;
 }
 
@@ -43,9 +53,7 @@ export class ClientPrograms {
   onProblem: (problem: string) => void;
   readonly #options: ClientProgramsOptions;
   readonly #programs = new Map<string, Program>();
-  readonly #runId = randomUUID();
-  #reaper: Reaper | undefined;
-  #silence: NodeJS.Timeout | undefined;
+  #cancelSilenceCheck: Cancel | undefined;
   #hasResponded = false;
   #isOver = false;
   #sessionCount = 0;
@@ -63,59 +71,81 @@ export class ClientPrograms {
       const inRun = (endpoint: ServerEndpoint): ProgramEndpoint => ({
         ...endpoint,
         openProgram: (command) => current().#open(command, endpoint),
+        probeProgram: (command, probe) => current().#probe(command, endpoint, probe),
       });
-      return { ...role, client: { open: (endpoint) => new Client(inRun(endpoint)) } };
+      const { isLeader, ready } = role;
+      const probes = Object.keys(programProbesOf(Client)).length > 0 && {
+        ready: (endpoint: Parameters<typeof ready>[0]) =>
+          ready({ ...endpoint, ...inRun(endpoint) }),
+        isLeader: isLeader && ((endpoint: ServerEndpoint) => isLeader(inRun(endpoint))),
+      };
+      return { ...role, ...probes, client: { open: (endpoint) => new Client(inRun(endpoint)) } };
     });
     return { ...served, isTracked: true };
   }
 
   /** Resolves when no process of any program is left. */
   async close(): Promise<void> {
-    clearTimeout(this.#silence);
+    this.#cancelSilenceCheck?.();
     this.#reportSilence();
     this.#isOver = true;
-    await Promise.all([...this.#programs.values()].map((it) => it.process?.stop()));
-    await this.#reaper?.close();
+    await Promise.all([...this.#programs.values()].map((it) => it.running?.process.stop()));
+    await this.#options.host.close();
   }
 
-  #open(given: ClientProgramOptions["command"], endpoint: ServerEndpoint): ProgramSession {
+  async #probe(
+    command: ClientProgramOptions["command"],
+    { signal: _, ...endpoint }: ServerEndpoint & { readonly signal?: AbortSignal },
+    probe: Probe,
+  ): Promise<boolean> {
+    const result = await this.#open(command, endpoint, PROBE_SESSION).call(probe, []);
+    if (typeof result === "boolean") return result;
+    const problem = `returned ${oneLine(JSON.stringify(result), 200)} for ${probe}\nReturn true or false`;
+    this.#fail(endpoint.name, problem);
+    throw new Error(`the client program ${problem}`);
+  }
+
+  #open(
+    given: ClientProgramOptions["command"],
+    endpoint: ServerEndpoint,
+    client = ++this.#sessionCount,
+  ): ProgramSession {
     const node = endpoint.name;
     const command = this.#orFail(node, () => commandFor(given, endpoint));
     const key = JSON.stringify([node, command]);
-    const program = this.#programs.get(key) ?? { node, command, process: null, exitCount: 0 };
+    const program = this.#programs.get(key) ?? { node, command, running: null, exitCount: 0 };
     this.#programs.set(key, program);
-    const client = ++this.#sessionCount;
-    let used: ClientProcess | undefined;
+    let used: JsonRpc | undefined;
     return {
       call: async (method, args) => {
-        while (program.process?.isRunning === false) await sleep(RESTART_DELAY_MS);
+        while (program.running?.process.isRunning === false)
+          await sleep(this.#options.host.clock, RESTART_DELAY_MS);
         if (this.#isOver) throw new DefiniteFailure("the client program has been stopped");
-        program.process ??= this.#orFail(node, () => this.#start(program));
-        used = program.process;
-        return used.rpc.call(method, { client, args });
+        program.running ??= this.#orFail(node, () => this.#start(program));
+        // A probe may wait for a node that starts slowly, which `readyTimeout` limits.
+        if (client !== PROBE_SESSION && !this.#cancelSilenceCheck) this.#checkSilenceLater();
+        used = program.running.rpc;
+        return used.call(method, { client, args });
       },
-      close: () => used?.rpc.notify("close", { client }),
+      close: () => used?.notify("close", { client }),
     };
   }
 
-  #start(program: Program): ClientProcess {
-    const { firstResponseMs, folder, nodesPath, printStatus } = this.#options;
+  #start(program: Program): Running {
+    const { folder, host, printStatus } = this.#options;
     const { command, node } = program;
-    const log = join(nodesPath, node, "client.log");
-    this.#reaper ??= startReaper(this.#runId);
-    this.#silence ??= setInterval(() => this.#reportSilence(), firstResponseMs);
-    const started = new ClientProcess({
-      command,
-      folder,
-      env: { ...process.env, [RUN_VARIABLE]: this.#runId },
-      log,
-      reaper: this.#reaper,
+    const log = host.logOf(node);
+    const onProblem = (problem: string): void => this.#fail(node, problem);
+    const rpc: JsonRpc = new JsonRpc({
+      write: (text) => started.write(text),
       onFlush: () => {
         this.#hasResponded = true;
       },
-      onProblem: (problem) => this.#fail(node, problem),
+      onProblem,
     });
+    const started = host.start({ node, command, onStdout: (it) => rpc.receive(it), onProblem });
     void started.ended.then(async (how) => {
+      rpc.abandon(`the client program ${how}`);
       if (++program.exitCount === 1 && !this.#isOver)
         printStatus(`The client program of ${node} ${how}. Restarting it. See ${log}`);
       if (program.exitCount >= MAX_EARLY_EXITS && !this.#hasResponded) {
@@ -123,15 +153,24 @@ export class ClientPrograms {
         const why = `it ${how} before any response, ${MAX_EARLY_EXITS} times. The end of its stderr:\n${stderr}`;
         this.#fail(node, cannotStart(why, folder));
       }
-      await sleep(RESTART_DELAY_MS);
-      program.process = null;
+      await sleep(host.clock, RESTART_DELAY_MS);
+      program.running = null;
     });
-    return started;
+    return { process: started, rpc };
+  }
+
+  #checkSilenceLater(): void {
+    const { firstResponseMs, host } = this.#options;
+    const at = host.clock.now() + firstResponseMs * NS_PER_MS;
+    this.#cancelSilenceCheck = host.clock.schedule(at, () => {
+      this.#reportSilence();
+      if (!this.#hasResponded && !this.#isOver) this.#checkSilenceLater();
+    });
   }
 
   #reportSilence(): void {
     if (!this.#hasResponded)
-      for (const it of this.#programs.values()) it.process?.rpc.reportSilence();
+      for (const it of this.#programs.values()) it.running?.rpc.reportSilence();
   }
 
   #orFail<T>(node: NodeId, start: () => T): T {
@@ -148,7 +187,7 @@ export class ClientPrograms {
     this.#isOver = true;
     this.onProblem(`The client program of ${node} ${problem}`);
     for (const it of this.#programs.values())
-      it.process?.rpc.abandon("the client program has been stopped");
+      it.running?.rpc.abandon("the client program has been stopped");
   }
 }
 

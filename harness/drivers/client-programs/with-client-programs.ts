@@ -3,6 +3,7 @@ import { hasClientProgram } from "../../cluster/server/client-program.ts";
 import { rolesOf } from "../../cluster/server/roles.ts";
 import { overridden } from "../../core/values/overridden.ts";
 import type { System } from "../../system/system.ts";
+import { localProgramHost } from "./client-process.ts";
 import { ClientPrograms } from "./client-programs.ts";
 
 /** The time for a run's first response, in addition to the timeout of a call. Later, silence may be due to a fault. */
@@ -25,9 +26,10 @@ export async function withClientPrograms(
     ...driver,
     stage(run, folder, observer) {
       const stage = driver.stage(run, folder, observer);
+      const project = nodes.folder ?? process.cwd();
       const clientPrograms = new ClientPrograms({
-        folder: nodes.folder ?? process.cwd(),
-        nodesPath: folder.nodesPath,
+        host: localProgramHost(project, folder.nodesPath),
+        folder: project,
         firstResponseMs: START_MS + run.plan.callTimeoutMs,
         printStatus,
       });

@@ -1,5 +1,6 @@
 import type { Session } from "../../../client/client.ts";
 import { completionOfErrorReply } from "../../../client/outcomes.ts";
+import { programProbesOf } from "../../../cluster/server/client-program.ts";
 import type { ServerEndpoint } from "../../../cluster/server/endpoint.ts";
 import type { Server } from "../../../cluster/server/server.ts";
 import { requestsOf } from "../../../cluster/server/server-requests.ts";
@@ -42,7 +43,8 @@ export class ClientCalls {
     this.server = mapRoles(server, (role) => {
       const { client } = role;
       if (typeof client !== "object") {
-        for (const name of requestsOf(client)) this.#methods.add(name);
+        for (const name of requestsOf(client))
+          if (!Object.hasOwn(programProbesOf(client), name)) this.#methods.add(name);
         return role;
       }
       const open = async (endpoint: ServerEndpoint) => {
