@@ -12,7 +12,7 @@ import type { ProgramHost, StartedProgram } from "../../cluster/server/program-h
 import type { Server } from "../../cluster/server/server.ts";
 import { DefiniteFailure } from "../../cluster/server/server-client.ts";
 import { mapRoles } from "../../cluster/server/tracked-endpoints.ts";
-import { messageOf } from "../../core/errors.ts";
+import { HarnessError, messageOf } from "../../core/errors.ts";
 import { type NodeId, NS_PER_MS } from "../../core/ids.ts";
 import { harmless, oneLine } from "../../core/text/visible.ts";
 import type { Cancel } from "../../core/time/clock.ts";
@@ -54,6 +54,7 @@ export class ClientPrograms {
   readonly #options: ClientProgramsOptions;
   readonly #programs = new Map<string, Program>();
   #cancelSilenceCheck: Cancel | undefined;
+  #failStart: (error: Error) => void = () => {};
   #hasResponded = false;
   #isOver = false;
   #sessionCount = 0;
@@ -82,6 +83,14 @@ export class ClientPrograms {
       return { ...role, ...probes, client: { open: (endpoint) => new Client(inRun(endpoint)) } };
     });
     return { ...served, isTracked: true };
+  }
+
+  /** Waits for the cluster's start. @throws HarnessError at the first problem, since no later readiness probe can succeed. */
+  unlessFailed(start: Promise<void>): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#failStart = reject;
+      start.then(resolve, reject);
+    });
   }
 
   /** Resolves when no process of any program is left. */
@@ -185,7 +194,9 @@ export class ClientPrograms {
   #fail(node: NodeId, problem: string): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    this.onProblem(`The client program of ${node} ${problem}`);
+    const text = `The client program of ${node} ${problem}`;
+    this.onProblem(text);
+    this.#failStart(new HarnessError(text));
     for (const it of this.#programs.values())
       it.running?.rpc.abandon("the client program has been stopped");
   }

@@ -34,8 +34,9 @@ export async function withClientPrograms(
         printStatus,
       });
       current = clientPrograms;
+      const start = () => clientPrograms.unlessFailed(stage.cluster.start());
       const stop = () => clientPrograms.close().then(() => stage.cluster.stop());
-      return { ...stage, clientPrograms, cluster: overridden(stage.cluster, { stop }) };
+      return { ...stage, clientPrograms, cluster: overridden(stage.cluster, { start, stop }) };
     },
   };
 }
