@@ -1,7 +1,7 @@
-import { oldExitCause } from "../../compat/old-failure-names.ts";
 import { causeIn, isStackFrame, nameableText, outputIn } from "../../core/history/crash-cause.ts";
 import { withoutValues } from "../../core/verdicts/failure-groups.ts";
 import type { Doubt } from "../../core/verdicts/verdict.ts";
+import { oldExitCause } from "./old-exit-cause.ts";
 
 /**
  * Names the exit or the failed start of a real node, in any language, by the line of its output that best explains it.
