@@ -14,7 +14,8 @@ afterAll(() => rmSync(out, { recursive: true }));
 const IDS = `
   let last = 0, isForgetful = false;
   require("node:http").createServer(({ method, url }, response) => {
-    if (method === "PUT") isForgetful = url === "/forgetful";
+    if (url === "/panic") console.error("panic: no cache");
+    else if (method === "PUT") isForgetful = url === "/forgetful";
     response.end(JSON.stringify(method === "GET" && url === "/" ? process.pid + "-" + (isForgetful ? 1 : ++last) : isForgetful));
   }).listen(process.env.PORT);`;
 const ids = defineSystem({
@@ -54,6 +55,17 @@ test("a fault that never takes effect makes the run inconclusive", async () => {
   expect(reason).toContain("ineffective");
 });
 
+test.each([
+  ["while-active", true],
+  ["never", false],
+  [undefined, "unknown"],
+])("with explainsCrashes %s, a panic during a fault has the result %s", async (explains, valid) => {
+  const inject = (node) => put("/forgetful")(node).then(() => put("/panic")(node));
+  const panics = defineFault({ ...forgetful, inject, explainsCrashes: explains });
+  const { verdict } = await run({ ...options, timeLimit: 3, nemesis: [panics] });
+  expect(verdict.checkers.logs.valid).toBe(valid);
+});
+
 test("a custom fault can be injected manually, and is healed at the end of the test", async () => {
   const seen = [];
   const requested = { system: ids, nodeCount: 2, timeLimit: undefined, out };
@@ -70,5 +82,11 @@ test("built-in and invalid names are rejected", () => {
   expect(() => defineFault({ ...forgetful, name: "kill" })).toThrow("name of a built-in fault");
   expect(() => defineFault({ ...forgetful, name: "Slow it" })).toThrow(
     "Invalid fault name 'Slow it'",
+  );
+});
+
+test("an invalid explainsCrashes is rejected", () => {
+  expect(() => defineFault({ ...forgetful, explainsCrashes: true })).toThrow(
+    "invalid explainsCrashes: true",
   );
 });

@@ -22,6 +22,7 @@ import { type CheckedRun, checkersOf } from "./run/run-checkers.ts";
 export { tookEffect } from "./health/fault-gaps.ts";
 export type { Leadership } from "./health/missing-failover.ts";
 export { faultSubject } from "./health/nemesis-coverage.ts";
+export { faultsTooEarly } from "./health/working-system.ts";
 export { programs, programsCompleted } from "./programs.ts";
 export { modelOutcomesOf } from "./run/model-outcomes.ts";
 export type { CheckedRun };

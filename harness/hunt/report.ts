@@ -56,6 +56,8 @@ export interface HuntTotals {
 }
 
 const MAX_LISTED = 10;
+const ALL_TOO_EARLY =
+  "UNKNOWN: no fault met a working system. In every run, the faults were over before the first write succeeded. Give the system a ready probe that waits until it serves, or raise --run-time.";
 const ALL_CUT_SHORT =
   "UNKNOWN: a known failure ended every run before it could be checked. Fix it, or leave out the fault that causes it.";
 
@@ -103,6 +105,7 @@ export function remarks(findings: HuntTotals, flags: HuntFlags): readonly string
       (entry) =>
         `The known failure '${entry}' never occurred in ${all}. If it is fixed, remove it from the list.`,
     ),
+    ...(tally.isAllTooEarly ? [ALL_TOO_EARLY] : []),
     ...(tally.isAllCutShort ? [ALL_CUT_SHORT] : []),
     ...(thin > 0 && !tally.hasTooManyIdle
       ? [`Not tested: ${countText(thin)} of ${all}, in which ${whyThin}.`]

@@ -28,6 +28,8 @@ export const runSummarySchema = z
     isIdle: z.boolean().exactOptional(),
     /** Whether a known failure ended a simulated run before it could be checked. Default: false. */
     isCutShort: z.boolean().optional(),
+    /** Whether all faults of a simulated run were over before the system first worked. Default: false. */
+    isTooEarly: z.boolean().optional(),
     /** What a run on real nodes tested and missed. Without a `doubt`, only its gaps can make it unknown. */
     evidence: z
       .object({

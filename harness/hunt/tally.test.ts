@@ -22,3 +22,12 @@ test("a hunt counts idle seeds, and is inconclusive only if they are more than a
 test("one run that is unknown for another reason makes a hunt inconclusive", () => {
   expect(tallyOf(99, 0, 1)).toMatchObject({ idle: 0, unknown: 1, isInconclusive: true });
 });
+
+test("a hunt is inconclusive until a fault has met a working system", () => {
+  const tally = tallyOf(1, 0);
+  const faulted = { ...lostRun(""), valid: true, faultCount: 2 };
+  tally.add(1, { ...faulted, isTooEarly: true });
+  expect(tally.isInconclusive).toBe(true);
+  tally.add(2, faulted);
+  expect(tally.isInconclusive).toBe(false);
+});

@@ -59,6 +59,8 @@ export class Tally {
   readonly unprovoked = new Map<string, Occurrences>();
   /** The subjects that some run has tested. */
   readonly covered = new Set<string>();
+  /** Runs whose faults were all over before the system first worked, and runs in which a fault came later. */
+  readonly #faulted = { tooEarly: 0, inTime: 0 };
   readonly #gaps = new Map<string, Gap & UnknownRun>();
   readonly #unknownKinds = new Map<string, Occurrences>();
   readonly #idleKinds = new Map<string, Occurrences>();
@@ -76,6 +78,8 @@ export class Tally {
     this.virtualMs += run.virtualMs;
     this.cpuMs += run.cpuMs;
     this.operations += run.operationCount;
+    if (run.isTooEarly) this.#faulted.tooEarly++;
+    else if (run.faultCount > 0 && !run.isIdle) this.#faulted.inTime++;
     if (run.isStarved) this.starved++;
     if (run.valid === false) this.violations++;
     if (run.fingerprint !== null) this.#fingerprints.add(run.group ?? run.fingerprint);
@@ -111,8 +115,16 @@ export class Tally {
   /** Whether the hunt is UNKNOWN unless it found a violation. */
   get isInconclusive(): boolean {
     return (
-      this.unknown > 0 || this.hasTooManyIdle || this.isAllCutShort || this.openGaps.length > 0
+      this.unknown > 0 ||
+      this.hasTooManyIdle ||
+      this.isAllCutShort ||
+      this.isAllTooEarly ||
+      this.openGaps.length > 0
     );
+  }
+
+  get isAllTooEarly(): boolean {
+    return this.#faulted.tooEarly > 0 && this.#faulted.inTime === 0;
   }
 
   get isAllCutShort(): boolean {

@@ -1,4 +1,4 @@
-import { modelOutcomesOf } from "../../checkers/check-run.ts";
+import { faultsTooEarly, modelOutcomesOf } from "../../checkers/check-run.ts";
 import { FaultlineError, messageOf } from "../../core/errors.ts";
 import { haltsRun, harnessNotes } from "../../core/history/notes.ts";
 import type { Plan } from "../../core/plans/plan.ts";
@@ -55,6 +55,7 @@ function summarize({ verdict, history, marks, ...run }: SimulatedRun, cpuMs: num
     isCutShort:
       verdict.knownFailures &&
       (verdict.knownFailures.some(stopsTheSystem) || harnessNotes(history).some(haltsRun)),
+    ...(faultsTooEarly(history, "programs" in verdict.checkers) && { isTooEarly: true }),
     isStarved: verdict.notTested?.some(({ kind }) => kind === "few-successes"),
     ...(limits.length > 0 && { limits }),
     faultCount: faults.reduce((sum, [, { installed }]) => sum + installed, 0),

@@ -162,7 +162,7 @@ function showsWrites(answer: Answer): boolean {
 }
 
 /**
- * Judges a failure that may be a follower's by the latest answers of the other nodes. A system with refusing followers
+ * Compares a failure that may be a follower's with the latest answers of the other nodes. A system with refusing followers
  * has one leader, so two or more other nodes that all serve show that it is not one.
  */
 function amongPeers(latest: readonly (Answer | null | undefined)[]): Standing {
