@@ -65,9 +65,11 @@ export class Answers {
     part.hasWorked ||= isRefusal(answer) && this.#healthy.meaningOf(node, answer) !== "unusual";
   }
 
-  /** Like `add`, but the answer counts only for its own operation type. */
-  addToType(node: NodeId, answer: Answer): void {
-    this.#observe(node, answer);
+  /** Like `add`, while markers stand in for the clients' writes. A read counts only for its own operation type. */
+  addBesideMarkers(node: NodeId, answer: Answer): void {
+    const own = this.#nodes.get(node);
+    if (!isWrite(answer)) this.#observe(node, answer);
+    else if (own) own.count++;
   }
 
   record(part: Part, answer: Answer): void {

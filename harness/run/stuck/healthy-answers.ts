@@ -82,7 +82,7 @@ export class HealthyAnswers {
     if (isOwnHabit || alike.some((it) => it.count >= STEADY)) return "usual";
     if (alike.length > 0) return "unclear";
     const knowsFollowers =
-      answered?.size === this.#nodeCount && refusing.some((it) => it.count >= STEADY);
+      answered?.size === this.#nodeCount && refusing.length > 0;
     return allServed || knowsFollowers ? "unusual" : "unclear";
   }
 }

@@ -96,7 +96,7 @@ test.each([
   ["if it got no request before the fault", "o-o", "oro", { reads: ["o-o", "oro"] }],
   ["if the other nodes answer later", "-oo", "-ro oro", {}],
   ["if another node is stuck too", "ooo", "orr", {}],
-  ["if its error is not that of the followers", "orr", "oer", {}],
+  ["if its error is not that of the followers", "orr", "oer", { rounds: 1 }],
   ["if clients move between nodes", "ooo", "oro", { roams: true }],
   ["if only its reads fail", "ooo", "ooo", { reads: ["ooo", "oro"] }],
   ["if only its reads time out", "orr", "orr", { reads: ["ooo", "oto"] }],

@@ -1,7 +1,6 @@
 import { clockSpreadMs } from "../../core/faults/fault-bands.ts";
 import { type FaultRecord, faultRecord } from "../../core/faults/faults.ts";
 import type { Op } from "../../core/history/op.ts";
-import { isWrite } from "../../core/history/operation-types.ts";
 import { mayBeByDesign } from "../../core/history/served.ts";
 import { type NodeId, NS_PER_MS, NS_PER_S, type Process, type TimeNs } from "../../core/ids.ts";
 import { groupOfProcess } from "../../core/plans/client-groups.ts";
@@ -79,7 +78,7 @@ export class RecoveryGate {
       const { clientNodes } = this.#options;
       const home = clientNodes[(op.process % plan.concurrency) % clientNodes.length] ?? "";
       if (!this.#markers.areWritten) this.#answers.add(asked ?? home, op);
-      else if (!isWrite(op)) this.#answers.addToType(asked ?? home, op);
+      else this.#answers.addBesideMarkers(asked ?? home, op);
       const isAdded = op.type === "ok" && op.f === "add" && this.#markers.operation === "add";
       if (isAdded && (!plan.groups || groupOfProcess(plan, op.process)?.isAudited))
         this.#markers.acknowledged.push(op);
