@@ -174,6 +174,8 @@ export const planSchema = z
     failoverTimeoutMs: z.number().int().nonnegative().exactOptional(),
     /** Whether such waits extend `timeLimitMs`, by at most `failoverTimeoutMs` in all. Default: false. */
     extendsForFailover: z.boolean().exactOptional(),
+    /** A simulated plan without it is from an earlier release, and keeps that release's waits for stuck nodes. */
+    strictRecovery: z.boolean().exactOptional(),
     /** Faults omitted from the defaults or from `all` because the driver, the machine or the system's claims exclude them. */
     leftOutFaults: z.array(z.object({ fault: z.enum(FAULT_NAMES), why: z.string() })).readonly(),
     /** The subset of `faults` that the system does not claim to tolerate. Default: none. */

@@ -83,6 +83,7 @@ export function planOf(
     ...versions,
     ...(engines && { engines }),
     ...(flags.on === "sim" && traitsOf(system).isOpaque && SIMULATED_GRACE_PERIOD),
+    strictRecovery: true,
     workload,
     ...(system.ownWorkloads?.some(({ name }) => name === workload) && { hasOwnWorkload: true }),
     keyCount: flags.keyCount,

@@ -1,7 +1,7 @@
 import { isWrite, operationType } from "../../core/history/operation-types.ts";
 import { wasServed } from "../../core/history/served.ts";
 import type { NodeId, TimeNs } from "../../core/ids.ts";
-import { type Answer, HealthyAnswers, isRefusal } from "./healthy-answers.ts";
+import { type Answer, type AnswerRules, isRefusal } from "./healthy-answers.ts";
 
 /** One thing that must work again after a fault. */
 export interface Part {
@@ -38,14 +38,13 @@ const RECENT = { answers: 30, mostFailures: 5 };
 export class Answers {
   readonly parts = new Map<string, Part>();
   readonly #servedTypes = new Set<string>();
-  readonly #healthy: HealthyAnswers;
+  readonly #healthy: AnswerRules;
   readonly #nodes = new Map<NodeId, { count: number; types: Map<string, Traffic> }>();
   /** Only requests that were sent since then count. Negative until the first fault. */
   sinceNs: TimeNs = -1;
 
-  /** @param nodeCount the number of nodes that get requests. */
-  constructor(nodeCount: number) {
-    this.#healthy = new HealthyAnswers(nodeCount);
+  constructor(healthy: AnswerRules) {
+    this.#healthy = healthy;
   }
 
   reset(nowNs: TimeNs): void {

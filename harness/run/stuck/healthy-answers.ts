@@ -8,6 +8,13 @@ export type Answer = Omit<Op, "index" | "process">;
 /** `unclear`: the run has seen too little to tell whether a healthy follower would answer like this. */
 export type Meaning = "usual" | "unusual" | "unclear";
 
+export interface AnswerRules {
+  /** Gets each answer before the first fault. */
+  learn(node: NodeId, answer: Answer): void;
+  /** @param failure an answer that was not served. */
+  meaningOf(node: NodeId, failure: Answer): Meaning;
+}
+
 const SILENCE: readonly unknown[] = ["timeout", "client-timeout", "unreachable", "no-client"];
 /** Fewer refusals in a row can be a hiccup. */
 const STEADY = 3;
@@ -31,7 +38,7 @@ export function isRefusal(answer: Answer): boolean {
  * Learns how nodes answer between the first acknowledged write and the first fault, because followers and standbys may
  * refuse requests by design, and any node can become one. Errors are compared by name, since their texts vary too much.
  */
-export class HealthyAnswers {
+export class HealthyAnswers implements AnswerRules {
   readonly #nodeCount: number;
   readonly #habits = new Map<string, Habit>();
   /** For each operation type, the nodes that answered it, and those that served it since any node last refused it. */
@@ -67,7 +74,6 @@ export class HealthyAnswers {
     habit.hasServed ||= isServed;
   }
 
-  /** @param failure an answer that was not served. */
   meaningOf(node: NodeId, failure: Answer): Meaning {
     const { answered, serving } = this.#types.get(operationType(failure)) ?? {};
     const allServed = serving?.size === this.#nodeCount;
@@ -81,8 +87,7 @@ export class HealthyAnswers {
       !habits.some((it) => it.node === node && it.hasServed);
     if (isOwnHabit || alike.some((it) => it.count >= STEADY)) return "usual";
     if (alike.length > 0) return "unclear";
-    const knowsFollowers =
-      answered?.size === this.#nodeCount && refusing.length > 0;
+    const knowsFollowers = answered?.size === this.#nodeCount && refusing.length > 0;
     return allServed || knowsFollowers ? "unusual" : "unclear";
   }
 }

@@ -119,6 +119,12 @@ test.each([
   ["a node whose reads are used up", "ooo", "ooo", { reads: ["ooo", "oro ---"] }],
   ["a node whose reads fail on every node", "ooo", "ooo", { reads: ["ooo", "rrr"] }],
   ["a node whose reads return late", "ooo", "ooo", { reads: ["ooo", `${"oro ".repeat(20)}ooo`] }],
+  [
+    "a node in a simulated plan of an earlier release",
+    "ooo oor ooo",
+    "oro",
+    { plan: { strictRecovery: undefined }, reads: ["ooo", "oro"] },
+  ],
   ["a leader that became a follower", "orr", "ror", {}],
   ["the first follower that is seen", "o--", "ror", {}],
   ["a node whose writes are used up", "ooo", "---", {}],

@@ -13,6 +13,8 @@ import type { Journal } from "../runner/journal.ts";
 import { isExcused } from "../runner/recovery-wait.ts";
 import { Answers, type Part, type Standing } from "./answers.ts";
 import { AwaitedOperations } from "./awaited-operations.ts";
+import { FormerAnswers } from "./former-answers.ts";
+import { HealthyAnswers } from "./healthy-answers.ts";
 import { type Access, Markers } from "./markers.ts";
 
 const TIMEOUT_MS = 60_000;
@@ -37,6 +39,8 @@ export class RecoveryGate {
   #probeNs = 0;
   /** The simulator ends the run of a service with a much longer wait for each node. */
   readonly #hasOwnCheck: boolean;
+  /** See `FormerAnswers`. */
+  readonly #isFormerPlan: boolean;
   readonly #case: Case;
   readonly #options: Options;
   readonly #answers: Answers;
@@ -59,7 +63,9 @@ export class RecoveryGate {
     );
     this.#case = testCase;
     this.#options = options;
-    this.#answers = new Answers(options.clientNodes.length);
+    this.#isFormerPlan = plan.driver === "sim" && !plan.strictRecovery;
+    const Rules = this.#isFormerPlan ? FormerAnswers : HealthyAnswers;
+    this.#answers = new Answers(new Rules(options.clientNodes.length));
     this.#markers = new Markers(testCase);
     this.#untried = new Set(plan.phases || plan.schedule ? [] : plan.faults);
     const members = traitsOf(system).administration?.membersAtStart(plan.nodes, plan.settings);
@@ -88,7 +94,7 @@ export class RecoveryGate {
 
   /** A client need not use its home node, and its completion names only the node that it called last. */
   onCall(process: Process, node: NodeId): void {
-    if (this.#fresh.get(process) === null) this.#fresh.set(process, node);
+    if (this.#fresh.get(process) === null && !this.#isFormerPlan) this.#fresh.set(process, node);
   }
 
   /** When to ask again, or null if the next fault may start. Infinity once a node is stuck. */
@@ -154,7 +160,7 @@ export class RecoveryGate {
     const gapMs = Math.min(BRIEF_MS, (10_000 * plan.nodes.length) / plan.rate);
     const patienceNs = (2 * plan.callTimeoutMs + gapMs) * NS_PER_MS;
     // The simulator checks each operation type of a service at the end of the run.
-    const awaitsTypes = this.isStrict && !this.#hasOwnCheck;
+    const awaitsTypes = this.isStrict && !this.#hasOwnCheck && !this.#isFormerPlan;
     return [...this.#answers.parts.values()].filter((it) => {
       if (it.kind === "replica" && system.repairsOnRequest) return false;
       if (it.type !== undefined && !awaitsTypes) return false;
