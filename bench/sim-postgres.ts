@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import pg from "pg";
-import { freePorts } from "../harness/cluster/server/free-ports.ts";
+import { reservePorts } from "../harness/cluster/server/reserve-ports.ts";
 import { installPatches } from "../harness/simulator/nodejs/event-loop.ts";
 import { Instance } from "../harness/simulator/servers/postgres/real/instance.ts";
 import { bankHunt } from "../harness/simulator/servers/postgres/testing/bank.ts";
@@ -50,7 +50,7 @@ await compareEngines("seed of a hunt, ms", (engine) => bankHunt(engine, ["deposi
 async function statementsOutside(): Promise<Record<string, number>> {
   const { options } = engineNamed();
   const { data, host } = Instance.acquire(options);
-  const [port = 0] = await freePorts(1);
+  const [port = 0] = (await reservePorts(1)).ports;
   const flags = ["-D", data.path, "-h", "127.0.0.1", "-p", `${port}`, "-k", host.folder, "-F"];
   const pid = host.start([options.installation.path, ...flags], { env: { LD_PRELOAD: "" } });
   const connect = async (): Promise<pg.Client> => {

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { Redis } from "ioredis";
-import { freePorts } from "../harness/cluster/server/free-ports.ts";
+import { reservePorts } from "../harness/cluster/server/reserve-ports.ts";
 import { installPatches } from "../harness/simulator/nodejs/event-loop.ts";
 import { simulateRedis } from "../harness/simulator/servers/redis/testing/simulate-redis.ts";
 import { cpuMsOf } from "./support/tree-cpu.ts";
@@ -36,7 +36,7 @@ async function write(client: Redis, count: number): Promise<void> {
 }
 
 async function commandOutsideUs(): Promise<number> {
-  const [port = 0] = await freePorts(1);
+  const [port = 0] = (await reservePorts(1)).ports;
   const flags = ["--bind", "127.0.0.1", "--port", `${port}`, "--save", ""];
   const server = spawn("redis-server", flags, { stdio: "ignore" });
   const client = new Redis(port, "127.0.0.1").on("error", () => {});

@@ -87,7 +87,6 @@ async function setupsOf(name: string) {
   const { capabilities } = await openDriver(system, {
     on: common.on,
     settings: {},
-    nodeCount: common.nodeCount ?? 5,
     printStatus: (message) => process.stderr.write(`${message}\n`),
   });
   const found = new Map(

@@ -6,10 +6,10 @@ const system = defineSystem({
   nodeCounts: [3, 4, 5],
   ports: { client: 8080, peer: 8081 },
   dataFolder: "/data",
-  command: ({ name, port, nodes, dataFolder, settings, bugs }) => [
+  command: ({ name, host, port, nodes, dataFolder, settings, bugs }) => [
     "./bin/server",
     `--id=${name}`,
-    `--listen=0.0.0.0:${port}`,
+    `--listen=${host}:${port}`,
     `--peers=${nodes.map((node) => `${node.name}=${node.host}:${node.peerPort}`).join(",")}`,
     `--data=${dataFolder}`,
     `--election-ms=${settings.electionMs}`,

@@ -56,12 +56,11 @@ export async function replay(recorded: string, options: ReplayOptions = {}): Pro
     );
     return resultOf(data, folder);
   }
-  const { nodes, settings } = recording.plan;
+  const { settings } = recording.plan;
   const driver = await openDriver(testCase.system, {
     on,
     context: options.context,
     registry: options.registry,
-    nodeCount: nodes.length,
     settings,
     printStatus: log,
   });

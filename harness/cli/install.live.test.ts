@@ -12,7 +12,7 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { files, install, vitest } from "../api/testing/page.ts";
-import { freePorts } from "../cluster/server/free-ports.ts";
+import { reservePorts } from "../cluster/server/reserve-ports.ts";
 import { packageRoot } from "../node/compiled-entry.ts";
 import { installPacked, npmInstall } from "./testing/install-packed.ts";
 
@@ -92,7 +92,7 @@ describe("installed from npm pack into a user's project", () => {
   });
 
   test("a missing Redis client library is reported with its install command", async () => {
-    const [port] = await freePorts(1);
+    const [port] = (await reservePorts(1)).ports;
     const { all, exitCode } = await faultline(
       "suite",
       "work",

@@ -26,7 +26,6 @@ export interface DriverOptions {
   /** On Kubernetes: the context of the kubeconfig, and where to push images. */
   readonly context?: string | undefined;
   readonly registry?: string | undefined;
-  readonly nodeCount: number;
   /** The system's settings, which can select the server version. */
   readonly settings: Plan["settings"];
   /** Reports slow steps. */
@@ -50,7 +49,7 @@ export async function openDriver(system: System, options: DriverOptions): Promis
 }
 
 async function openPlainDriver(system: System, options: DriverOptions): Promise<Driver> {
-  const { nodeCount, on, printStatus, settings } = options;
+  const { on, printStatus, settings } = options;
   const server = system.nodes.kind === "server" ? system.nodes : null;
   if (server?.existing && "kubernetes" in server.existing)
     return openWorkloadsDriver(server, server.existing.kubernetes, options);
@@ -62,7 +61,7 @@ async function openPlainDriver(system: System, options: DriverOptions): Promise<
   if (server?.existing) return openExistingDriver(server, server.existing, printStatus);
   switch (on) {
     case "local":
-      return openLocalDriver(system, nodeCount, settings, printStatus);
+      return openLocalDriver(system, settings, printStatus);
     case "sim":
       return openSimDriver(system);
     case "docker":

@@ -45,12 +45,12 @@ export async function openRuns(
 ): Promise<Runs> {
   const { system, workload } = subject;
   assertCanLogMessages(flags);
-  const { driver: on, nodes } = planOf(flags, 0, new Date(), ALL_CAPABILITIES, system, workload);
+  const { driver: on } = planOf(flags, 0, new Date(), ALL_CAPABILITIES, system, workload);
   if (flags.dryRun && on !== "kubernetes")
     throw new UsageError("--dry-run applies only to runs on Kubernetes", {
       hint: "Add --on kubernetes and --context, or remove the flag.",
     });
-  const driver = await openDriver(system, { ...flags, nodeCount: nodes.length, printStatus });
+  const driver = await openDriver(system, { ...flags, printStatus });
   return {
     driver,
     async caseAt(seed) {

@@ -76,7 +76,7 @@ export interface NodeDefinition<
   readonly port?: number | ((index: number) => number);
   /** Named ports, if a node has several. The first is the client port. */
   readonly ports?: Ports | ((index: number) => Ports);
-  /** Environment variables. Default: PORT, and NODE with the node's name. An object adds to those two. */
+  /** Environment variables. Default: PORT, NODE with the node's name, and HOST on this machine's network. An object adds to those. */
   readonly env?: Strings | ((node: ServerNode<Name, Key>) => Strings);
   /** Files to create before the first start: their contents, keyed by path relative to the data folder. */
   readonly files?: Strings | ((node: ServerNode<Name, Key>) => Strings);

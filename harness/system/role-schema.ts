@@ -194,7 +194,13 @@ export function roleFrom(options: ParsedRole, needsPort: boolean, defaultSetting
     env:
       typeof env === "function"
         ? resultOf("env", stringsSchema, env)
-        : ({ name, port }) => ({ ...(hasPort && { PORT: String(port) }), NODE: name, ...env }),
+        : ({ host, name, port }) => ({
+            // Elsewhere, a node has its own network, and its image may give HOST another value.
+            ...(hasPort && (host === "127.0.0.1" || options.mock) && { HOST: host }),
+            ...(hasPort && { PORT: String(port) }),
+            NODE: name,
+            ...env,
+          }),
     isImageWhole: options.image !== undefined && !commandInImage,
     // A program that connects as it starts would exit again and again while the port is closed.
     ready: options.ready ?? (ready ? async (it) => (await isOpen(it)) && ready(it) : isOpen),

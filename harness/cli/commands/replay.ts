@@ -67,7 +67,6 @@ async function replay(flags: ReplayFlags): Promise<ExitCode> {
     on: flags.on,
     context: flags.context,
     registry: flags.registry,
-    nodeCount: recorded.nodes.length,
     settings: recorded.settings,
     printStatus: (message) => void (isQuiet || printStatus(message)),
   });

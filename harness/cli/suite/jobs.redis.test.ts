@@ -13,7 +13,7 @@ import { Queue } from "bullmq";
 import { execa } from "execa";
 import { Redis } from "ioredis";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { freePorts } from "../../cluster/server/free-ports.ts";
+import { reservePorts } from "../../cluster/server/reserve-ports.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 import { QUEUE } from "../../suite/redis/job-queue.ts";
 
@@ -40,7 +40,7 @@ describe("jobs through Redis", () => {
   let port: number;
 
   beforeAll(async () => {
-    [port] = (await freePorts(1)) as [number];
+    [port] = (await reservePorts(1)).ports;
     const flags = ["--port", String(port), "--bind", "127.0.0.1", "--save", "", "--dir", cwd];
     server = execa("redis-server", flags, { reject: false, stdout: "ignore" });
     writeFileSync(join(cwd, "faultline.config.ts"), CONFIG);
@@ -198,7 +198,7 @@ test("an unreachable Redis gives an error with a hint", async () => {
   const cwd = mkdtempSync(join(tmpdir(), "faultline-redis-"));
   const work = (...args: readonly string[]) =>
     execa(process.execPath, [MAIN, "suite", "work", ...args], { cwd, reject: false });
-  const [port] = await freePorts(1);
+  const [port] = (await reservePorts(1)).ports;
   const nobody = await work("--redis", `redis://:secret@127.0.0.1:${port}`);
   expect(nobody.exitCode).toBe(255);
   expect(nobody.stderr).toContain(`Cannot reach Redis at redis://...@127.0.0.1:${port}`);

@@ -21,7 +21,7 @@ export const RELAY_COMMAND: readonly string[] = [
       const [mock, caller] = [waiting.mock.shift(), waiting.caller.shift()];
       caller.on("close", () => mock.end()).pipe(mock).on("close", () => caller.end()).pipe(caller);
     });
-  }).listen(Number(process.env.PORT));`,
+  }).listen(Number(process.env.PORT), process.env.HOST);`,
 ];
 
 /** Keeps one spare connection to the relay, and gives it to `server` when a caller arrives, until `signal` aborts. */

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorCodeOf } from "../../core/errors.ts";
 
@@ -14,6 +14,28 @@ export function processState(pid: number): string | null {
 /** Process start time in clock ticks since boot, to detect pid reuse. Null if it is gone or there is no /proc. */
 export function processStartTicks(pid: number): string | null {
   return procStat(pid)?.[19] ?? null;
+}
+
+/** The id of a process's parent. Null if the process is gone or there is no /proc. */
+export function parentOf(pid: number): number | null {
+  const parent = procStat(pid)?.[1];
+  return parent === undefined ? null : Number(parent);
+}
+
+/** The ids of all processes. Linux only. */
+export function processIds(): readonly number[] {
+  return readdirSync("/proc")
+    .filter((name) => /^\d+$/.test(name))
+    .map(Number);
+}
+
+/** The `NAME=value` entries with which a process started. Empty if it is gone or belongs to another user. Linux only. */
+export function environmentOf(pid: number): readonly string[] {
+  try {
+    return readFileSync(`/proc/${pid}/environ`, "utf8").split("\0");
+  } catch {
+    return [];
+  }
 }
 
 /** Whether a process with this id exists, including zombies. A negative id refers to a process group. */

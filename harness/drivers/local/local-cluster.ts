@@ -3,6 +3,7 @@ import type { Cluster } from "../../cluster/cluster.ts";
 import { PERFECT_LINKS, type Verification } from "../../cluster/cluster.ts";
 import { askToStallDisk } from "../../cluster/common/node-requests.ts";
 import { type FaultControls, type FaultTargets, faultControls } from "../../cluster/fault-table.ts";
+import { type PortReservation, reservePorts } from "../../cluster/server/reserve-ports.ts";
 import { assert } from "../../core/assert.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { sleep } from "../../core/time/waiting.ts";
@@ -14,6 +15,7 @@ import { HostFaults } from "./host-faults.ts";
 import { introduce } from "./introduce.ts";
 import { BINARY_FAULTS, type LocalMember, PROGRAM_FAULTS, SERVER_FAULTS } from "./local-faults.ts";
 import { LocalNode } from "./local-node.ts";
+import { openPortsOf } from "./open-ports.ts";
 import { dataFolderOf, type LocalClusterOptions, processSpec } from "./options.ts";
 import { OutputDiagnosis } from "./output-diagnosis.ts";
 import { OwnNetworks } from "./own-networks.ts";
@@ -47,6 +49,7 @@ class LocalCluster extends RealCluster<LocalMember, LocalClusterOptions> {
   readonly #diagnosis: OutputDiagnosis | null;
   #reaper: Reaper | null = null;
   #networks: OwnNetworks | null = null;
+  #reservation: PortReservation | null = null;
 
   constructor(options: LocalClusterOptions) {
     super(options, { onLate: (node) => this.#diagnosis?.onLate(node) });
@@ -101,13 +104,17 @@ class LocalCluster extends RealCluster<LocalMember, LocalClusterOptions> {
     assert(!this.#reaper && !this.isStopping, "a cluster can be started only once");
     this.#reaper = startReaper(this.#runId);
     try {
+      this.#reservation = await reservePorts(this.options.portCount ?? 0);
       await this.#openNetworks();
       const start = (node: NodeId): Promise<void> => this.member(node).node.start();
       await (this.options.startAll?.(start) ?? Promise.all(this.nodes.map(start)));
       await Promise.all(this.nodes.map((node) => this.#introduce(node)));
       if (this.options.isForeign) await sleep(this.options.clock, HEAD_START_MS);
+      await this.#reportOpenPorts();
     } catch (thrown) {
       await this.stop();
+      // An earlier stop may have ended before the ports were reserved.
+      this.#reservation?.release();
       throw thrown;
     }
   }
@@ -142,10 +149,22 @@ class LocalCluster extends RealCluster<LocalMember, LocalClusterOptions> {
   protected async stopNow(): Promise<void> {
     this.#router.close();
     this.sessions.closeAll();
+    await this.#reportOpenPorts();
     await this.#diagnosis?.flushOutput();
     await Promise.allSettled([...this.members.values()].map(({ node }) => node.stop()));
     await this.#networks?.close();
     await this.#reaper?.close();
+    this.#reservation?.release();
+  }
+
+  async #reportOpenPorts(): Promise<void> {
+    const { onOpenPorts, ownNetworks } = this.options;
+    if (!onOpenPorts || ownNetworks) return;
+    const running = [...this.members.values()].flatMap(({ dataFolder, id, node: { groupId } }) =>
+      // A node's settings are in its environment, as JSON.
+      groupId === null ? [] : { node: id, groupId, mark: JSON.stringify(dataFolder) },
+    );
+    onOpenPorts(await openPortsOf(running));
   }
 
   async #openNetworks(): Promise<void> {
@@ -194,7 +213,8 @@ class LocalCluster extends RealCluster<LocalMember, LocalClusterOptions> {
         dest === this.#initSession.id && body.in_reply_to === INIT_ID,
       processSpec: (incarnation) => {
         const { host, isUpgraded } = this.member(id);
-        const spec = processSpec(this.options, this.#runId, id, {
+        const ports = this.#reservation?.ports ?? [];
+        const spec = processSpec(this.options, this.#runId, ports, id, {
           ...this.settingsOf(id, incarnation),
           ...host.settings(),
           ...(isUpgraded && { isUpgraded }),

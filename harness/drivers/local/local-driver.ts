@@ -10,14 +10,19 @@ import { clusterOptionsOf } from "../cluster-options.ts";
 import { whyNoClockSkew } from "../common/vdso/probe-clocks.ts";
 import { createLocalCluster } from "./local-cluster.ts";
 import { BINARY_FAULTS, PROGRAM_FAULTS, SERVER_FAULTS } from "./local-faults.ts";
-import { type LocalServer, localServer, serverNodes, tidyUpNodes } from "./local-server.ts";
-import type { LocalClusterOptions } from "./options.ts";
+import {
+  type LocalServer,
+  localServer,
+  type NodeStart,
+  serverNodes,
+  tidyUpNodes,
+} from "./local-server.ts";
+import { warnOfOpenPorts } from "./open-ports-warning.ts";
 import { serveDefinition } from "./server/definition-socket.ts";
 
 /** Opens the driver that runs nodes as child processes. */
 export async function openLocalDriver(
   system: System,
-  nodeCount: number,
   settings: Plan["settings"],
   printStatus: (message: string) => void,
 ): Promise<Driver> {
@@ -26,23 +31,21 @@ export async function openLocalDriver(
     kind !== "absent",
     "assertStartable must have checked that this driver can start the system",
   );
-  const { capabilities, howNodesStart, definition } = await preparationOf(
-    system,
-    nodeCount,
-    settings,
-  );
+  const { capabilities, howNodesStart, definition } = await preparationOf(system, settings);
   return {
     capabilities,
     stage({ plan, workload }, folder, observer) {
       const options = clusterOptionsOf(plan, folder);
       const { clock, nodes } = options;
-      const served = definition && serveDefinition(definition.server, definition.ports === null);
+      const served = definition && serveDefinition(definition.server, definition.hasOwnNetworks);
       const cluster = createLocalCluster({
         ...options,
         observer,
         capabilities,
         ...howNodesStart(plan, served?.path ?? null),
         introduction: workload.introduction?.(plan),
+        // Built-in programs have no sockets here.
+        ...(kind !== "program" && { onOpenPorts: (ports) => warnOfOpenPorts(system.name, ports) }),
       });
       const tidyUp = (): void => {
         served?.close();
@@ -54,30 +57,21 @@ export async function openLocalDriver(
   };
 }
 
-type Start = Pick<
-  LocalClusterOptions,
-  "command" | "isServer" | "isForeign" | "nodeEnv" | "initTimeoutMs" | "ownNetworks" | "startAll"
->;
-
 interface Preparation {
   readonly capabilities: Capabilities;
-  readonly howNodesStart: (plan: Plan, socket: string | null) => Start;
+  readonly howNodesStart: (plan: Plan, socket: string | null) => NodeStart;
   /** A server definition that exists only in this process, which the node processes request over a socket. */
   readonly definition?: LocalServer;
 }
 
-async function preparationOf(
-  system: System,
-  nodeCount: number,
-  settings: Plan["settings"],
-): Promise<Preparation> {
+async function preparationOf(system: System, settings: Plan["settings"]): Promise<Preparation> {
   const { nodes } = system;
   switch (nodes.kind) {
     case "program": {
       const command = { file: process.execPath, args: [compiledEntry(nodes.entry)] };
       return {
         capabilities: capabilitiesOf(PROGRAM_FAULTS),
-        howNodesStart: () => ({ command, nodeEnv: WITHOUT_CERTIFICATES }),
+        howNodesStart: () => ({ command, nodeEnv: () => WITHOUT_CERTIFICATES }),
       };
     }
     case "binary": {
@@ -94,7 +88,7 @@ async function preparationOf(
       };
     }
     case "server": {
-      const local = await localServer(system, nodes, settings, nodeCount);
+      const local = await localServer(system, nodes, settings);
       return {
         capabilities: capabilitiesOf(SERVER_FAULTS, {
           ...local.network,

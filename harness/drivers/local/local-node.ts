@@ -79,6 +79,11 @@ export class LocalNode implements Inlet {
     return this.#paused ? "paused" : "running";
   }
 
+  /** The process group of the running incarnation, or null if there is none. */
+  get groupId(): number | null {
+    return this.#process?.pid ?? null;
+  }
+
   /** The fault that crashed the last incarnation. Null if it is running, was stopped, or crashed for another reason. */
   get endedBy(): FaultName | null {
     return this.#endedBy;

@@ -3,7 +3,6 @@ import { basename, resolve } from "node:path";
 import type { UnmetNeeds } from "../../cluster/fault-table.ts";
 import { logFilesOf } from "../../cluster/server/definition.ts";
 import { addressOf } from "../../cluster/server/endpoint.ts";
-import { freePorts } from "../../cluster/server/free-ports.ts";
 import {
   installationOf,
   missingProgram,
@@ -35,8 +34,8 @@ export interface LocalServer {
   readonly server: Server;
   /** What this machine lacks for network faults. */
   readonly network: UnmetNeeds<TrafficNeed>;
-  /** Free ports for all nodes if they share this machine's network. Null if each has its own namespace. */
-  readonly ports: readonly number[] | null;
+  /** Whether each node has its own network namespace. Otherwise, the nodes share this machine's network. */
+  readonly hasOwnNetworks: boolean;
   /**
    * Whether this process serves the definition to the node processes. They may be unable to load it, and loading a
    * configuration would slow down each restart of a role.
@@ -49,20 +48,17 @@ export async function localServer(
   system: System,
   server: Server,
   settings: Plan["settings"],
-  nodeCount: number,
 ): Promise<LocalServer> {
   for (const role of rolesOf(server)) {
     assertInstalled(system, role, settings);
     if (settings.upgrade !== undefined) assertInstalled(system, role, upgraded(settings));
   }
   const network = server.sharesNetwork ? { filter: WHY_SHARED } : await probeNetworks();
-  const mostPorts = Math.max(...rolesOf(server).map((role) => Object.keys(role.ports).length));
-  const ports = network.filter === null ? null : await freePorts(mostPorts * nodeCount);
   return {
     system,
     server,
     network,
-    ports,
+    hasOwnNetworks: network.filter === null,
     isServed: isOnlyHere(system) || server.isTracked === true || server.roles !== undefined,
   };
 }
@@ -86,9 +82,17 @@ function assertInstalled(system: System, role: Role, settings: Plan["settings"])
 const WHY_SHARED =
   "needs containers: this server's nodes share this machine's network; use --on docker, or set sharesNetwork: false and run as root";
 
-type ServerNodes = Pick<
+/** The options that say how nodes start. */
+export type NodeStart = Pick<
   LocalClusterOptions,
-  "command" | "isServer" | "nodeEnv" | "initTimeoutMs" | "ownNetworks" | "startAll"
+  | "command"
+  | "isServer"
+  | "isForeign"
+  | "portCount"
+  | "nodeEnv"
+  | "initTimeoutMs"
+  | "ownNetworks"
+  | "startAll"
 >;
 
 /**
@@ -96,27 +100,27 @@ type ServerNodes = Pick<
  * @param socket The socket that serves the definition, if node processes cannot load it themselves.
  */
 export function serverNodes(
-  { ports, server, system }: LocalServer,
+  { hasOwnNetworks, server, system }: LocalServer,
   plan: Plan,
   socket: string | null,
-): ServerNodes {
+): NodeStart {
   const { nodes, partitionPorts, settings } = plan;
-  const free = ports?.values();
-  const portsAt = (node: NodeId): Role["ports"] => {
-    const own = portsOf(server, node);
-    if (free === undefined) return own;
-    return Object.fromEntries(Object.keys(own).map((name) => [name, free.next().value as number]));
-  };
-  const spec: ServerNodeSpec = {
-    config: system.config === undefined ? null : resolve(system.config),
-    socket,
-    system: system.name,
-    settings: { ...settings },
-    nodes: nodes.map((name, node) => ({
-      name,
-      host: ports === null ? addressAt(node) : "127.0.0.1",
-      ports: portsAt(name),
-    })),
+  const portNamesOf = (node: NodeId): readonly string[] => Object.keys(portsOf(server, node));
+  const specOf = (reserved: readonly number[]): ServerNodeSpec => {
+    const free = reserved.values();
+    const freePortsOf = (node: NodeId): Role["ports"] =>
+      Object.fromEntries(portNamesOf(node).map((name) => [name, free.next().value as number]));
+    return {
+      config: system.config === undefined ? null : resolve(system.config),
+      socket,
+      system: system.name,
+      settings: { ...settings },
+      nodes: nodes.map((name, at) =>
+        hasOwnNetworks
+          ? { name, host: addressAt(at), ports: portsOf(server, name) }
+          : { name, host: "127.0.0.1", ports: freePortsOf(name) },
+      ),
+    };
   };
   const ownNetworks = {
     blockedPorts: partitionPorts,
@@ -124,11 +128,11 @@ export function serverNodes(
   };
   return {
     command: { file: process.execPath, args: [compiledEntry(ENTRY)] },
-    nodeEnv: { [SERVER_VARIABLE]: JSON.stringify(spec) },
+    nodeEnv: (ports) => ({ [SERVER_VARIABLE]: JSON.stringify(specOf(ports)) }),
     initTimeoutMs: initTimeoutMsOf(server),
     isServer: true,
     startAll: (start) => startInOrder(server, nodes, start),
-    ...(ports === null && { ownNetworks }),
+    ...(hasOwnNetworks ? { ownNetworks } : { portCount: nodes.flatMap(portNamesOf).length }),
   };
 }
 

@@ -7,6 +7,7 @@ import { NODE_SETTINGS_VARIABLE, type NodeSettings } from "../../node/node-setti
 import { stderrFileOf } from "../common/node-notes.ts";
 import type { CommonSettings, RealClusterOptions } from "../common/real-cluster.ts";
 import type { Command, ProcessSpec } from "./launch.ts";
+import type { OpenPort } from "./open-ports.ts";
 import type { ListeningPorts } from "./own-networks.ts";
 import { RUN_VARIABLE } from "./reaper.ts";
 
@@ -18,8 +19,12 @@ export interface LocalClusterOptions extends RealClusterOptions {
    * responded to `init`. Default: false, for Faultline's own host, which supports additional requests.
    */
   readonly isForeign?: boolean;
-  /** Environment variables for the nodes, in addition to those of this process. */
-  readonly nodeEnv?: Readonly<Record<string, string>>;
+  /** The number of loopback ports that the cluster reserves from its start until it has stopped. Default: 0. */
+  readonly portCount?: number;
+  /** Environment variables for the nodes, in addition to those of this process. It receives the reserved ports. */
+  readonly nodeEnv?: (ports: readonly number[]) => Readonly<Record<string, string>>;
+  /** Receives the ports on which nodes listen beyond loopback, after the start and before the stop. Default: none. */
+  readonly onOpenPorts?: (ports: readonly OpenPort[]) => void;
   /** Gives each node its own network namespace. For nodes that connect to each other directly. */
   readonly ownNetworks?: ListeningPorts;
   /** Whether nodes run a third-party server, whose version `isUpgraded` in their settings selects. Default: false. */
@@ -40,6 +45,7 @@ export interface LocalClusterOptions extends RealClusterOptions {
 export function processSpec(
   options: LocalClusterOptions,
   runId: string,
+  ports: readonly number[],
   node: NodeId,
   common: CommonSettings,
 ): ProcessSpec {
@@ -47,7 +53,7 @@ export function processSpec(
   const dataFolder = dataFolderOf(options, node);
   const settings: NodeSettings = { ...common, dataFolder, durableMarks: true, tcp: null };
   const env = {
-    ...nodeEnv,
+    ...nodeEnv?.(ports),
     ...(options.hasSdkOutput && sdkVariables(newOutputFolder(path.dirname(dataFolder), "start"))),
     [RUN_VARIABLE]: runId,
     [NODE_SETTINGS_VARIABLE]: JSON.stringify(settings),

@@ -1,8 +1,8 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { assert } from "../../core/assert.ts";
-import { processStartTicks } from "../common/process-state.ts";
+import { environmentOf, processIds, processStartTicks } from "../common/process-state.ts";
 import { killGroup } from "./kill-group.ts";
 import { RUN_VARIABLE } from "./reaper.ts";
 
@@ -44,18 +44,7 @@ async function reap(run: string): Promise<void> {
 
 /** All processes with `mark` in their environment. Linux only. Other users' processes are not visible. */
 function markedProcesses(mark: string): readonly number[] {
-  return readdirSync("/proc")
-    .filter((name) => /^\d+$/.test(name))
-    .map(Number)
-    .filter((pid) => pid !== process.pid && environment(pid).includes(mark));
-}
-
-function environment(pid: number): readonly string[] {
-  try {
-    return readFileSync(`/proc/${pid}/environ`, "latin1").split("\0");
-  } catch {
-    return [];
-  }
+  return processIds().filter((pid) => pid !== process.pid && environmentOf(pid).includes(mark));
 }
 
 function kill(pid: number): void {

@@ -80,7 +80,7 @@ export async function runReal(
   const { plan } = job;
   let observation = NOTHING_OBSERVED;
   try {
-    const cluster = { on: plan.driver, nodeCount: plan.nodes.length, settings: plan.settings };
+    const cluster = { on: plan.driver, settings: plan.settings };
     const opened = await openDriver(subject.system, { ...job, ...cluster, printStatus() {} });
     // Only new processes and containers can be removed at any moment of their start.
     const isRemovable = plan.driver !== "kubernetes" && !traitsOf(subject.system).server?.existing;

@@ -4,6 +4,6 @@ import { openLocalDriver } from "../../drivers/local/local-driver.ts";
 import { expectAdminOperations } from "../testing/admin-operations.ts";
 
 test("on child processes, the membership changes and is restored", async () => {
-  const driver = await openLocalDriver(raftKv, 5, {});
+  const driver = await openLocalDriver(raftKv, {});
   await expectAdminOperations(driver, { system: "raft-kv", timeLimit: 6 });
 });

@@ -4,5 +4,5 @@ import { openLocalDriver } from "../../drivers/local/local-driver.ts";
 import { expectBlockingReported } from "../testing/blocked-bank.ts";
 
 test("on local, transfers stay atomic when coordinators are killed, and blocking is reported", async () => {
-  await expectBlockingReported("local", await openLocalDriver(twoPhaseCommit, 3, {}));
+  await expectBlockingReported("local", await openLocalDriver(twoPhaseCommit, {}));
 });

@@ -4,5 +4,5 @@ import { openLocalDriver } from "../../drivers/local/local-driver.ts";
 import { expectByzantineTolerated } from "../testing/byzantine-run.ts";
 
 test("on child processes, the history stays linearizable with a Byzantine node", async () => {
-  await expectByzantineTolerated(await openLocalDriver(pbftKv, 4), { timeLimit: 6 });
+  await expectByzantineTolerated(await openLocalDriver(pbftKv, {}), { timeLimit: 6 });
 });

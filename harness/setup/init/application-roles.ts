@@ -69,13 +69,14 @@ export function envFunction(application: Application): string {
     ...Object.fromEntries(given),
     ...(hasPostgres && isMissing(DB) && { DATABASE_URL: POSTGRES_URL }),
     ...(hasRedis && isMissing(REDIS) && { REDIS_URL }),
+    HOST: "host",
     PORT: "String(port)",
   };
   const names = serversOf(application).map((name) => JSON.stringify(name));
   const parameter =
     names.length === 0
-      ? "{ port }: ServerNode<never>"
-      : `{ port, roles }: ServerNode<${names.join(" | ")}>`;
+      ? "{ host, port }: ServerNode<never>"
+      : `{ host, port, roles }: ServerNode<${names.join(" | ")}>`;
   const lines = Object.entries(all).map(([name, code]) => `  ${keyOf(name)}: ${code},\n`);
   return `const env = (${parameter}) => ({\n${lines.join("")}});\n`;
 }

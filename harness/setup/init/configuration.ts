@@ -33,7 +33,7 @@ export function configurationFor(
     }
     case "program":
       return ofProgram([
-        `// From ${found.from}. Each node is a separate process that gets its port in the PORT variable.`,
+        `// From ${found.from}. Each node is a separate process that gets its address in the variables HOST and PORT.`,
         `command: [${found.command.map(text).join(", ")}],`,
         ...PORT_AND_ENV,
       ]);
@@ -53,7 +53,8 @@ export function configurationFor(
 
 const PORT_AND_ENV = [
   "port: 8080, // for containers; each local process gets a free port",
-  "env: ({ name, port, nodes }) => ({",
+  "env: ({ name, host, port, nodes }) => ({",
+  "  HOST: host, // Listen only here. Without root, other interfaces are open to your network.",
   "  PORT: String(port),",
   "  NODE: name,",
   `  NODES: nodes.map((node) => \`http://\${node.host}:\${node.port}\`).join(" "),`,
@@ -68,7 +69,7 @@ const STORE = \`
     for await (const chunk of request) body += chunk;
     if (request.method === "PUT") values.set(request.url, body);
     response.end(values.get(request.url) ?? "null");
-  }).listen(process.env.PORT);\`;
+  }).listen(process.env.PORT, process.env.HOST);\`;
 `;
 
 function ofApplication(

@@ -36,7 +36,7 @@ test("starts an existing program unchanged", async () => {
       for await (const chunk of request) body += chunk;
       if (request.method === "PUT") values.set(request.url, body);
       response.writeHead(values.has(request.url) ? 200 : 404).end(values.get(request.url));
-    }).listen(process.env.PORT);`;
+    }).listen(process.env.PORT, process.env.HOST);`;
   writeFileSync(join(folder, "server.js"), server);
   writeFileSync(join(folder, "package.json"), '{"scripts":{"start":"node server.js"}}');
   await faultline("init");

@@ -23,10 +23,10 @@ const system = defineSystem({
   ports: { client: 8080, peer: 8081 },
   dataFolder: "/data", // Only files in this folder survive a restart.
 ${command[0] === "java" ? JAVA : ""}  // ${FILL_IN}: ${main ? `the flags of ${main}` : "your program and its flags"}. The options env and files are functions of the node too.
-  command: ({ name, port, nodes, dataFolder, settings }) => [
+  command: ({ name, host, port, nodes, dataFolder, settings }) => [
     ${command.map((it) => JSON.stringify(it)).join(", ")},
     \`--id=\${name}\`,
-    \`--listen=0.0.0.0:\${port}\`,
+    \`--listen=\${host}:\${port}\`,
     \`--peers=\${nodes.map((node) => \`\${node.name}=\${node.host}:\${node.peerPort}\`).join(",")}\`,
     \`--data=\${dataFolder}\`,
     \`--election-ms=\${settings.electionMs}\`,

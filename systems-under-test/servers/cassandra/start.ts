@@ -1,5 +1,6 @@
 import { pathToFileURL } from "node:url";
 import type { ServerNode } from "../../../harness/cluster/server/endpoint.ts";
+import { listenAddressOf } from "../listen-address.ts";
 import { tunedValues } from "../server-settings.ts";
 import { SETTINGS, TUNING } from "./settings.ts";
 
@@ -76,7 +77,7 @@ function optionsOf({ host, name, nodes, ports, settings }: ServerNode): object {
   return {
     listen_address: host,
     storage_port: ports.storage,
-    rpc_address: host === "127.0.0.1" ? host : "0.0.0.0",
+    rpc_address: listenAddressOf(host),
     broadcast_rpc_address: host,
     native_transport_port: ports.cql,
     seed_provider: [

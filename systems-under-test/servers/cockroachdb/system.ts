@@ -3,6 +3,7 @@ import { FAULT_NAMES } from "../../../harness/core/faults/faults.ts";
 import { type DefinedSystem, defineSystem } from "../../../harness/system/define-system.ts";
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";
+import { listenAddressOf } from "../listen-address.ts";
 import { acceptsConnections, createTable } from "../postgresql/connection.ts";
 import { sqlClient } from "../sql/client.ts";
 import { withSqlConnection } from "../sql/connection.ts";
@@ -56,13 +57,14 @@ function claims(given: Settings): ClaimDefinition {
 /** The first node initializes the cluster. If the cluster already exists, `init` reports that and the loop ends. */
 function startScript({ dataFolder, host, name, nodes, ports }: ServerNode): string {
   const address = `${host}:${ports.sql}`;
+  const listen = listenAddressOf(host);
   const join = nodes.map((node) => `${node.host}:${node.ports.sql}`).join();
   const initialize = `until cockroach init --insecure --host=${address} 2>&1 | grep -q initialized; do sleep 0.5; done &`;
   return `
 COCKROACH_SKIP_ENABLING_DIAGNOSTIC_REPORTING=true
 ${name === nodes[0]?.name ? initialize : ""}
 exec cockroach start --insecure --store=${dataFolder}/store --join=${join} \\
-  --listen-addr=0.0.0.0:${ports.sql} --advertise-addr=${address} --http-addr=0.0.0.0:${ports.http} \\
+  --listen-addr=${listen}:${ports.sql} --advertise-addr=${address} --http-addr=${listen}:${ports.http} \\
   --cache=64MiB --max-sql-memory=64MiB
 `;
 }

@@ -2,6 +2,7 @@ import type { ServerEndpoint, ServerNode } from "../../../harness/cluster/server
 import { type DefinedSystem, defineSystem } from "../../../harness/system/define-system.ts";
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";
+import { listenAddressOf } from "../listen-address.ts";
 import { tunedValues } from "../server-settings.ts";
 import { ConsulClient } from "./client.ts";
 import { SETTINGS, TUNING } from "./settings.ts";
@@ -44,7 +45,7 @@ function configurationOf({ dataFolder, host, name, nodes, ports, settings }: Ser
     node_name: name,
     data_dir: `${dataFolder}/consul`,
     bind_addr: host,
-    client_addr: "0.0.0.0",
+    client_addr: listenAddressOf(host),
     ports: { ...ports, serf_wan: -1, dns: -1 },
     bootstrap_expect: nodes.length,
     retry_join: nodes.map((node) => `${node.host}:${node.ports.serf_lan}`),

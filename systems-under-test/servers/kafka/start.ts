@@ -1,4 +1,5 @@
 import type { ServerNode } from "../../../harness/cluster/server/endpoint.ts";
+import { sharesNetwork } from "../listen-address.ts";
 import { tunedValues } from "../server-settings.ts";
 import { SETTINGS, TUNING } from "./settings.ts";
 
@@ -64,7 +65,7 @@ function propertiesOf(node: ServerNode): object {
     "controller.listener.names": "CONTROLLER",
     "inter.broker.listener.name": "PEER",
     "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,PEER:PLAINTEXT",
-    listeners: listenersAt(host === "127.0.0.1" ? host : ""),
+    listeners: listenersAt(sharesNetwork(host) ? host : ""),
     "advertised.listeners": listenersAt(host),
     "log.dirs": `${dataFolder}/logs`,
     "default.replication.factor": replicas,

@@ -18,6 +18,6 @@ export const START_SCRIPT = `
 cd "$(dirname "$0")"
 ${MAKE_DATABASE}
 exec $as mariadbd --no-defaults --datadir="$PWD/database" --socket=../socket --pid-file="$PWD/pid" \\
-  --bind-address=0.0.0.0 --skip-name-resolve --skip-grant-tables --innodb-log-file-size=16M --innodb-buffer-pool-size=32M \\
+  --skip-name-resolve --skip-grant-tables --innodb-log-file-size=16M --innodb-buffer-pool-size=32M \\
   --innodb-lock-wait-timeout=1 "$@"
 `;

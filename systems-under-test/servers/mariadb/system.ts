@@ -1,6 +1,7 @@
 import { type DefinedSystem, defineSystem } from "../../../harness/system/define-system.ts";
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";
+import { listenAddressOf } from "../listen-address.ts";
 import { tunedOptions } from "../server-settings.ts";
 import { sqlClient } from "../sql/client.ts";
 import { withSqlConnection } from "../sql/connection.ts";
@@ -25,8 +26,8 @@ export const mariadb: DefinedSystem = defineSystem({
   packages: ["mariadb-server"],
   program: "mariadbd",
   clientPackages: ["mysql2"],
-  command: ({ dataFolder, port, settings }) => [
-    ...["sh", `${dataFolder}/start`, `--port=${port}`],
+  command: ({ dataFolder, host, port, settings }) => [
+    ...["sh", `${dataFolder}/start`, `--bind-address=${listenAddressOf(host)}`, `--port=${port}`],
     `--transaction-isolation=${SETTINGS.read(settings).isolation}`,
     ...snapshotOptionsOf(settings).map((option) => `--${option}`),
     ...tunedOptions(TUNING, settings).map((option) => `--${option}`),

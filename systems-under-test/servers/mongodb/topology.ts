@@ -2,6 +2,7 @@ import type { ServerNode } from "../../../harness/cluster/server/endpoint.ts";
 import { UsageError } from "../../../harness/core/errors.ts";
 import { inCamelCase } from "../../../harness/system/settings.ts";
 import type { Settings } from "../../../harness/system/system.ts";
+import { listenAddressOf } from "../listen-address.ts";
 import { tunedOptions } from "../server-settings.ts";
 import { SETTINGS, TUNING } from "./settings.ts";
 
@@ -46,7 +47,7 @@ export function topologyOf<Node>(cluster: {
 
 export function commandOf(node: ServerNode): readonly string[] {
   const { configServer, router, shards } = topologyOf(node);
-  const listen = ["--bind_ip_all", `--port=${node.port}`];
+  const listen = [`--bind_ip=${listenAddressOf(node.host)}`, `--port=${node.port}`];
   if (configServer && router?.name === node.name)
     return [
       "mongos",

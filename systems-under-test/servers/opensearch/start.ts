@@ -1,4 +1,5 @@
 import type { ServerNode } from "../../../harness/cluster/server/endpoint.ts";
+import { listenAddressOf } from "../listen-address.ts";
 import { SETTINGS } from "./settings.ts";
 
 /** A run is short and restarts its nodes often, so the JVM is tuned for a quick start. */
@@ -65,7 +66,7 @@ function optionsOf({ host, name, nodes, ports, settings }: ServerNode): object {
   const check = { timeout: `${ms}ms`, interval: `${Math.floor(ms / 4)}ms`, retry_count: 2 };
   return {
     "node.name": name,
-    "network.bind_host": host === "127.0.0.1" ? host : "0.0.0.0",
+    "network.bind_host": listenAddressOf(host),
     "network.publish_host": host,
     "http.port": ports.http,
     "transport.port": ports.transport,

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import type { ServerNode } from "../../../harness/cluster/server/endpoint.ts";
+import { sharesNetwork } from "../listen-address.ts";
 import { tunedOptions } from "../server-settings.ts";
 import { SETTINGS, TUNING } from "./settings.ts";
 
@@ -7,6 +8,12 @@ import { SETTINGS, TUNING } from "./settings.ts";
 const COOKIE = "faultline";
 /** Seconds after which a silent node is considered down. The default is 60. */
 const TICK_TIME_S = 1;
+/**
+ * Unlike RabbitMQ's own options, these also apply to the short-lived Erlang node that starts the port mapper. The syslog
+ * client opens a UDP socket even if it is unused.
+ */
+const ERLANG_ON_LOOPBACK = `export ERL_EPMD_ADDRESS=127.0.0.1
+export ERL_AFLAGS="-kernel inet_dist_use_interface {127,0,0,1} -syslog protocol {rfc3164,udp,[{ip,{127,0,0,1}}]} $ERL_AFLAGS"`;
 
 /** Erlang's port mapper (epmd) leaves the node's process group, so a PID namespace makes it exit with the node. */
 function startScript({ host, name, nodes, ports }: ServerNode): string {
@@ -19,6 +26,7 @@ mkdir -p "$HOME"
 [ -e "$HOME/.erlang.cookie" ] || (umask 377 && echo ${COOKIE} >"$HOME/.erlang.cookie" && sync "$HOME/.erlang.cookie")
 export RABBITMQ_USE_LONGNAME=true RABBITMQ_NODENAME="${name}@${host}" RABBITMQ_DIST_PORT=${ports.distribution}
 export ERL_EPMD_PORT=${ports.epmd} RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="-kernel net_ticktime ${TICK_TIME_S}"
+${sharesNetwork(host) ? ERLANG_ON_LOOPBACK : ""}
 export RABBITMQ_MNESIA_BASE="$HOME" RABBITMQ_LOG_BASE="$HOME" RABBITMQ_LOGS=- RABBITMQ_PID_FILE="$HOME/pid"
 export RABBITMQ_CONFIG_FILE="$PWD/rabbitmq.conf" RABBITMQ_ENABLED_PLUGINS_FILE="$PWD/plugins" RABBITMQ_CONF_ENV_FILE=/dev/null
 # Forming a cluster from several nodes at once is racy, so the first node forms it and the others join.
@@ -41,16 +49,23 @@ export function filesOf(node: ServerNode): Readonly<Record<string, string>> {
   };
 }
 
-function configurationOf({ dataFolder, name: own, nodes, ports, settings }: ServerNode): string {
+function configurationOf({
+  dataFolder,
+  host,
+  name: own,
+  nodes,
+  ports,
+  settings,
+}: ServerNode): string {
   const { partitionHandling } = SETTINGS.read(settings);
   const lines = [
-    `listeners.tcp.default = ${ports.client}`,
+    `listeners.tcp.default = ${sharesNetwork(host) ? `${host}:` : ""}${ports.client}`,
     "loopback_users = none",
     `load_definitions = ${dataFolder}/definitions.json`,
     `cluster_partition_handling = ${partitionHandling}`,
     "cluster_formation.peer_discovery_backend = classic_config",
     ...nodes.map(
-      ({ host, name }, at) => `cluster_formation.classic_config.nodes.${at + 1} = ${name}@${host}`,
+      (it, at) => `cluster_formation.classic_config.nodes.${at + 1} = ${it.name}@${it.host}`,
     ),
     ...(own === nodes[0]?.name ? ["cluster_formation.discovery_retry_limit = 1"] : []),
     "disk_free_limit.absolute = 1MB",

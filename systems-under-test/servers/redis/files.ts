@@ -1,4 +1,5 @@
 import type { ServerNode } from "../../../harness/cluster/server/endpoint.ts";
+import { sharesNetwork } from "../listen-address.ts";
 import { tunedValues } from "../server-settings.ts";
 import { SETTINGS, TUNING } from "./settings.ts";
 
@@ -7,14 +8,15 @@ import { SETTINGS, TUNING } from "./settings.ts";
  * old primary, which is eight seconds by default, so the script shortens the period.
  */
 function startScript({ host, port, ports }: ServerNode): string {
+  const bind = sharesNetwork(host) ? `--bind ${host}` : "";
   return `
 cd "$(dirname "$0")"
 if [ -e sentinel.conf ]; then
-  redis-server sentinel.conf --sentinel &
+  redis-server sentinel.conf --sentinel ${bind} &
   until redis-cli -h ${host} -p ${ports.sentinel} SENTINEL DEBUG PUBLISH-PERIOD 500; do sleep 0.1; done &
 fi
 # A role can replace redis.conf, and the other nodes must still reach the server.
-exec redis-server redis.conf --port ${port} --protected-mode no
+exec redis-server redis.conf ${bind} --port ${port} --protected-mode no
 `;
 }
 

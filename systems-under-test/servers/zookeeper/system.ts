@@ -5,6 +5,7 @@ import type { FaultName } from "../../../harness/core/faults/faults.ts";
 import { type DefinedSystem, defineSystem } from "../../../harness/system/define-system.ts";
 import type { ClaimDefinition } from "../../../harness/system/definition.ts";
 import type { Settings } from "../../../harness/system/system.ts";
+import { sharesNetwork } from "../listen-address.ts";
 import { RECONFIG_OPTIONS, ZOOKEEPER_ADMINISTRATION } from "./administration.ts";
 import { ZookeeperClient } from "./client.ts";
 import { SETTINGS } from "./settings.ts";
@@ -110,9 +111,9 @@ export const zookeeper: DefinedSystem = defineSystem({
   ],
 });
 
-function configurationOf({ dataFolder, nodes, ports, settings }: ServerNode): string {
+function configurationOf({ dataFolder, host, nodes, ports, settings }: ServerNode): string {
   const servers = nodes.map(
-    ({ host, ports: { election, peer } }, at) => `server.${at + 1}=${host}:${peer}:${election}`,
+    (it, at) => `server.${at + 1}=${it.host}:${it.ports.peer}:${it.ports.election}`,
   );
   const lines = [
     "tickTime=200",
@@ -126,6 +127,7 @@ function configurationOf({ dataFolder, nodes, ports, settings }: ServerNode): st
     `snapCount=${SETTINGS.read(settings).snapCount}`,
     `dataDir=${dataFolder}`,
     `clientPort=${ports.client}`,
+    ...(sharesNetwork(host) ? [`clientPortAddress=${host}`] : []),
     ...RECONFIG_OPTIONS,
     ...servers,
   ];

@@ -65,7 +65,8 @@ function role(program: string, port: number): RoleDefinition<"store" | "cache" |
     command: ["node", program],
     port,
     dataFolder: "/data",
-    env: ({ bugs, dataFolder, port, roles, settings }) => ({
+    env: ({ bugs, dataFolder, host, port, roles, settings }) => ({
+      HOST: host,
       PORT: `${port}`,
       DATA: dataFolder,
       STORE: urlOf(roles.store),

@@ -16,7 +16,7 @@ export function serve(routes) {
     } catch (error) {
       response.writeHead(503).end(String(error));
     }
-  }).listen(Number(process.env.PORT));
+  }).listen(Number(process.env.PORT), process.env.HOST);
 }
 
 /**

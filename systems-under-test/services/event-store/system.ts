@@ -72,6 +72,7 @@ function roleOf(role: Role): RoleDefinition<Role> {
     env: ({
       bugs,
       dataFolder,
+      host,
       name,
       nodes,
       port,
@@ -80,6 +81,7 @@ function roleOf(role: Role): RoleDefinition<Role> {
       },
       settings,
     }) => ({
+      HOST: host,
       PORT: String(port),
       DATA: dataFolder,
       STORE: `http://${store.host}:${store.port}`,

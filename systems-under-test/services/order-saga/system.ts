@@ -62,8 +62,9 @@ function roleOf(service: Service): RoleDefinition<Service> {
     command: ["node", `${service}.mjs`],
     port: 3_000,
     dataFolder: "/data",
-    env: ({ bugs, dataFolder, port, roles, settings }) => ({
+    env: ({ bugs, dataFolder, host, port, roles, settings }) => ({
       SERVICE: service,
+      HOST: host,
       PORT: String(port),
       DATA: dataFolder,
       URLS: JSON.stringify(

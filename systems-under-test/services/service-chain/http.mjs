@@ -17,7 +17,7 @@ export function serve(routes) {
   });
   // Closing an idle connection can race with its next request.
   server.keepAliveTimeout = 0;
-  server.listen(Number(process.env.PORT));
+  server.listen(Number(process.env.PORT), process.env.HOST);
 }
 
 /**

@@ -57,6 +57,7 @@ function service(name: Name, workers: number, workMs: number, next?: Name): Role
     dataFolder: "/data",
     dependsOn: [next ?? "registry"],
     env: (node) => ({
+      HOST: node.host,
       PORT: `${node.port}`,
       DATA: node.dataFolder,
       SERVICE: name,

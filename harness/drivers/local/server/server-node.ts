@@ -122,7 +122,7 @@ async function untilListening(
     if (performance.now() > deadline) {
       const isLoopbackOnly = await listens({ host: LOOPBACK, port });
       const why = isLoopbackOnly
-        ? `it listens on ${LOOPBACK} only; listen on 0.0.0.0 or on the node's host, ${host}`
+        ? `it listens on ${LOOPBACK} only; listen on the node's host, ${host}`
         : `it is not listening on port ${port}`;
       return `not ready within ${timeoutMs / 1_000} s: ${why}`;
     }

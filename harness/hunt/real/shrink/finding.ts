@@ -13,8 +13,8 @@ export async function shrinkFind(
     Pick<DriverOptions, "context" | "registry">,
 ): Promise<void> {
   const recording = readRecording(find.folder);
-  const { driver: on, nodes, settings } = recording.plan;
-  const options = { ...request, on, nodeCount: nodes.length, settings, printStatus() {} };
+  const { driver: on, settings } = recording.plan;
+  const options = { ...request, on, settings, printStatus() {} };
   const driver = await openDriver(request.subject.system, options);
   const { plan } = replayable(recording, on, driver.capabilities);
   // The group of a lost write says how soon a crash followed the write, which varies between replays of one bug.
