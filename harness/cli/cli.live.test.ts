@@ -459,6 +459,18 @@ test.each(["run", "hunt"])("%s --help fits a screen, and has examples", async (c
   expect(stdout).toMatch(/--faults .*--help-all .*Examples:\n +faultline /s);
 });
 
-test.each(["hunt raft-kv --version 3.5.0", "list --version"])("%s is refused", async (line) => {
-  expect(await faultline(...line.split(" "))).toMatchObject({ exitCode: 254, stdout: "" });
-});
+test.each(["check --version", "run raft-kv --version --on sim", "suite run --version"])(
+  "%s prints Faultline's version",
+  async (line) => {
+    const { stdout } = await faultline("--version");
+    expect(stdout).toMatch(/^\d+\.\d+\.\d+$/);
+    expect(await faultline(...line.split(" "))).toMatchObject({ exitCode: 0, stdout });
+  },
+);
+
+test.each(["hunt raft-kv --version 3.5.0", "list --version 3.5.0"])(
+  "%s is refused",
+  async (line) => {
+    expect(await faultline(...line.split(" "))).toMatchObject({ exitCode: 254, stdout: "" });
+  },
+);

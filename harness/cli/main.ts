@@ -6,7 +6,8 @@ import { packageVersion } from "../node/compiled-entry.ts";
 import { handleClientError } from "../run/client-errors.ts";
 import { command } from "./command.ts";
 import { exitNow, exitSoon, forbidEarlyExit } from "./early-exit.ts";
-import { outputWritten, printStatus, watchOutput } from "./output.ts";
+import { outputWritten, print, printStatus, watchOutput } from "./output.ts";
+import { wantsOwnVersion } from "./own-version.ts";
 import { explainSpacedFaults, explainUnknownFlags } from "./unknown-flags.ts";
 
 /** Commands are loaded on demand, so that `--help` and `list` start quickly. */
@@ -118,6 +119,8 @@ await exitSoon();
 async function main(given: readonly string[]): Promise<void> {
   // The arguments after `--` belong to the user's program.
   const own = given.includes("--") ? given.slice(0, given.indexOf("--")) : given;
+  const wantsHelp = own.some((it) => ["--help", "--help-all"].includes(it));
+  if (wantsOwnVersion(own) && !wantsHelp) return print(`${packageVersion()}\n`);
   const wantsShortHelp = own.includes("--help") && !own.includes("--help-all");
   const args = given.map((it, at) => (own[at] === "--help-all" ? "--help" : it));
   const cli: Argv = yargs(args)
