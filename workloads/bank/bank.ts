@@ -10,6 +10,7 @@ import {
   untilOk,
 } from "../../harness/generator/index.ts";
 import type { Workload } from "../workload.ts";
+import { withBalances } from "./balances.ts";
 import { openBankClient } from "./client.ts";
 
 /** As in Jepsen's `bank`. */
@@ -32,7 +33,7 @@ export const bank: Workload = {
   wantsAllNodes: [READ.f],
   openClient: (session, home, { callTimeoutMs, keyCount }) =>
     openBankClient({ session, home, callTimeoutMs, accountCount: accountCount(keyCount) }),
-  checkers: (claimed) => [bankChecker(claimed)],
+  checkers: (claimed) => [withBalances(bankChecker(claimed), claimed)],
 };
 
 /** Half transfers, half reads of all accounts. */

@@ -16,7 +16,7 @@ export interface BankClientOptions {
 
 /** Sends transfers and reads as transactions of `add` and `r` micro-operations. */
 export function openBankClient({ accountCount, ...options }: BankClientOptions): Client {
-  const client = openTransactionClient(options);
+  const client = openTransactionClient(options, true);
   return {
     async invoke(op) {
       const value = transactionOf(op, accountCount);

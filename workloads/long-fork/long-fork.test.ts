@@ -15,11 +15,13 @@ test("tutorial: two readers see two writes in opposite orders", async () => {
   const history = txnHistory([
     [1, "invoke", reads(null, null)],
     [2, "invoke", reads(null, null)],
+    [3, "invoke", [["w", 0, 1]]],
+    [4, "invoke", [["w", 1, 1]]],
     [1, "ok", reads(1, null)],
     [2, "ok", reads(null, 1)],
   ]);
   const [fork] = findLongForks(transactionsOf(history));
-  expect(fork).toMatchObject({ anomaly: "G-nonadjacent", ops: [0, 2, 1, 3], key: ["0", "1"] });
+  expect(fork).toMatchObject({ anomaly: "G-nonadjacent", ops: [0, 4, 1, 5], key: ["0", "1"] });
   expect(renderText(fork.message, history)).toContain(
     "line 1 saw the write of key 0 but not of key 1",
   );

@@ -6,6 +6,7 @@ import { findMissedWrites } from "../transactions/missed-writes.ts";
 import { someClientReads } from "../transactions/read-all.ts";
 import { transactionWorkload } from "../transactions/transaction-workload.ts";
 import type { Transaction } from "../transactions/transactions-of.ts";
+import { findUnwrittenReads } from "../transactions/unwritten-reads.ts";
 import type { Workload } from "../workload.ts";
 
 /** Each pair of keys gets two writes and this many concurrent reads of both keys. */
@@ -17,7 +18,11 @@ export const longFork: Workload = transactionWorkload({
   summary: "two concurrent writes: no two readers observe them in opposite orders",
   op: longForkOp,
   finalGenerator: (_options, history) => someClientReads(history),
-  find: (transactions) => [...findLongForks(transactions), ...findMissedWrites(transactions)],
+  find: (transactions) => [
+    ...findLongForks(transactions),
+    ...findMissedWrites(transactions),
+    ...findUnwrittenReads(transactions),
+  ],
 });
 
 /** Uses the key pairs (0, 1), (2, 3) and so on, in order. Each key is written once. */

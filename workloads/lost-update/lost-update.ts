@@ -7,6 +7,7 @@ import { findMissedWrites } from "../transactions/missed-writes.ts";
 import { someClientReads } from "../transactions/read-all.ts";
 import { transactionWorkload } from "../transactions/transaction-workload.ts";
 import type { Transaction } from "../transactions/transactions-of.ts";
+import { findUnwrittenReads } from "../transactions/unwritten-reads.ts";
 import type { Workload } from "../workload.ts";
 
 const UPDATES_PER_KEY = 8;
@@ -17,7 +18,11 @@ export const lostUpdate: Workload = transactionWorkload({
   op: lostUpdateOp,
   looks: false,
   finalGenerator: (_options, history) => someClientReads(history),
-  find: (transactions) => [...findLostUpdates(transactions), ...findMissedWrites(transactions)],
+  find: (transactions) => [
+    ...findLostUpdates(transactions),
+    ...findMissedWrites(transactions),
+    ...findUnwrittenReads(transactions),
+  ],
 });
 
 /**

@@ -1,5 +1,9 @@
+import { z } from "zod";
 import type { Client } from "../../harness/client/client.ts";
 import { type HomeOptions, homeClient } from "../../harness/client/exchange.ts";
+import { orEmpty } from "../or-empty.ts";
+
+const logSchema = orEmpty(z.array(z.json()), []);
 
 /** Sends requests to the client's home node only. */
 export function openMessagesClient(options: HomeOptions): Client {
@@ -9,7 +13,7 @@ export function openMessagesClient(options: HomeOptions): Client {
     return {
       request: { type, key },
       changesState: f === "dequeue",
-      result: (reply) => reply.value,
+      result: ({ value: found }) => (f === "read-log" ? logSchema.safeParse(found).data : found),
     };
   });
 }

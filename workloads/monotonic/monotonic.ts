@@ -3,9 +3,11 @@ import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
 import { type Text, text } from "../../harness/core/verdicts/text.ts";
 import type { OpTemplate } from "../../harness/generator/index.ts";
 import type { FoundAnomaly } from "../transactions/anomaly-checker.ts";
+import { findMissedWrites } from "../transactions/missed-writes.ts";
 import { allClientsRead } from "../transactions/read-all.ts";
 import { transactionWorkload } from "../transactions/transaction-workload.ts";
 import type { Transaction } from "../transactions/transactions-of.ts";
+import { findUnwrittenReads } from "../transactions/unwritten-reads.ts";
 import type { Workload } from "../workload.ts";
 
 /** After this many operations, the workload moves to fresh keys, which keeps the lists short. */
@@ -16,7 +18,11 @@ export const monotonic: Workload = transactionWorkload({
   summary: "append-only lists: no client sees a list shrink or misses its own appends",
   op: monotonicOp,
   finalGenerator: ({ keyCount }, history) => allClientsRead(keyCount, history),
-  find: findRegressions,
+  find: (transactions) => [
+    ...findRegressions(transactions),
+    ...findMissedWrites(transactions),
+    ...findUnwrittenReads(transactions, "lists"),
+  ],
 });
 
 /** Half appends of increasing numbers and half reads, each on a single key. */

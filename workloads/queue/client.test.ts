@@ -22,7 +22,9 @@ async function invoke(op: Partial<Invocation>, ...responses: readonly Answer[]) 
     },
   };
   const options = { session, home: "n1", nodes: ["n1", "n2"], callTimeoutMs: 1_000 };
-  const client = openQueueClient(options, new Creations());
+  const creations = new Creations();
+  creations.elements.add(5).add(6);
+  const client = openQueueClient(options, creations);
   const completion = await client.invoke({ process: 0, f: "dequeue", key: 1, value: null, ...op });
   return { completion, asked };
 }

@@ -3,6 +3,7 @@ import { perform } from "../../harness/client/exchange.ts";
 import { LeaderSeeker, type LeaderSeekerOptions } from "../../harness/client/leader-seeker.ts";
 import { UsageError } from "../../harness/core/errors.ts";
 import { type Completion, errorName, type Invocation } from "../../harness/core/history/op.ts";
+import { MALFORMED_REPLY } from "../../harness/core/history/served.ts";
 import type { Json } from "../../harness/core/values/json.ts";
 import type { Creations } from "./creations.ts";
 
@@ -30,18 +31,28 @@ async function execute(
   leader: LeaderSeeker,
   creations: Creations,
 ): Promise<Completion> {
+  if (op.f === "enqueue") creations.elements.add(op.value);
   for (let tries = 0; tries < MAX_ATTEMPTS; tries++) {
     const found = await readList(op, leader);
     if (!("elements" in found)) return found;
     const change = changeOf(op, found.elements);
     if (change === null) return { type: "ok", value: null };
     const completion = await swap(op, found, change, leader);
+    if (completion === "too-late" && !isPossible(found.elements, creations.elements)) {
+      const why = `read returned ${JSON.stringify(found.elements)}, which has an element twice, or one that was never enqueued`;
+      return { type: "fail", error: [MALFORMED_REPLY, why] };
+    }
     if (completion === "no-list") {
       const failure = await creations.make(op.key ?? null, leader);
       if (failure !== null) return failure;
     } else if (completion !== "too-late") return completion;
   }
   return { type: "fail", error: ["precondition-failed", `${MAX_ATTEMPTS} times in a row`] };
+}
+
+/** The history does not have the list of a read whose `cas` was refused, so no checker would see a wrong one. */
+function isPossible(list: readonly Json[], enqueued: ReadonlySet<Json>): boolean {
+  return list.every((it) => enqueued.has(it)) && new Set(list).size === list.length;
 }
 
 interface FoundList {

@@ -9,6 +9,8 @@ import { canonicalJson, type Json } from "../../harness/core/values/json.ts";
  */
 export class Creations {
   readonly #begun = new Map<string, Promise<Completion | null>>();
+  /** The elements that clients have tried to enqueue. */
+  readonly elements = new Set<Json>();
 
   /** Resolves to null if the list exists or may exist soon, and otherwise to the failure. */
   make(key: Json, leader: LeaderSeeker): Promise<Completion | null> {

@@ -32,12 +32,13 @@ export const queue: Workload = {
   checkers: (claimed) => [queueChecker({ claimed: objectModelsIn(claimed) })],
 };
 
-/** One instance per run, keyed by the options object that all its clients share. */
-const creations = new WeakMap<WorkloadOptions, Creations>();
+/** One instance per run, keyed by an object that all its clients share. */
+const creations = new WeakMap<object, Creations>();
 
 function creationsOf(options: WorkloadOptions): Creations {
-  const known = creations.get(options) ?? new Creations();
-  creations.set(options, known);
+  const run = options.run ?? options;
+  const known = creations.get(run) ?? new Creations();
+  creations.set(run, known);
   return known;
 }
 

@@ -9,6 +9,7 @@ import type { History, Operation } from "../../harness/core/history/history.ts";
 import type { Process } from "../../harness/core/ids.ts";
 import { canonicalJson } from "../../harness/core/values/json.ts";
 import type { Checker } from "../../harness/core/verdicts/checker.ts";
+import type { ClaimedModel } from "../../harness/core/verdicts/consistency.ts";
 import { opRef, type Text, text } from "../../harness/core/verdicts/text.ts";
 
 const seenSchema = z.object({ version: z.number(), parts: z.array(z.json()) });
@@ -20,7 +21,9 @@ interface Read {
 }
 
 /** Checks that reads of a multi-part configuration are atomic and monotonic, and eventually agree. */
-export function configurationChecker(): Checker {
+export function configurationChecker(claimed: readonly ClaimedModel[] | null = null): Checker {
+  const keepsWrites =
+    claimed?.some((it) => it === "no-lost-writes" || it === "linearizable") ?? true;
   return defineChecker({
     name: "configuration",
     anomalies: {
@@ -28,10 +31,17 @@ export function configurationChecker(): Checker {
       "older-configuration": "A client read an older configuration than it had read before.",
       "different-configurations":
         "After the settling period, clients read different configurations.",
+      "lost-configuration":
+        "After the settling period, the configuration lacks an acknowledged update.",
     },
     violations: (history) => {
       const reads = readsIn(history);
-      return [...reads.flatMap(torn), ...goingBack(reads), ...different(reads, history)];
+      return [
+        ...reads.flatMap(torn),
+        ...goingBack(reads),
+        ...different(reads, history),
+        ...(keepsWrites ? lost(history) : []),
+      ];
     },
   });
 }
@@ -65,11 +75,30 @@ function goingBack(reads: readonly Read[]): readonly Violation[] {
   });
 }
 
-function different(reads: readonly Read[], history: History): readonly Violation[] {
+/** Each update raises the version, which starts at 0. */
+function lost(history: History): readonly Violation[] {
+  const settledNs = settledNsOf(history);
+  const done = history.operations.filter(({ completion }) => completion?.type === "ok");
+  const count = done.filter(({ invoke }) => invoke.f === "configure").length;
+  const versionOf = ({ completion }: Operation) =>
+    seenSchema.safeParse(completion?.value).data?.version ?? -1;
+  const read = done.find(
+    (it) => it.invoke.f === "read" && it.invoke.time >= settledNs && versionOf(it) < count - 1,
+  );
+  if (read === undefined) return [];
+  const message = text`${count} updates were acknowledged, but after the settling period, the read at ${placeOf(read)} shows only ${versionOf(read) + 1}`;
+  return [{ anomaly: "lost-configuration", message, operations: [read] }];
+}
+
+function settledNsOf(history: History): number {
   const changes = history.operations.filter(({ invoke }) => invoke.f === "configure");
   const last = changes.at(-1);
   const lastNs = last?.completion?.time ?? last?.invoke.time ?? 0;
-  const { settledNs } = restOf(healedAtNs(history), lastNs, SETTLE_MS);
+  return restOf(healedAtNs(history), lastNs, SETTLE_MS).settledNs;
+}
+
+function different(reads: readonly Read[], history: History): readonly Violation[] {
+  const settledNs = settledNsOf(history);
   const [first, ...others] = reads.filter(({ operation }) => operation.invoke.time >= settledNs);
   const other = others.find((read) => textOf(read) !== textOf(first as Read));
   if (first === undefined || other === undefined) return [];

@@ -35,7 +35,7 @@ export const configuration: Workload = {
   ],
   openClient: (session, home, { callTimeoutMs, seed }) =>
     openConfigurationClient(session, home, callTimeoutMs, random(seed, "parts", session.id)),
-  checkers: () => [configurationChecker()],
+  checkers: (claimed) => [configurationChecker(claimed)],
 };
 
 function openConfigurationClient(

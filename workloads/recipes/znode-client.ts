@@ -1,15 +1,32 @@
+import { z } from "zod";
 import type { Client, Session } from "../../harness/client/client.ts";
 import {
   completionOfErrorReply,
   completionOfThrown,
   errorMeaning,
+  UnusableResult,
 } from "../../harness/client/outcomes.ts";
 import type { Completion, Invocation } from "../../harness/core/history/op.ts";
 import type { NodeId } from "../../harness/core/ids.ts";
+import type { JsonObject } from "../../harness/core/values/json.ts";
 import type { Body } from "../../harness/node/message.ts";
+import { orEmpty } from "../or-empty.ts";
 
 /** The errors that recipes expect and handle. */
 const EXPECTED = ["key-does-not-exist", "precondition-failed", "key-already-exists"];
+
+const pathsSchema = orEmpty(
+  z.array(z.string()).refine((it) => new Set(it).size === it.length),
+  [],
+);
+/** The fields that recipes read from the reply to each request. */
+const REPLIES: Readonly<Record<string, z.ZodObject>> = {
+  connect: z.object({ session: z.number() }),
+  create: z.object({ path: z.string() }),
+  children: z.object({ children: pathsSchema }),
+  get: z.object({ version: z.number() }),
+};
+const changedSchema = z.array(z.string()).nullish();
 
 /** An unexpected error reply, which aborts the recipe. */
 export class Refused extends Error {
@@ -36,7 +53,7 @@ export class ZnodeClient {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** `refusal` is the name of an expected error, or null. @throws Refused for any other error. */
+  /** `refusal` is the name of an expected error, or null. @throws Refused for any other error, and UnusableResult. */
   async try(request: Body): Promise<{ readonly reply: Body; readonly refusal: string | null }> {
     const session = this.#session === null ? {} : { session: this.#session };
     const reply = await this.#connection.call(
@@ -44,9 +61,13 @@ export class ZnodeClient {
       { ...request, ...session },
       this.#timeoutMs,
     );
-    for (const path of Array.isArray(reply.changed) ? reply.changed : [])
-      this.changed.add(String(path));
-    if (reply.type !== "error") return { reply, refusal: null };
+    const changed = changedSchema.safeParse(reply.changed);
+    const fields = (reply.type !== "error" && REPLIES[request.type]?.safeParse(reply)) || null;
+    if (!changed.success || fields?.success === false)
+      throw new UnusableResult(`the reply to '${request.type}' is ${JSON.stringify(reply)}`);
+    for (const path of changed.data ?? []) this.changed.add(path);
+    if (reply.type !== "error")
+      return { reply: { ...reply, ...(fields?.data as JsonObject) }, refusal: null };
     const { name } = errorMeaning(reply.code);
     if (EXPECTED.includes(name)) return { reply, refusal: name };
     throw new Refused(reply);

@@ -6,11 +6,12 @@ import type { Checker } from "../../harness/core/verdicts/checker.ts";
 import { renderFinding } from "../../harness/core/verdicts/render.ts";
 import { opRef, text } from "../../harness/core/verdicts/text.ts";
 import type { Finding } from "../../harness/core/verdicts/verdict.ts";
-import { FINAL_FIND, foundIn, isFind, rowIn, TAGS } from "./operations.ts";
+import { FINAL_FIND, foundIn, isFind, rowIn, strayKeysIn, TAGS } from "./operations.ts";
 import { isSuccess, type Success, type Version, versionsByKey } from "./versions.ts";
 
 const ANOMALIES = {
-  "phantom-entry": "A find returned a row that no client had written with that key and tag.",
+  "phantom-entry":
+    "A find returned a row that no client had written with that key and tag, or a key twice.",
   "stale-index": "A find did not reflect a write that had taken effect before the find started.",
   "index-diverged": "The index still differed from the rows after it had time to catch up.",
 };
@@ -68,10 +69,12 @@ function mismatchesOf(history: History, finds: readonly Success[]): readonly Mis
   const mismatches: Mismatch[] = [];
   for (const find of finds) {
     const found = foundIn(find.completion);
+    const stray = strayKeysIn(find.completion);
     for (const key of new Set([...keys.keys(), ...found.keys()])) {
       const n = found.get(key);
       const version = keys.get(key)?.explain(find, n);
-      if (version === undefined) mismatches.push({ find, key, n, outdatedBy: null });
+      if (version === undefined || stray.has(key))
+        mismatches.push({ find, key, n, outdatedBy: null });
       else if (endOf(version) < find.invoke.index)
         mismatches.push({ find, key, n, outdatedBy: version.replacedBy });
     }
@@ -147,7 +150,7 @@ function* findingsOf(mismatches: readonly Mismatch[], history: History): Iterabl
     const { n: newer = "none", tag = "no tag" } = rowIn(outdatedBy?.completion ?? { value: null });
     const message = outdatedBy
       ? text`${claim},\nbut before the find started, the ${outdatedBy.invoke.f} at ${opRef(outdatedBy.completion.index)} showed that the key had changed to value ${newer} (${tag})`
-      : text`${claim},\nbut no such write could have taken effect by then`;
+      : text`${claim},\nbut ${strayKeysIn(find.completion).has(key) ? "it returned that key twice, or with another tag" : "no such write could have taken effect by then"}`;
     const involved = outdatedBy ? [outdatedBy, find] : [find];
     const ops = involved.flatMap(({ completion, invoke }) => [invoke.index, completion.index]);
     yield renderFinding({ anomaly: anomalyOf(mismatch), message, ops, key }, history);

@@ -5,10 +5,11 @@ import type { LeaderSeekerOptions } from "../../harness/client/leader-seeker.ts"
 import type { Completion, Invocation } from "../../harness/core/history/op.ts";
 import type { Json, JsonObject } from "../../harness/core/values/json.ts";
 import type { Body } from "../../harness/node/message.ts";
+import { orEmpty } from "../or-empty.ts";
 import { isFind, rowIn } from "./operations.ts";
 
 const valueSchema = z.object({ tag: z.string(), n: z.number() });
-const rowsSchema = z.array(z.tuple([z.number(), valueSchema]));
+const rowsSchema = orEmpty(z.array(z.tuple([z.number(), valueSchema])), []);
 
 /** Sends each request to the home node, and follows redirects. */
 export function openIndexClient(options: LeaderSeekerOptions): Client {
@@ -18,15 +19,20 @@ export function openIndexClient(options: LeaderSeekerOptions): Client {
 function exchangeOf(op: Invocation): Exchange {
   const { f, key = null, value } = op;
   if (isFind(f))
-    return { request: { type: "find", tag: key }, changesState: false, result: rowsIn };
+    return {
+      request: { type: "find", tag: key },
+      changesState: false,
+      result: (it) => rowsIn(it, key),
+    };
   if (f !== "write")
     return { request: { type: f, key }, changesState: false, result: rowRead, onReply: noRow };
   const result = (reply: Body): Json => ({ ...rowIn(op), ...servedBy(reply) });
   return { request: { type: f, key, value }, changesState: true, result };
 }
 
-function rowsIn({ rows }: Body): Json | undefined {
-  return rowsSchema.safeParse(rows).data?.map(([key, { n }]) => [key, n]);
+function rowsIn({ rows }: Body, wanted: Json): Json | undefined {
+  const found = rowsSchema.safeParse(rows).data;
+  return found?.map(([key, { n, tag }]) => (tag === wanted ? [key, n] : [key, n, tag]));
 }
 
 function rowRead(reply: Body): Json | undefined {

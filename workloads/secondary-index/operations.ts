@@ -26,3 +26,13 @@ export function rowIn({ value }: Pick<Op, "value">): RowValue {
 export function foundIn({ value }: Op): ReadonlyMap<number, number> {
   return new Map(value as readonly (readonly [number, number])[]);
 }
+
+/** The keys that a find returned twice, or with another tag than it asked for. Such a row has its tag as a third item. */
+export function strayKeysIn({ value }: Op): ReadonlySet<number> {
+  const rows = value as readonly (readonly [key: number, n: number, tag?: string])[];
+  const seen = new Set<number>();
+  const stray = rows.filter(
+    ([key, , tag]) => seen.size === seen.add(key).size || tag !== undefined,
+  );
+  return new Set(stray.map(([key]) => key));
+}

@@ -18,7 +18,7 @@ import {
 import type { Workload } from "../workload.ts";
 import { indexChecker } from "./checker.ts";
 import { openIndexClient } from "./client.ts";
-import { FINAL_FIND, isFind, rowIn, TAGS } from "./operations.ts";
+import { FINAL_FIND, isFind, type RowValue, rowIn, TAGS } from "./operations.ts";
 import { shardLoad } from "./shard-load.ts";
 
 /** Sharding needs more keys than `--key-count` usually gives. */
@@ -72,9 +72,14 @@ function linearizableKeys(): Checker {
   return {
     ...registers,
     check({ facts, ops }, budget) {
+      const writes = ops.filter(({ f, type }) => f === "write" && type === "invoke").map(rowIn);
+      const tags = new Map(writes.map(({ n, tag }) => [n, tag]));
+      // A row with the tag of another write is a value that was never written.
+      const numberOf = ({ n, tag }: RowValue) =>
+        tags.has(n) && tags.get(n) !== tag ? `${n} (${tag})` : (n ?? null);
       const byKey = ops
         .filter(({ f }) => !isFind(f))
-        .map((op) => (op.process === NEMESIS ? op : { ...op, value: rowIn(op).n ?? null }));
+        .map((op) => (op.process === NEMESIS ? op : { ...op, value: numberOf(rowIn(op)) }));
       return registers.check(new History(byKey, facts), budget);
     },
   };

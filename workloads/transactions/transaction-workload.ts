@@ -40,7 +40,7 @@ export function transactionWorkload({
     requiredOperations: () => [readAll(1)],
     ...(looks ? { lookInstead: readsInstead } : {}),
     openClient: (session, home, { callTimeoutMs }) =>
-      openTransactionClient({ session, home, callTimeoutMs }),
+      openTransactionClient({ session, home, callTimeoutMs }, true),
     checkers: (claimed: readonly ClaimedModel[] | null) => [anomalyChecker(name, claimed, find)],
   };
 }

@@ -6,6 +6,7 @@ import { findMissedWrites } from "../transactions/missed-writes.ts";
 import { someClientReads } from "../transactions/read-all.ts";
 import { transactionWorkload } from "../transactions/transaction-workload.ts";
 import type { Transaction } from "../transactions/transactions-of.ts";
+import { findUnwrittenReads } from "../transactions/unwritten-reads.ts";
 import type { Workload } from "../workload.ts";
 
 export const writeSkew: Workload = transactionWorkload({
@@ -13,7 +14,11 @@ export const writeSkew: Workload = transactionWorkload({
   summary: "two transactions read two keys and write one each: one must see the other's write",
   op: writeSkewOp,
   finalGenerator: (_options, history) => someClientReads(history),
-  find: (transactions) => [...findWriteSkews(transactions), ...findMissedWrites(transactions)],
+  find: (transactions) => [
+    ...findWriteSkews(transactions),
+    ...findMissedWrites(transactions),
+    ...findUnwrittenReads(transactions),
+  ],
 });
 
 /** Uses the key pairs (0, 1), (2, 3) and so on. Two transactions read each pair, and each writes one key. */

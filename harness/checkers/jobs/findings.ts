@@ -42,7 +42,7 @@ export function findingsIn(queue: JobQueue, healedNs: TimeNs): readonly ModelFin
     findings.push(model === undefined ? finding : { ...finding, model });
   };
   for (const job of queue.jobs.values()) {
-    checkOrigin(queue, job, report);
+    checkOrigin(job, report);
     checkDeliveries(job, report);
     checkListing(queue, job, report);
   }
@@ -51,11 +51,9 @@ export function findingsIn(queue: JobQueue, healedNs: TimeNs): readonly ModelFin
   return findings;
 }
 
-function checkOrigin({ listing }: JobQueue, job: Job, report: Report): void {
-  const { deliveries, name, submit } = job;
-  const isListed =
-    listing && [listing.visible, listing.inFlight, listing.dead].some((it) => it.has(name));
-  const shownBy = deliveries[0]?.end ?? (isListed ? listing.end : null);
+function checkOrigin(job: Job, report: Report): void {
+  const { deliveries, listedBy, name, submit } = job;
+  const shownBy = deliveries[0]?.end ?? listedBy;
   if (shownBy === null) return;
   const shown = text`the ${shownBy.f} at ${opRef(shownBy.index)} returned job ${name}`;
   if (submit === null || submit.invoke.index > shownBy.index)

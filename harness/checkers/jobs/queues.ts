@@ -26,6 +26,8 @@ export interface Job {
   submit: Operation | null;
   /** In invocation order. */
   readonly deliveries: Delivery[];
+  /** The completion of the first list that had the job. */
+  listedBy: Op | null;
 }
 
 export interface Listing extends Readonly<z.infer<typeof listingSchema>> {
@@ -67,6 +69,8 @@ export function queuesOf(history: History): readonly JobQueue[] {
       if (end?.type !== "ok") continue;
       queue.listing = { invoke, end, ...parseValue(end, listingSchema) };
       queue.lists.push(end);
+      const { dead, inFlight, visible } = queue.listing;
+      for (const name of [...visible, ...inFlight, ...dead]) jobOf(queue, name).listedBy ??= end;
     } else if (invoke.f === "receive") {
       queue.lastReceiveNs = Math.max(queue.lastReceiveNs, (end ?? invoke).time);
       if (outcome === "info") queue.openReceives++;
@@ -77,10 +81,6 @@ export function queuesOf(history: History): readonly JobQueue[] {
       jobOf(queue, canonicalJson(job)).deliveries.push(delivery);
       held.set(invoke.process, delivery);
     } else throw unknownHere(invoke, "The operations are submit, receive, ack, nack and list.");
-  }
-  for (const queue of queues.values()) {
-    const { dead = [], inFlight = [], visible = [] } = queue.listing ?? {};
-    for (const name of [...visible, ...inFlight, ...dead]) jobOf(queue, name);
   }
   return [...queues.values()];
 }
@@ -102,7 +102,7 @@ function emptyQueue(key: string): JobQueue {
 }
 
 function jobOf({ jobs }: JobQueue, name: string): Job {
-  const job = jobs.get(name) ?? { name, submit: null, deliveries: [] };
+  const job = jobs.get(name) ?? { name, submit: null, deliveries: [], listedBy: null };
   jobs.set(name, job);
   return job;
 }
