@@ -63,7 +63,7 @@ async function openPlainDriver(system: System, options: DriverOptions): Promise<
     case "local":
       return openLocalDriver(system, settings, printStatus);
     case "sim":
-      return openSimDriver(system);
+      return openSimDriver(system, {}, settings);
     case "docker":
       return openDockerDriver(system, settings, printStatus);
     case "kubernetes":

@@ -1,13 +1,10 @@
 // The entry for planning: whether a driver can start a system, with how many nodes, and in which version.
 
-import { hasClientProgram } from "../cluster/server/client-program.ts";
 import { rolesOf } from "../cluster/server/roles.ts";
 import type { Server } from "../cluster/server/server.ts";
 import { UsageError } from "../core/errors.ts";
 import type { Plan } from "../core/plans/plan.ts";
-import { SIMULATED_SERVERS, serverNameOf } from "../simulator/engines.ts";
-import { isPackaged } from "../software/software.ts";
-import { isBuiltIn } from "../system/registry.ts";
+import { hasEngines } from "../simulator/engines.ts";
 import type { System } from "../system/system.ts";
 
 export { countPods } from "./kubernetes/workloads/find-pods.ts";
@@ -32,31 +29,7 @@ export function assertStartable({ config, name, nodes }: System, on: Plan["drive
     });
   }
   if (nodes.existing && on !== "sim") return;
-  const isInContainers = nodes.image !== undefined || isPackaged(nodes);
-  if (on === "sim") {
-    if (rolesOf(nodes).some(hasClientProgram))
-      throw new UsageError(`The simulator cannot run the client program of ${name}`, {
-        hint: "Pass --on docker or --on local.",
-      });
-    // Of the built-in systems, only the Node.js services have a folder.
-    if (isBuiltIn(nodes) && nodes.folder !== undefined) return;
-    if (!nodes.existing) assertSimulatedServers(name, nodes);
-    // The simulator checks each command when it knows the settings.
-    const hasCommand = nodes.command !== undefined && !isBuiltIn(nodes);
-    if (
-      !nodes.existing &&
-      (nodes.roles !== undefined || hasCommand || SIMULATED_SERVERS.includes(name))
-    )
-      return;
-    const isLocal = nodes.command !== undefined || nodes.existing !== undefined;
-    const drivers = [...(isLocal ? ["local"] : []), ...(isInContainers ? ["docker"] : [])];
-    throw new UsageError(
-      "--on sim runs only built-in systems and Node.js programs that have a command",
-      {
-        hint: `${name} runs with --on ${drivers.join(" or ")}.`,
-      },
-    );
-  }
+  if (on === "sim") return assertSimulatable(name, nodes);
   // In a container, a role without an image runs its command from the project's folder.
   if (on !== "local" || rolesOf(nodes).every(({ command }) => command !== undefined)) return;
   const role = Object.entries(nodes.roles ?? {}).find(([, { command }]) => !command)?.[0];
@@ -68,12 +41,16 @@ export function assertStartable({ config, name, nodes }: System, on: Plan["drive
   });
 }
 
-function assertSimulatedServers(system: string, server: Server): void {
-  for (const role of rolesOf(server)) {
-    const name = serverNameOf(server, role, system);
-    if (name === null || SIMULATED_SERVERS.includes(name)) continue;
-    throw new UsageError(`The simulator cannot run the server ${name}`, {
-      hint: `It runs Node.js programs and these servers: ${SIMULATED_SERVERS.join(", ")}. Run ${system} with --on ${role.command ? "local" : "docker"}.`,
+function assertSimulatable(system: string, server: Server): void {
+  if (server.existing)
+    throw new UsageError(`The simulator cannot run ${system}, whose nodes are already running`, {
+      hint: "Give each role a command, so that Faultline can start it, or run the system without --on sim.",
+    });
+  for (const [name, role] of Object.entries(server.roles ?? { [system]: server })) {
+    if (role.command || role.mock || hasEngines(server, role, system)) continue;
+    const subject = server.roles ? `The role ${name} of ${system}` : system;
+    throw new UsageError(`${subject} is only an image, which the simulator cannot run`, {
+      hint: "Run it with --on docker. For the simulator, install its program on this machine, and give it a `command`.",
     });
   }
 }

@@ -9,17 +9,18 @@ import {
   setUpSim,
   simCapabilities,
 } from "../simulator/simulator.ts";
-import type { System } from "../system/system.ts";
+import type { Settings, System } from "../system/system.ts";
 import { managedDriver } from "./managed-driver.ts";
 
 /** Opens the driver that runs all nodes in this process, in virtual time. */
 export async function openSimDriver(
   system: System,
   options: SimSetupOptions = {},
+  settings: Settings = {},
 ): Promise<Driver> {
   const setUp = await loadSimulator(system);
   return {
-    capabilities: simCapabilities(system),
+    capabilities: simCapabilities(system, settings),
     stage: ({ plan }) => setUp({ plan, system }, options),
   };
 }
@@ -35,7 +36,7 @@ export async function stageSim(
     system,
     system.nodes,
     () => {},
-    (it) => openSimDriver(it, options),
+    (it) => openSimDriver(it, options, testCase.plan.settings),
   );
   // The simulator uses no run folder, and the managed driver keeps the properties of its setup.
   return driver.stage(testCase, { nodesPath: "" }) as SimSetup;

@@ -15,6 +15,7 @@ import { defaultVersionOf, isPackaged, versionNotInstalled } from "../software/s
 import type { Settings, System } from "../system/system.ts";
 import type { RoleEngine } from "./cluster/service-processes.ts";
 import { SERVER_ENGINES } from "./servers/registry.ts";
+import { plannedStepper, type SteppedSystem, steppedRoles } from "./stepper/stepped-roles.ts";
 
 export { whyNoLockstep } from "./servers/lockstep/native-libraries.ts";
 export { sharedWorkVariable } from "./servers/shared-work.ts";
@@ -25,7 +26,7 @@ export const SIMULATED_SERVERS: readonly string[] = Object.keys(SERVER_ENGINES);
 const AUTOMATIC = "auto";
 
 /**
- * The part of a simulated run's plan that records the engine of each server.
+ * The part of a simulated run's plan that records the engine of each server, and the stepped roles.
  * @param recorded the engines of the plan that the run replays.
  * @throws UsageError if a server has no installed engine.
  */
@@ -33,14 +34,27 @@ export function plannedEngines(
   { name, nodes }: System,
   settings: Settings,
   recorded: NonNullable<Plan["engines"]> | null = null,
-): Pick<Plan, "engines"> {
+): Pick<Plan, "engines" | "stepper"> {
   if (nodes.kind !== "server") return {};
+  const stepper = plannedStepper(steppedSystem(name, nodes, settings));
   const chosen = [...enginesOf(nodes, { system: name, settings }, recorded)];
   const entries = chosen.map(([role, { engine, options }]) => [
     keyOf(nodes, role, name),
     { name: engine.name, version: options.installation.version },
   ]);
-  return entries.length === 0 ? {} : { engines: Object.fromEntries(entries) };
+  return {
+    ...(entries.length > 0 && { engines: Object.fromEntries(entries) }),
+    ...(stepper && { stepper }),
+  };
+}
+
+/** Whether the simulator would run any of the system's nodes under a stepper. */
+export function hasSteppedRoles({ name, nodes }: System, settings: Settings = {}): boolean {
+  return nodes.kind === "server" && steppedRoles(steppedSystem(name, nodes, settings)).length > 0;
+}
+
+function steppedSystem(name: string, server: Server, settings: Settings): SteppedSystem {
+  return { name, server, settings, hasEngines: (role) => hasEngines(server, role, name) };
 }
 
 /**

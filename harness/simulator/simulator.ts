@@ -5,11 +5,12 @@ import type { Capabilities } from "../cluster/cluster.ts";
 import { rolesOf } from "../cluster/server/roles.ts";
 import { UsageError } from "../core/errors.ts";
 import { assertPackages } from "../core/optional-packages.ts";
-import type { System } from "../system/system.ts";
-import { SERVICE_CAPABILITIES } from "./cluster/service-faults.ts";
+import type { Settings, System } from "../system/system.ts";
+import { SERVICE_CAPABILITIES, STEPPED_CAPABILITIES } from "./cluster/service-faults.ts";
 import { setUpSim } from "./cluster/set-up-programs.ts";
 import { SIM_CAPABILITIES } from "./cluster/sim-node-faults.ts";
 import { World } from "./engine/world.ts";
+import { hasSteppedRoles } from "./engines.ts";
 
 export { type Activity, watchActivity } from "./activity.ts";
 export type { SimSetup, SimSetupOptions, SimulatedCase } from "./cluster/set-up-programs.ts";
@@ -17,8 +18,9 @@ export { outside } from "./nodejs/sim-process.ts";
 export { setUpSim };
 
 /** The faults that the simulator supports for this system, which are the same on every machine. */
-export function simCapabilities({ nodes }: System): Capabilities {
-  return nodes.kind === "server" ? SERVICE_CAPABILITIES : SIM_CAPABILITIES;
+export function simCapabilities(system: System, settings: Settings = {}): Capabilities {
+  if (system.nodes.kind !== "server") return SIM_CAPABILITIES;
+  return hasSteppedRoles(system, settings) ? STEPPED_CAPABILITIES : SERVICE_CAPABILITIES;
 }
 
 /**

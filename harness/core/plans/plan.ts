@@ -104,6 +104,18 @@ export const planSchema = z
       .record(z.string(), z.object({ name: z.string(), version: z.string() }).readonly())
       .readonly()
       .exactOptional(),
+    /** Set if the simulator ran programs under a stepper. A replay is exact with the same programs and kind of machine. */
+    stepper: z
+      .object({
+        /** The stepped roles. A system without roles uses its own name. Empty if only client programs are stepped. */
+        roles: z.array(z.string()).readonly(),
+        /** The digest of each file or folder that the commands name. */
+        programs: z.record(z.string(), z.string()).readonly(),
+        kernel: z.string(),
+        processor: z.string(),
+      })
+      .readonly()
+      .exactOptional(),
     workload: z.string(),
     keyCount: z.number().int().positive(),
     /** Several workloads, of which `workload` is the first. Default: all clients run `workload`. */
@@ -275,6 +287,11 @@ export const planSchema = z
   .readonly();
 
 export type Plan = z.infer<typeof planSchema>;
+
+/** Whether the nodes are real processes, which stepped nodes are too. They get the same verdicts and timeouts. */
+export function hasRealPrograms({ driver, stepper }: Pick<Plan, "driver" | "stepper">): boolean {
+  return driver !== "sim" || Boolean(stepper?.roles.length);
+}
 
 /** As in Docker. */
 export const SIMULATED_GRACE_PERIOD = { gracePeriodMs: 10_000 } satisfies Partial<Plan>;

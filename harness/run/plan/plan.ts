@@ -59,7 +59,7 @@ export function planOf(
 ): Plan {
   const { settings } = flags;
   system.checkSettings(settings, serverVersionOf(system, settings, flags.on));
-  const { engines } = flags.on === "sim" ? plannedEngines(system, settings) : {};
+  const { engines, stepper } = flags.on === "sim" ? plannedEngines(system, settings) : {};
   assertVersionApplies(system, settings, flags.on, engines);
   const versions = planVersionsOf(system, expectedVersions(system, settings, flags.on, engines));
   const { nodes, roles } = layoutOf(flags, system, settings);
@@ -82,6 +82,7 @@ export function planOf(
     settings,
     ...versions,
     ...(engines && { engines }),
+    ...(stepper && { stepper }),
     ...(flags.on === "sim" && traitsOf(system).isOpaque && SIMULATED_GRACE_PERIOD),
     strictRecovery: true,
     workload,

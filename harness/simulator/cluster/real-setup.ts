@@ -52,8 +52,10 @@ export async function realSetupOf(managed: Server, plan: Plan): Promise<RealSetu
   const server = mapRoles(managed, ({ beforeDependents: _, beforeStart: __, ...role }) => role);
   const engines = enginesOf(server, plan, plan.engines ?? {});
   const needs = (role: string) => dependenciesOf(server, onceNodeOf(role), plan.nodes);
-  const roles = Object.keys(managed.onceRoles).filter((role) =>
-    needs(role).every((node) => engines.has(roleOf(server, node))),
+  const roles = Object.keys(managed.onceRoles).filter(
+    (role) =>
+      !plan.stepper?.roles.includes(role) &&
+      needs(role).every((node) => engines.has(roleOf(server, node))),
   );
   const candidates = { server, plan, roles, nodes: [...new Set(roles.flatMap(needs))] };
   const launches = roles.map((role) => simulatedLaunchOf(candidates, onceNodeOf(role)));

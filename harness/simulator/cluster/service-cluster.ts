@@ -1,6 +1,8 @@
+import type { Session } from "../../client/client.ts";
 import type { IoListener, MessageCounts } from "../../cluster/cluster.ts";
 import { BaseCluster } from "../../cluster/common/base-cluster.ts";
 import { type FaultControls, faultControls } from "../../cluster/fault-table.ts";
+import { ClientFaults } from "../../cluster/proxy/client-faults.ts";
 import { onceNodeOf, portsOf, roleOf, startInOrder } from "../../cluster/server/roles.ts";
 import { HarnessError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
@@ -9,13 +11,20 @@ import type { NotTested } from "../../core/verdicts/not-tested.ts";
 import type { Message } from "../../node/message.ts";
 import { EventLoop } from "../nodejs/event-loop.ts";
 import { useNetwork } from "../nodejs/hosts.ts";
+import { ServiceNode } from "../nodejs/service-node.ts";
 import { CLIENT, type SimProcess } from "../nodejs/sim-process.ts";
 import { destroySockets } from "../nodejs/sockets/socket-patches.ts";
 import { untilWriting } from "../programs/until-writing.ts";
 import { hasDatabases, SQLITE_LIMIT } from "../servers/sqlite/database-files.ts";
 import { Tcp } from "../tcp/tcp.ts";
 import { IoEvents } from "../traffic/io-events.ts";
-import { ENDINGS, restart, SERVICE_FAULTS, type ServiceTarget } from "./service-faults.ts";
+import {
+  ENDINGS,
+  restart,
+  SERVICE_FAULTS,
+  type ServiceTarget,
+  STEPPED_FAULTS,
+} from "./service-faults.ts";
 import { ServiceMember } from "./service-member.ts";
 import {
   clientProcessOf,
@@ -33,7 +42,7 @@ export interface PlayOptions {
   readonly only?: readonly NodeId[];
 }
 
-/** Runs the roles of a system as simulated Node.js processes. The clients run in one more, which no fault affects. */
+/** Runs the roles of a system as simulated Node.js processes or under steppers. The clients run in one more process, which no fault affects. */
 export class ServiceCluster extends BaseCluster<ServiceMember> {
   readonly driver = "sim";
   /** The nodes, and the processes of the roles that run once. */
@@ -47,11 +56,12 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
   readonly #io = new IoEvents({
     isWatched: (name) => {
       const member = this.members.get(name);
-      return member?.isReady === true && member.node.usesDisk;
+      return member?.isReady === true && member.node instanceof ServiceNode && member.node.usesDisk;
     },
     halt: (name, how) => this.member(name).node.end(ENDINGS[how]),
     notify: (run) => void this.#client.schedule(0, "trap", run),
   });
+  readonly #clientFaults: ClientFaults | null;
   #play: PlayOptions = {};
   #isStopped = false;
 
@@ -73,18 +83,25 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
     this.#tcp = new Tcp({ mocks, world, seed, conditions, observer, hosts, io: this.#io });
     useNetwork(this.#loop, this.#tcp);
     this.#client = clientProcessOf(options, this.#loop);
+    this.#clientFaults = options.hasClientProxy ? new ClientFaults(this, options.seed) : null;
     const { incidentLog, sessions } = this;
-    const hooks = { simulation: this.#loop, io: this.#io, realSetup: () => this.#play.realSetup };
+    const hooks = {
+      simulation: this.#loop,
+      io: this.#io,
+      tcp: this.#tcp,
+      realSetup: () => this.#play.realSetup,
+    };
     const shared = { ...options, hooks, client: this.#client, incidentLog, sessions };
     for (const name of this.hosts) this.members.set(name, new ServiceMember(name, shared));
     const links = verifiedLinks(nodes, this.#tcp.links, () => this.#tcp.links.heldPackets);
-    this.controls = faultControls(SERVICE_FAULTS, {
+    this.controls = faultControls(options.stepped?.size ? STEPPED_FAULTS : SERVICE_FAULTS, {
       links: () => links,
       node: (name) => this.#targetOf(name),
       restart: (name) => restart(this.#targetOf(name)),
       state: (name) => this.member(name).node.state,
       untilWriting: (names, wait) => {
-        const disks = names.map((name) => this.member(name).node.disk);
+        const nodes = names.map((name) => this.member(name).node);
+        const disks = nodes.flatMap((node) => (node instanceof ServiceNode ? node.disk : []));
         return untilWriting(world.clock, disks, wait);
       },
     });
@@ -116,7 +133,7 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
     await startInOrder(this.#options.server, nodes, async (name) => {
       const problem = await this.#start(name);
       if (problem === null) return;
-      const { refusal } = this.member(name).node;
+      const { refusal } = this.member(name).node.output;
       throw refusal ?? new HarnessError(`${name} did not start: ${problem}`, { hint: START_HINT });
     });
   }
@@ -130,6 +147,12 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
     for (const { node } of this.members.values())
       node.end({ by: "power", how: "was stopped", isRunOver: true });
     this.sessions.closeAll();
+    if (this.#clientFaults) await this.#clientFaults.close();
+  }
+
+  override openSession(): Session {
+    const session = super.openSession();
+    return this.#clientFaults?.proxied(session) ?? session;
   }
 
   limits(): readonly NotTested[] {
@@ -157,7 +180,16 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
     const { clock } = this.#options.world;
     const [member, tcp] = [this.member(id), this.#tcp];
     const start = () => this.#start(id);
-    return { id, member, node: member.node, clock, tcp, network: tcp.links, start };
+    return {
+      id,
+      member,
+      node: member.node,
+      clock,
+      tcp,
+      network: tcp.links,
+      start,
+      clientFaults: this.#clientFaults,
+    };
   }
 
   #start(name: NodeId): Promise<string | null> {

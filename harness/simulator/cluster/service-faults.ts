@@ -5,15 +5,18 @@ import {
   type FaultTable,
   type PartitionedLinks,
 } from "../../cluster/fault-table.ts";
+import { type ClientFaultTarget, clientFaultHandlers } from "../../cluster/proxy/client-faults.ts";
+import { assert } from "../../core/assert.ts";
 import { serverDiskFaults } from "../../core/faults/faults.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import { deriveSeed } from "../../core/random.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
 import type { Ending } from "../engine/incarnation.ts";
-import type { ServiceNode } from "../nodejs/service-node.ts";
+import { ServiceNode } from "../nodejs/service-node.ts";
 import type { Tcp } from "../tcp/tcp.ts";
 import type { ServiceMember } from "./service-member.ts";
+import type { ServerNode } from "./service-processes.ts";
 import { isIn, SHARED_SIM_FAULTS, type SimTarget } from "./shared-faults.ts";
 
 /** The time between SIGTERM and SIGKILL in plans of earlier releases, which record none. */
@@ -22,8 +25,8 @@ const KILLED: Ending = { by: "signal", how: "was killed" };
 /** How each crash ends a process. */
 export const ENDINGS = { kill: KILLED, "power-loss": { by: "power", how: "lost power" } } as const;
 
-export interface ServiceTarget extends SimTarget {
-  readonly node: ServiceNode;
+export interface ServiceTarget extends SimTarget, ClientFaultTarget {
+  readonly node: ServerNode;
   readonly clock: Clock;
   readonly tcp: Tcp;
   readonly member: ServiceMember;
@@ -36,7 +39,7 @@ export const SERVICE_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
   ...SHARED_SIM_FAULTS,
   kill: {
     inject(target) {
-      const loss = target.node.beforeStop("kill");
+      const loss = target.node instanceof ServiceNode ? target.node.beforeStop("kill") : {};
       return { holds: end(target, KILLED).holds, evidence: { state: target.node.state, ...loss } };
     },
   },
@@ -57,6 +60,7 @@ export const SERVICE_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
   },
   "power-loss": {
     inject(target) {
+      assert(target.node instanceof ServiceNode, "a stepped node has no simulated disk");
       const { disk, incarnation, machine, name } = target.node;
       const loss = target.node.beforeStop("power-loss");
       const { holds } = end(target, ENDINGS["power-loss"]);
@@ -86,12 +90,13 @@ export const SERVICE_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
   "disk-full": {
     inject({ id, node }) {
       const unsupported = `${id} is a server, whose files are not on the simulated disk`;
-      if (!node.usesDisk) return { holds: false, evidence: null, unsupported };
+      if (!(node instanceof ServiceNode && node.usesDisk))
+        return { holds: false, evidence: null, unsupported };
       node.disk.isFull = true;
       return { holds: true, evidence: { full: true } };
     },
     async heal(target) {
-      target.node.disk.isFull = false;
+      if (target.node instanceof ServiceNode) target.node.disk.isFull = false;
       if (target.member.isDownForDisk) return restart(target);
       return { holds: true, evidence: { full: false, restarted: false } };
     },
@@ -102,7 +107,21 @@ export const SERVICE_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
   ...serverDiskFaults("needs a real disk; use --on docker, or use power-loss in the simulator"),
 };
 
+const NO_DISK_FAULTS = "the simulator has no disk faults for binaries; use --on docker";
+
+/** The faults of a system with stepped nodes. */
+export const STEPPED_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
+  ...SERVICE_FAULTS,
+  ...clientFaultHandlers(),
+  ...serverDiskFaults(NO_DISK_FAULTS),
+  "power-loss": NO_DISK_FAULTS,
+  "disk-full": NO_DISK_FAULTS,
+  corruption: NO_DISK_FAULTS,
+  memory: "a simulated machine has a fixed size; use --on docker",
+};
+
 export const SERVICE_CAPABILITIES = capabilitiesOf(SERVICE_FAULTS);
+export const STEPPED_CAPABILITIES = capabilitiesOf(STEPPED_FAULTS);
 
 /** A node that runs but is not ready may be waiting for others that are still down. */
 export async function restart({ id, node, start }: ServiceTarget): Promise<Verification> {

@@ -8,13 +8,18 @@ import type { NodeId } from "../../core/ids.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
 import type { Message } from "../../node/message.ts";
 import type { Ending } from "../engine/incarnation.ts";
-import type { ServiceNode } from "../nodejs/service-node.ts";
+import { ServiceNode } from "../nodejs/service-node.ts";
 import { CLIENT, running, type SimProcess } from "../nodejs/sim-process.ts";
-import { type NodeHooks, nodeOf, type ServiceClusterOptions } from "./service-processes.ts";
+import {
+  type NodeHooks,
+  nodeOf,
+  type ServerNode,
+  type ServiceClusterOptions,
+} from "./service-processes.ts";
 
 /** What all members of a cluster share. */
 interface Shared extends ServiceClusterOptions {
-  readonly hooks: Pick<NodeHooks, "io" | "realSetup" | "simulation">;
+  readonly hooks: Pick<NodeHooks, "io" | "realSetup" | "simulation" | "tcp">;
   readonly client: SimProcess;
   readonly sessions: Sessions;
   readonly incidentLog: IncidentLog;
@@ -22,7 +27,7 @@ interface Shared extends ServiceClusterOptions {
 
 /** The life cycle of one simulated node: its starts, its readiness for requests, and its exits. */
 export class ServiceMember {
-  readonly node: ServiceNode;
+  readonly node: ServerNode;
   isReady = false;
   /** Whether the node exited while its disk was full. */
   isDownForDisk = false;
@@ -58,10 +63,10 @@ export class ServiceMember {
     this.#launch();
     const init = adapter.answer({ src: CLIENT, dest: this.node.name, body: { type: "init" } });
     const outcome = await Promise.race([init, this.#ended]);
-    if ("how" in outcome) return `it ${outcome.how}.\n${this.node.lastOutput()}`;
+    if ("how" in outcome) return `it ${outcome.how}.\n${this.node.output.describe()}`;
     this.isReady = this.#adapter === adapter;
     const { text, type } = outcome.body;
-    return type === "init_ok" ? null : `${text}.\n${this.node.lastOutput()}`;
+    return type === "init_ok" ? null : `${text}.\n${this.node.output.describe()}`;
   }
 
   /** Runs a role that runs once to its end. @throws HarnessError if it fails or takes too long. */
@@ -74,7 +79,7 @@ export class ServiceMember {
     const late = () => ({ how: `did not finish within ${timeoutMs / 1_000} s` });
     const { how } = await withDeadline<{ how: string }>(world.clock, timeoutMs, this.#ended, late);
     if (how !== "exited with status 0")
-      throw this.node.refusal ?? onceFailure(role, how, this.node.lastOutput());
+      throw this.node.output.refusal ?? onceFailure(role, how, this.node.output.describe());
   }
 
   submit(message: Message): boolean {
@@ -107,9 +112,9 @@ export class ServiceMember {
     const { isReady, node } = this;
     const [adapter, onEnded] = [this.#adapter, this.#onEnded];
     const isUnplanned = ending.by === "itself" && !this.#isStopping;
-    this.isDownForDisk = isUnplanned && node.disk.isFull;
+    this.isDownForDisk = isUnplanned && node instanceof ServiceNode && node.disk.isFull;
     const cause = this.isDownForDisk ? "disk-full" : null;
-    const output = node.lastOutput();
+    const output = node.output.describe();
     this.#adapter = null;
     this.isReady = false;
     const notify = (): void => {

@@ -2,7 +2,13 @@ import type { LinkConditions } from "../../cluster/cluster.ts";
 import { sdkVariables } from "../../cluster/common/sdk-output.ts";
 import { addressOf, type PlacedEndpoint, reachedAt } from "../../cluster/server/endpoint.ts";
 import type { Mock } from "../../cluster/server/mock.ts";
-import { launchOf, portsOf, roleNameOf, roleOf } from "../../cluster/server/roles.ts";
+import {
+  installationOf,
+  launchOf,
+  portsOf,
+  roleNameOf,
+  roleOf,
+} from "../../cluster/server/roles.ts";
 import type { Role, Server } from "../../cluster/server/server.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { deriveSeed, type Seed } from "../../core/random.ts";
@@ -12,6 +18,9 @@ import type { World } from "../engine/world.ts";
 import { DATA_FOLDER, ServiceNode, type ServiceNodeOptions } from "../nodejs/service-node.ts";
 import { CLIENT, outside, SimProcess, type Simulation } from "../nodejs/sim-process.ts";
 import type { Engine, EngineOptions, SimulatedServer } from "../servers/server.ts";
+import { type SteppedLaunch, SteppedNode } from "../stepper/stepped-node.ts";
+import { projectOf } from "../stepper/stepped-roles.ts";
+import type { Tcp } from "../tcp/tcp.ts";
 
 /** How the simulator runs a role that is a third-party server. */
 export interface RoleEngine {
@@ -36,6 +45,10 @@ export interface ServiceClusterOptions {
   readonly bugs?: readonly string[];
   /** Default: all roles are Node.js programs. */
   readonly engines?: ReadonlyMap<Role, RoleEngine>;
+  /** The roles whose programs run under a stepper. Default: none. */
+  readonly stepped?: ReadonlySet<Role>;
+  /** Whether clients connect through a proxy, which faults between clients and nodes need. */
+  readonly hasClientProxy?: boolean;
   /** The working directory of the nodes. */
   readonly folder: string;
   readonly seed: Seed;
@@ -46,9 +59,12 @@ export interface ServiceClusterOptions {
   readonly observer: ServiceObserver;
 }
 
+export type ServerNode = ServiceNode | SteppedNode;
+
 /** How a node is tied to its cluster. */
 export interface NodeHooks
   extends Pick<ServiceNodeOptions, "io" | "onEnd" | "onRefusal" | "simulation"> {
+  readonly tcp: Tcp;
   readonly realSetup: () => RealSetup | null | undefined;
   readonly reportDeparture: (message: string) => void;
 }
@@ -57,12 +73,15 @@ export interface NodeHooks
 export function nodeOf(
   options: ServiceClusterOptions,
   name: NodeId,
-  { realSetup, reportDeparture, ...hooks }: NodeHooks,
-): { readonly node: ServiceNode; readonly endpoint: PlacedEndpoint } {
-  const { bugs = [], engines, nodes, server, settings } = options;
+  { realSetup, reportDeparture, tcp, ...hooks }: NodeHooks,
+): { readonly node: ServerNode; readonly endpoint: PlacedEndpoint } {
+  const { bugs = [], engines, nodes, server, settings, stepped } = options;
   const { diskLatencyMs, folder, observer, seed } = options;
-  const addressAt = (node: NodeId) => addressOf(node, node, portsOf(server, node));
-  const reached = (node: NodeId) => reachedAt(addressAt(node), node, addressAt(node).port);
+  // Many binaries listen only on an IP address, which is also what a definition gets in containers.
+  const hostOf = (node: NodeId) => (stepped?.size ? tcp.ipOf(node) : node);
+  const addressAt = (node: NodeId) => addressOf(node, hostOf(node), portsOf(server, node));
+  const reached = (node: NodeId) => reachedAt(addressAt(node), hostOf(node), addressAt(node).port);
+  const endpoint = { ...reached(name), nodes: nodes.map(reached), settings };
   const placed = {
     ...addressAt(name),
     nodes: nodes.map(addressAt),
@@ -71,6 +90,16 @@ export function nodeOf(
     dataFolder: DATA_FOLDER,
   };
   const role = roleOf(server, name);
+  if (stepped?.has(role)) {
+    const { dataFolder = DATA_FOLDER, diskMegabytes, logs = [] } = role;
+    const launch = (): SteppedLaunch => {
+      const { command, env, files } = launchOf(server, { ...placed, dataFolder });
+      const installation = installationOf(role, settings);
+      return { command: command ?? [], env, files, installation, project: projectOf(server, role) };
+    };
+    const own = { name, seed, observer, tcp, dataFolder, diskMegabytes, logs, launch };
+    return { node: new SteppedNode({ ...hooks, ...own, reportDeparture }), endpoint };
+  }
   const { mock } = role;
   const used = engines?.get(role);
   const openEngine: ServiceNodeOptions["openServer"] =
@@ -102,7 +131,7 @@ export function nodeOf(
       };
     },
   });
-  return { node, endpoint: { ...reached(name), nodes: nodes.map(reached), settings } };
+  return { node, endpoint };
 }
 
 /** The process of the clients, the probes and the hooks. */

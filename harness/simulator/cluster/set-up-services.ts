@@ -1,5 +1,6 @@
 import type { ClusterSetup, Watch } from "../../cluster/driver.ts";
 import type { Server } from "../../cluster/server/server.ts";
+import { isClientFault } from "../../core/faults/fault-types.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { deriveSeed } from "../../core/random.ts";
 import { reportActivity } from "../activity.ts";
@@ -14,7 +15,7 @@ import { realSetupOf } from "./real-setup.ts";
 import { ServiceCluster } from "./service-cluster.ts";
 import type { RealSetup } from "./service-processes.ts";
 
-/** Sets up a simulated cluster whose nodes are Node.js programs. */
+/** Sets up a simulated cluster whose nodes are Node.js programs, servers or binaries. */
 export function setUpServices(
   world: World,
   plan: Plan,
@@ -41,6 +42,10 @@ export function setUpServices(
     settings,
     bugs,
     engines: enginesOf(server, plan, plan.engines ?? {}),
+    stepped: new Set(
+      plan.stepper?.roles.map((it) => server.roles?.[it] ?? server.onceRoles?.[it] ?? server),
+    ),
+    hasClientProxy: plan.faults.some(isClientFault),
     observer: all,
     folder: server.folder ?? process.cwd(),
     seed: deriveSeed(plan.noiseSeed, "cluster"),

@@ -153,13 +153,15 @@ export type ProcessEvent =
   | ({ readonly kind: "ended" } & Ending)
   | { readonly kind: "paused" | "resumed" };
 
-/** Observes simulated Node.js processes. It must not modify anything. */
+/** Observes simulated Node.js processes and stepped programs. It must not modify anything. */
 export interface ServiceObserver {
   onProcess?(node: NodeId, event: ProcessEvent): void;
   /** Text written to the console, stdout or stderr, including its line breaks. */
   onOutput?(node: string, stream: "stdout" | "stderr", text: string): void;
   /** Text written to the file for assertions. */
   onSdkOutput?(node: string, text: string): void;
+  /** The calls that a stepper has decided in one turn. Observing them slows the run down. */
+  onCalls?(node: string, calls: readonly string[]): void;
   onSent?(segment: Segment): void;
   /** The receiver is about to read the end of the segment. It is the same object as in `onSent`. */
   onReceived?(segment: Segment): void;

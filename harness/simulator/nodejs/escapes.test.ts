@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import http from "node:http";
 import net from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { WATCHDOG_VARIABLE } from "./event-loop.ts";
+import { WATCHDOG_VARIABLE } from "../engine/watchdog.ts";
 import { runPrograms } from "./testing/run-programs.ts";
 
 const savedSetTimeout = setTimeout;

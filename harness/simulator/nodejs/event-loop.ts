@@ -4,6 +4,7 @@ import { performance } from "node:perf_hooks";
 import { createContext, Script } from "node:vm";
 import { isInternalError } from "../../core/assert.ts";
 import { errorCodeOf, HarnessError, UsageError } from "../../core/errors.ts";
+import { WATCHDOG_VARIABLE, watchdogSeconds } from "../engine/watchdog.ts";
 import type { World } from "../engine/world.ts";
 import { CLIENT_PACKAGE_PATCHES } from "./client-packages.ts";
 import { CLOCK_PATCHES } from "./clocks.ts";
@@ -27,9 +28,6 @@ import { THREAD_POOL_PATCHES } from "./thread-pool.ts";
 import { THREAD_PATCHES } from "./threads/workers.ts";
 import { TIMER_PATCHES } from "./timers.ts";
 
-/** The environment variable that sets how many real seconds one event may take. */
-export const WATCHDOG_VARIABLE = "FAULTLINE_WATCHDOG_SECONDS";
-const DEFAULT_WATCHDOG_S = 20;
 /** After this much real time, yield to the real event loop, so that signals such as Ctrl-C are handled. */
 const BATCH_MS = 200;
 
@@ -98,6 +96,7 @@ export class EventLoop implements Simulation {
   readonly refusesAddons: boolean;
   #failure: { readonly error: unknown } | null = null;
   #isOver = false;
+  readonly #rests: (() => void)[] = [];
   readonly #suspensions: (() => Promise<void>)[] = [];
 
   constructor(world: World, refusesAddons = false) {
@@ -110,8 +109,9 @@ export class EventLoop implements Simulation {
     this.#isOver = true;
   }
 
-  suspendFor(work: () => Promise<void>): void {
+  suspendFor(work: () => Promise<void>, rest?: () => void): void {
     this.#suspensions.push(work);
+    if (rest) this.#rests.push(rest);
   }
 
   /** Runs `work` in the client's process until it settles. @throws what `work` throws, or UsageError for an escape. */
@@ -175,7 +175,8 @@ export class EventLoop implements Simulation {
     do {
       enter(hooks.client);
       try {
-        if (!this.world.step())
+        if (this.#rests.length > 0) this.#rests.shift()?.();
+        else if (!this.world.step())
           this.fail(
             new HarnessError(
               "deadlock: the simulation is still waiting, but no events are scheduled",
@@ -227,10 +228,7 @@ export class EventLoop implements Simulation {
 }
 
 function watchdogMs(): number {
-  const given = process.env[WATCHDOG_VARIABLE];
   // The timeout counts real time, of which a busy machine gives this process only a part.
   const load = Math.max(1, Math.ceil((loadavg()[0] ?? 0) / availableParallelism()));
-  const seconds = Number(given ?? DEFAULT_WATCHDOG_S * load);
-  if (seconds > 0 && Number.isFinite(seconds)) return Math.ceil(seconds * 1_000);
-  throw new UsageError(`${WATCHDOG_VARIABLE} must be a positive number of seconds, got '${given}'`);
+  return Math.ceil(watchdogSeconds(load) * 1_000);
 }

@@ -1,4 +1,12 @@
-import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  openSync,
+  readFileSync,
+  readSync,
+  realpathSync,
+  statSync,
+} from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { UsageError } from "../../core/errors.ts";
 import { type NodeOptions, parseNodeOptions } from "./node-options.ts";
@@ -23,7 +31,7 @@ const BUILDS =
 const ASSIGNMENT = /^([A-Za-z_]\w*)=(.*)$/s;
 const MAX_DEPTH = 20;
 const HINT =
-  'It runs Node.js programs, with a command such as ["node", "server.ts"], ["npm", "start"] or ["npx", "knex", "migrate:latest"]. Run other programs with --on local. A hunt never does that by itself, because a real process can call real services.';
+  'It runs Node.js programs, with a command such as ["node", "server.ts"], ["npm", "start"] or ["npx", "knex", "migrate:latest"]. It also runs binaries and shell scripts. Otherwise, use --on local. A hunt never does that by itself, because a real process can call real services.';
 
 /**
  * Finds the Node.js programs that a command runs, through package scripts, `npx` and `sh -c`. Each starts when the one
@@ -70,6 +78,20 @@ export function nodeCommands(words: Words, at: Surroundings, depth = 0): readonl
   return [{ ...at, ...options, file: resolve(at.cwd, options.file) }];
 }
 
+/** Whether a command runs a program that is not Node.js, and so needs a stepper. */
+export function isOtherProgram(words: Words, at: Surroundings): boolean {
+  try {
+    nodeCommands(words, at);
+    return false;
+  } catch (thrown) {
+    return thrown instanceof OtherProgram;
+  }
+}
+
+class OtherProgram extends UsageError {
+  override readonly name = "UsageError";
+}
+
 function unsupported(reason: string): UsageError {
   return new UsageError(reason, { hint: HINT });
 }
@@ -87,7 +109,7 @@ function scriptCommands(
   depth: number,
 ): readonly NodeCommand[] {
   const commands = shellCommands(script, start.env);
-  if (commands === null) throw unsupported(`'${script}' needs a real shell`);
+  if (commands === null) throw new OtherProgram(`'${script}' needs a real shell`, { hint: HINT });
   let at = start;
   return commands.flatMap((words, index) => {
     const [first = "", ...rest] = words;
@@ -191,14 +213,22 @@ function programFile(name: string, cwd: string): string {
     ? resolve(cwd, name)
     : foundAbove(cwd, `node_modules/.bin/${bare}`);
   const text =
-    file !== null && statSync(file, { throwIfNoEntry: false })?.isFile()
-      ? readFileSync(file, "latin1")
-      : "";
+    file !== null && statSync(file, { throwIfNoEntry: false })?.isFile() ? startOf(file) : "";
   if (file !== null && /^#!.*\b(node|tsx|ts-node)\b/.test(text)) return realpathSync(file);
   // pnpm installs shell scripts in place of links.
   const target = /"\$basedir\/(\.\.\/[^"]+)" +"\$@"/.exec(text)?.[1];
   if (file !== null && target !== undefined) return join(dirname(file), target);
-  throw unsupported(`'${name}' is not Node.js, or a Node.js program in node_modules/.bin`);
+  throw new OtherProgram(`'${name}' is not Node.js, or a Node.js program in node_modules/.bin`, {
+    hint: HINT,
+  });
+}
+
+/** A binary can have hundreds of megabytes. */
+function startOf(file: string): string {
+  const [descriptor, bytes] = [openSync(file, "r"), Buffer.alloc(16_384)];
+  const size = readSync(descriptor, bytes);
+  closeSync(descriptor);
+  return bytes.toString("latin1", 0, size);
 }
 
 function foundAbove(folder: string, path: string): string | null {

@@ -1,5 +1,4 @@
 import { posix } from "node:path";
-import { stripVTControlCharacters } from "node:util";
 import type { ProcessState } from "../../cluster/cluster.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
@@ -11,10 +10,11 @@ import type { SimulatedServer, StopKind } from "../servers/server.ts";
 import { removeDatabases } from "../servers/sqlite/database-files.ts";
 import { ContentHash } from "./content-hash.ts";
 import { networkOf } from "./hosts.ts";
+import { LastOutput } from "./last-output.ts";
 import { type NodeCommand, nodeCommands } from "./node-command.ts";
 import { exitState, onUncaught, signal } from "./process-object.ts";
 import { type Program, prepareProgram, runProgram } from "./program.ts";
-import { outside, type Refusal, SimProcess, type Simulation } from "./sim-process.ts";
+import { outside, SimProcess, type Simulation } from "./sim-process.ts";
 
 /** The path of every node's data folder. */
 export const DATA_FOLDER = "/faultline/data";
@@ -22,8 +22,6 @@ export const DATA_FOLDER = "/faultline/data";
 /** A real start takes much longer, but that time would only make every run longer. */
 const START_US = { least: 1_000, spread: 20_000 } as const;
 const FIRST_PID = 100;
-const KEPT_OUTPUT_CHARS = 4_000;
-const KEPT_OUTPUT_LINES = 25;
 /** A node does not inherit the environment, because a run must replay on another machine. */
 const ENVIRONMENT = { PATH: "/usr/local/bin:/usr/bin:/bin", HOME: DATA_FOLDER, TZ: "UTC" };
 
@@ -64,13 +62,10 @@ export class ServiceNode {
   readonly #options: ServiceNodeOptions;
   #server: SimulatedServer | null = null;
   #programs: readonly Program[] = [];
-  /** Of the latest incarnation, by message. */
   /** How the latest incarnation ended. */
   ending: Ending | undefined;
-  #refusals = new Map<string, Refusal>();
-  readonly #reported = new Set<string>();
+  readonly output: LastOutput;
   #process: SimProcess | null = null;
-  #output = "";
 
   /** A server does not keep its data on the simulated disk. */
   get usesDisk(): boolean {
@@ -81,6 +76,7 @@ export class ServiceNode {
     const { name, observer, seed, simulation } = options;
     this.#options = options;
     this.name = name;
+    this.output = new LastOutput(options.onRefusal);
     this.clock = new SimClock(simulation.world, 0);
     const contentHash = options.openServer
       ? undefined
@@ -95,9 +91,7 @@ export class ServiceNode {
       observer: Object.assign(Object.create(observer) as ServiceObserver, {
         onOutput: (node: string, stream: "stdout" | "stderr", text: string) => {
           contentHash?.addPrinted(text);
-          this.#output += text;
-          if (this.#output.length > 2 * KEPT_OUTPUT_CHARS)
-            this.#output = this.#output.slice(-KEPT_OUTPUT_CHARS);
+          this.output.add(text);
           observer.onOutput?.(node, stream, text);
         },
       }),
@@ -114,26 +108,6 @@ export class ServiceNode {
 
   get incarnation(): number {
     return this.#process?.number ?? 0;
-  }
-
-  /** The end of the output of the latest incarnation. */
-  lastOutput(): string {
-    const lines = stripVTControlCharacters(this.#output)
-      .trimEnd()
-      .split("\n")
-      .slice(-KEPT_OUTPUT_LINES);
-    const refused = [...this.#refusals.values()].map(
-      (error) => `\n${error.message}. ${error.hint}`,
-    );
-    if (this.#output === "") return `It wrote no output.${refused.join("")}`;
-    return `Its last output:\n${lines.map((line) => `  ${line}`).join("\n")}${refused.join("")}`;
-  }
-
-  /** The refusal that can explain why the latest incarnation has failed, if there is one. */
-  get refusal(): UsageError | undefined {
-    const all = [...this.#refusals.values()];
-    const printed = all.findLast((error) => this.#output.includes(error.message));
-    return printed ?? all.findLast(({ kind }) => kind !== "optional");
   }
 
   /** Compiles the program. Call this before virtual time starts. @throws UsageError if it cannot be simulated. */
@@ -176,8 +150,7 @@ export class ServiceNode {
     const commands = this.#server ? [] : outside(() => this.#commands());
     const programs = this.#programs.map((it, at) => ({ ...it, ...commands[at], file: it.file }));
     const number = this.incarnation + 1;
-    this.#output = "";
-    this.#refusals = new Map();
+    this.output.clear();
     this.#run(number, programs);
     this.machine.observer.onProcess?.(this.name, { kind: "started", incarnation: number });
   }
@@ -197,11 +170,11 @@ export class ServiceNode {
       cwd: program?.cwd ?? folder,
       argv: [process.execPath, program?.file ?? "", ...(program?.args ?? [])],
       ...(later.length > 0 && { seed: deriveSeed(machine.seed, "step", number, later.length) }),
-      ...(program && { onRefusal: (refusal) => this.#onRefusal(refusal) }),
+      ...(program && { onRefusal: (refusal) => this.output.addRefusal(refusal) }),
       onEnd: (ending) => {
         const { status } = started.local(exitState);
         if (status === 0 && later.length > 0) return this.#run(number, later);
-        if (status && this.refusal) simulation.fail(this.refusal);
+        if (status && this.output.refusal) simulation.fail(this.output.refusal);
         this.ending = ending;
         machine.observer.onProcess?.(name, { kind: "ended", ...ending });
         onEnd(ending);
@@ -214,14 +187,6 @@ export class ServiceNode {
       if (program) runProgram(started, program, this.disk);
       else void this.#server?.main(started)?.catch((thrown) => onUncaught(started, thrown));
     });
-  }
-
-  #onRefusal(refusal: Refusal): void {
-    const { hint, message } = refusal;
-    this.#refusals.set(message, refusal);
-    if (refusal.kind === "optional" || this.#reported.has(message)) return;
-    this.#reported.add(message);
-    this.#options.onRefusal(`${message}. ${hint}`);
   }
 
   /** Call this just before a fault stops the node. Returns the evidence of what a server loses by that. */

@@ -45,8 +45,11 @@ export interface Simulation {
   readonly refusesAddons?: boolean;
   /** Ends the run with an error. Only the first call counts. */
   fail(error: unknown): void;
-  /** Calls `work` outside the simulation after the current event. Virtual time stands still until it settles. */
-  suspendFor(work: () => Promise<void>): void;
+  /**
+   * Calls `work` outside the simulation after the current event. Virtual time stands still until it settles.
+   * @param rest then runs as the last part of the event.
+   */
+  suspendFor(work: () => Promise<void>, rest?: () => void): void;
 }
 
 export interface ProcessOptions {

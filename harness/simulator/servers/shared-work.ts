@@ -17,7 +17,7 @@ import {
   UsageError,
 } from "../../core/errors.ts";
 import type { Json } from "../../core/values/json.ts";
-import { scratchFolder } from "./lockstep/scratch-folder.ts";
+import { scratchFolder } from "../native/scratch-folder.ts";
 
 const VARIABLE = "FAULTLINE_SHARED_WORK";
 const POLL_MS = 50;

@@ -6,7 +6,7 @@ import { type Chunk, type Control, type Packet, SendQueue } from "./send-queue.t
 import type { Address, SocketOwner, Tcp } from "./tcp.ts";
 
 /** The sender's and the receiver's buffer together. A sender must wait once this many bytes are unread. */
-const WINDOW_BYTES = 1 << 20;
+export const WINDOW_BYTES = 1 << 20;
 const CHUNK_GAP_US = 20;
 
 export type TcpError = "ECONNREFUSED" | "ECONNRESET" | "EPIPE" | "ETIMEDOUT";

@@ -102,6 +102,11 @@ export class Tcp {
     return `10.0.0.${[...this.options.hosts.keys()].indexOf(host) + 1}`;
   }
 
+  /** The address of each host, with this one first. */
+  hostsSeenBy(host: string): ReadonlyMap<string, string> {
+    return new Map([host, ...this.options.hosts.keys()].map((it) => [it, this.ipOf(it)]));
+  }
+
   isInUse(host: string, { ip, port }: Address): boolean {
     const others = this.#listeners.get(`${host} ${port}`) ?? [];
     return others.some(({ address }) => ANY.test(ip) || ANY.test(address.ip) || address.ip === ip);

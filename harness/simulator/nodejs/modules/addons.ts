@@ -5,8 +5,8 @@ import { drawBelow } from "../../../core/random.ts";
 import { createRealClock } from "../../../core/time/real-clock.ts";
 import { withDeadline } from "../../../core/time/waiting.ts";
 import type { NodeDisk } from "../../engine/incarnation.ts";
+import { scratchFolder } from "../../native/scratch-folder.ts";
 import { nativeLibrary } from "../../servers/lockstep/native-libraries.ts";
-import { scratchFolder } from "../../servers/lockstep/scratch-folder.ts";
 import { outside, Refusal, running, type SimProcess, type Simulation } from "../sim-process.ts";
 import { later } from "../thread-pool.ts";
 

@@ -11,10 +11,10 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { HarnessError } from "../../../core/errors.ts";
+import { scratchFolder } from "../../native/scratch-folder.ts";
+import { SyncSocket } from "../../native/sync-socket.ts";
 import { outside } from "../../nodejs/sim-process.ts";
 import { type LibraryName, nativeLibrary } from "./native-libraries.ts";
-import { scratchFolder } from "./scratch-folder.ts";
-import { SyncSocket } from "./sync-socket.ts";
 
 const NOBODY = 65_534;
 /** In a user namespace, root appears as another user but keeps its access to files, such as a server in its home folder. */

@@ -1,8 +1,8 @@
 import type { Cancel } from "../../../core/time/clock.ts";
 import type { Incarnation } from "../../engine/incarnation.ts";
+import { SyncSocket } from "../../native/sync-socket.ts";
 import type { TcpTimeouts } from "../../tcp/keep-alive.ts";
 import type { Connection, ConnectionHandler } from "../connections.ts";
-import { SyncSocket } from "../lockstep/sync-socket.ts";
 import { settingIn } from "./configuration.ts";
 import type { RedisProcess } from "./redis-process.ts";
 import { blockingMs, escapes, needsTimers, type Request, RequestReader } from "./requests.ts";

@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Machine } from "../../engine/incarnation.ts";
+import { SyncSocket } from "../../native/sync-socket.ts";
 import { outside } from "../../nodejs/sim-process.ts";
 import type { ServerHost } from "../lockstep/server-host.ts";
-import { SyncSocket } from "../lockstep/sync-socket.ts";
 import { OWN_USER, settingIn } from "./configuration.ts";
 import { encode } from "./requests.ts";
 

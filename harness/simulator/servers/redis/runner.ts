@@ -2,6 +2,7 @@ import { cpSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { deriveSeed } from "../../../core/random.ts";
 import type { Incarnation } from "../../engine/incarnation.ts";
+import { loadSyncIo } from "../../native/sync-socket.ts";
 import { acceptConnections } from "../connections.ts";
 import { nativeLibrary } from "../lockstep/native-libraries.ts";
 import { ServerHost } from "../lockstep/server-host.ts";
@@ -39,7 +40,8 @@ class SimulatedRedis implements SimulatedServer {
   #stops = 0;
 
   constructor(options: EngineOptions, node: Node) {
-    for (const name of ["sync-io", "event-loop-steps"] as const) nativeLibrary(name);
+    nativeLibrary("event-loop-steps");
+    loadSyncIo();
     this.#node = node;
     this.#program = options.installation.path;
     this.#host = new ServerHost("redis");

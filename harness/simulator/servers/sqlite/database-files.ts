@@ -3,8 +3,8 @@ import { cpSync, existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { NotTested } from "../../../core/verdicts/not-tested.ts";
 import type { Machine } from "../../engine/incarnation.ts";
+import { scratchFolder } from "../../native/scratch-folder.ts";
 import { outside } from "../../nodejs/sim-process.ts";
-import { scratchFolder } from "../lockstep/scratch-folder.ts";
 
 export const SQLITE_LIMIT: NotTested = {
   kind: "simulator-limit",

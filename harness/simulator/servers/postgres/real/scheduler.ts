@@ -1,7 +1,7 @@
 import { HarnessError } from "../../../../core/errors.ts";
 import type { Cancel } from "../../../../core/time/clock.ts";
+import type { SyncSocket } from "../../../native/sync-socket.ts";
 import type { Connection, ConnectionHandler } from "../../connections.ts";
-import type { SyncSocket } from "../../lockstep/sync-socket.ts";
 import { fatalError } from "../wire.ts";
 import type { Instance } from "./instance.ts";
 import type { Turn } from "./turns.ts";

@@ -1,8 +1,8 @@
 import { HarnessError } from "../../../../core/errors.ts";
+import { SyncSocket } from "../../../native/sync-socket.ts";
 import { outside } from "../../../nodejs/sim-process.ts";
 import type { TcpTimeouts } from "../../../tcp/keep-alive.ts";
 import type { ServerHost } from "../../lockstep/server-host.ts";
-import { SyncSocket } from "../../lockstep/sync-socket.ts";
 
 /** These four constants follow postgres-turns.c. */
 const TURN_SIGNAL = 40;

@@ -3,7 +3,9 @@
 #define _GNU_SOURCE
 #include <errno.h>
 #include <poll.h>
+#include <sched.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -51,6 +53,30 @@ static int send_some(void *bytes, size_t size, double file) {
 
 static int close_file(void *unused, size_t size, double file) { return close(file); }
 
+// Takes the core that the fewest other simulations have. A claim is an abstract socket, which ends with its process.
+static int pin_to_core(void *unused, size_t size, double is_on) {
+  static __thread cpu_set_t allowed;
+  static __thread int claim = -1;
+  if (!is_on) {
+    close(claim);
+    return sched_setaffinity(0, sizeof allowed, &allowed);
+  }
+  claim = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (sched_getaffinity(0, sizeof allowed, &allowed) < 0) return -1;
+  for (int attempt = 0, first = sched_getcpu(); attempt < 64 * CPU_SETSIZE; attempt++) {
+    int core = (first + attempt) % CPU_SETSIZE;
+    if (!CPU_ISSET(core, &allowed)) continue;
+    struct sockaddr_un name = {.sun_family = AF_UNIX};
+    snprintf(name.sun_path + 1, sizeof name.sun_path - 1, "faultline-core-%d-%d", core, attempt / CPU_SETSIZE);
+    if (bind(claim, (struct sockaddr *)&name, sizeof name) < 0) continue;
+    cpu_set_t one;
+    CPU_ZERO(&one);
+    CPU_SET(core, &one);
+    return sched_setaffinity(0, sizeof one, &one);
+  }
+  return -1;
+}
+
 static value_t call_function(env_t env, call_t call) {
   size_t count = 2, size = 0;
   value_t arguments[2], returned;
@@ -71,7 +97,7 @@ value_t napi_register_module_v1(env_t env, value_t exports) {
     const char *name;
     function_t function;
   } all[] = {{"connect", connect_to},   {"pair", create_pair}, {"poll", poll_all},
-             {"receive", receive_some}, {"send", send_some},   {"close", close_file}};
+             {"receive", receive_some}, {"send", send_some},   {"close", close_file}, {"pin", pin_to_core}};
   for (size_t index = 0; index < sizeof all / sizeof *all; index++) {
     value_t function;
     napi_create_function(env, all[index].name, strlen(all[index].name), call_function, all[index].function, &function);

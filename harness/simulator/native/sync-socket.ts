@@ -1,12 +1,14 @@
+import { join } from "node:path";
 import { getSystemErrorName } from "node:util";
-import { HarnessError } from "../../../core/errors.ts";
-import { outside } from "../../nodejs/sim-process.ts";
-import { nativeLibrary } from "./native-libraries.ts";
+import { HarnessError } from "../../core/errors.ts";
+import { packageRoot } from "../../node/compiled-entry.ts";
+import { outside } from "../nodejs/sim-process.ts";
+import { compiled, LIBRARY_FLAGS } from "./compile.ts";
 
 /** The functions of sync-io.c. A negative result is an errno. */
 type Addon = Readonly<
   Record<
-    "connect" | "pair" | "poll" | "receive" | "send" | "close",
+    "connect" | "pair" | "poll" | "receive" | "send" | "close" | "pin",
     (bytes: ArrayBufferView, number: number) => number
   >
 >;
@@ -20,12 +22,35 @@ const chunk = Buffer.allocUnsafe(1 << 16);
 
 let addon: Addon | undefined;
 
-function system(): Addon {
+/** @throws HarnessError without a C compiler. */
+export function loadSyncIo(): Addon {
   if (addon !== undefined) return addon;
   const module = { exports: {} as Addon };
-  outside(() => process.dlopen(module, nativeLibrary("sync-io")));
+  const sources = [join(packageRoot(), "harness/simulator/native/sync-io.c")];
+  const purpose = "running real programs in the simulator";
+  outside(() =>
+    process.dlopen(
+      module,
+      compiled({ name: "sync-io.so", purpose, sources, flags: LIBRARY_FLAGS }),
+    ),
+  );
   addon = module.exports;
   return addon;
+}
+
+let coreUsers = 0;
+
+/**
+ * Keeps this thread, and the processes that it starts, on one core. Processes that only take turns switch several
+ * times faster there. Returns a function that ends this.
+ */
+export function shareOneCore(): () => void {
+  let isHeld = true;
+  if (coreUsers++ === 0) loadSyncIo().pin(NOTHING, 1);
+  return () => {
+    if (isHeld && --coreUsers === 0) loadSyncIo().pin(NOTHING, 0);
+    isHeld = false;
+  };
 }
 
 /** A Unix socket that never uses the real event loop, so that it works in the middle of a simulated event. */
@@ -42,7 +67,7 @@ export class SyncSocket {
 
   /** Returns null if no process listens at `path` yet. */
   static connect(path: string): SyncSocket | null {
-    const result = system().connect(Buffer.from(path), 0);
+    const result = loadSyncIo().connect(Buffer.from(path), 0);
     if (result < 0 && /^(ENOENT|ECONNREFUSED|EAGAIN)$/.test(getSystemErrorName(result)))
       return null;
     return new SyncSocket(checked(result, `connect to ${path}`));
@@ -51,7 +76,7 @@ export class SyncSocket {
   /** Two connected sockets. Pass the descriptor of one to a child process, and then close it. */
   static pair(): readonly [SyncSocket, SyncSocket] {
     const descriptors = new Int32Array(2);
-    checked(system().pair(descriptors, 0), "create a pair of sockets");
+    checked(loadSyncIo().pair(descriptors, 0), "create a pair of sockets");
     const [first = -1, second = -1] = descriptors;
     return [new SyncSocket(first), new SyncSocket(second)];
   }
@@ -81,7 +106,7 @@ export class SyncSocket {
 
   /** Writes as much as fits without waiting, and returns that number. A peer that has closed discards everything. */
   writeSome(bytes: Uint8Array): number {
-    const sent = system().send(bytes, this.#descriptor);
+    const sent = loadSyncIo().send(bytes, this.#descriptor);
     if (sent === EAGAIN) return 0;
     return sent < 0 ? bytes.length : sent;
   }
@@ -97,14 +122,14 @@ export class SyncSocket {
   }
 
   close(): void {
-    if (this.#descriptor >= 0) system().close(NOTHING, this.#descriptor);
+    if (this.#descriptor >= 0) loadSyncIo().close(NOTHING, this.#descriptor);
     this.#descriptor = -1;
     this.isEnded = true;
   }
 
   #receive(): void {
     while (!this.isEnded) {
-      const size = system().receive(chunk, this.#descriptor);
+      const size = loadSyncIo().receive(chunk, this.#descriptor);
       if (size > 0) this.#early.push(Buffer.from(chunk.subarray(0, size)));
       else if (size !== EAGAIN) this.isEnded = true;
       if (size < chunk.length) return;
@@ -124,7 +149,7 @@ function poll(
     entries[2 * index] = descriptor;
     entries[2 * index + 1] = events;
   });
-  checked(system().poll(entries, timeoutMs), "wait for a server");
+  checked(loadSyncIo().poll(entries, timeoutMs), "wait for a server");
   return (index) => entries[2 * index + 1] !== events;
 }
 

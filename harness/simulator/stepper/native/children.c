@@ -1,0 +1,87 @@
+// Decides the calls that create, replace, end and wait for threads and processes.
+#include <sched.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+
+#include "stepper.h"
+
+#define NEW_NAMESPACE \
+  (CLONE_NEWUSER | CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWNET | CLONE_NEWIPC | CLONE_NEWUTS | CLONE_NEWCGROUP)
+
+long on_clone(struct thread *thread) {
+  long flags = thread->args[0];
+  if (flags & NEW_NAMESPACE) return refuse(thread, ABSENT, EPERM, "a new namespace");
+  if (flags & CLONE_UNTRACED || !(flags & CLONE_THREAD) != !(flags & CLONE_FILES))
+    return refuse(thread, UNSUPPORTED, EINVAL, "clone with unusual flags");
+  if (count_threads() < (int)configuration.max_threads) return PASS;
+  char what[64];
+  snprintf(what, sizeof what, "started more than %u threads and processes", configuration.max_threads);
+  give_up(thread, OVER_LIMIT, what);
+  return SETTLED;
+}
+
+void on_cloned(struct thread *parent, pid_t id) {
+  long flags = parent->args[0];
+  struct process *process = parent->process;
+  while (waitpid(id, NULL, __WALL) < 0 && errno == EINTR) continue;
+  if (!(flags & CLONE_THREAD)) {
+    process = add_process(id);
+    process->syscall_instruction = parent->process->syscall_instruction;
+    memcpy(process->segv_action, parent->process->segv_action, sizeof process->segv_action);
+  }
+  struct thread *child = add_thread(process, id);
+  child->may_have_signal = parent->may_have_signal;
+  if (flags & CLONE_CHILD_CLEARTID) child->exit_word = parent->args[3];
+  parent->call = -1;
+  if (!(flags & CLONE_VFORK)) return;
+  // The kernel would block the parent until the child's exec or exit.
+  process->lender = parent;
+  parent->state = PARKED;
+}
+
+long on_exec(struct thread *thread) {
+  forget_descriptors(thread->process, 0, UINT_MAX);
+  return PASS;
+}
+
+long on_set_tid_address(struct thread *thread) {
+  thread->exit_word = thread->args[0];
+  return PASS;
+}
+
+long on_exit_thread(struct thread *thread) {
+  if (thread->id != thread->process->id || thread->process->thread_count == 1) return PASS;
+  // The first thread exits last, but others may join it now.
+  thread->state = PARKED;
+  if (thread->exit_word) poke(thread, thread->exit_word, &(int){0}, sizeof(int));
+  wake_changed_futexes();
+  return SETTLED;
+}
+
+// wait4 and waitid
+long on_wait(struct thread *thread) {
+  bool is_waitid = thread->call == SYS_waitid;
+  long args[6], options = thread->args[is_waitid ? 3 : 2], usage = thread->args[is_waitid ? 4 : 3];
+  siginfo_t info = {0};
+  memcpy(args, thread->args, sizeof args);
+  args[is_waitid ? 3 : 2] = options | WNOHANG;
+  if (is_waitid) args[2] = in_scratch(&info, sizeof info);
+  long result = perform_as(thread, thread->call, args);
+  if (is_waitid) peek(thread, args[2], &info, sizeof info);
+  if (result == 0 && info.si_pid == 0 && !(options & WNOHANG)) {
+    thread->attempt.awaited = &any_release;
+    return block(thread, RESTARTS);
+  }
+  // The real figures differ between runs.
+  if (result >= 0 && usage) poke(thread, usage, &(struct rusage){0}, sizeof(struct rusage));
+  if (result >= 0 && is_waitid && thread->args[2]) poke(thread, thread->args[2], &info, sizeof info);
+  return result;
+}
+
+long on_prctl(struct thread *thread) {
+  int option = (int)thread->args[0];
+  if (option == PR_SET_SECCOMP) return refuse(thread, UNSUPPORTED, EINVAL, "a seccomp filter");
+  // The stepper could no longer read the process's files in /proc.
+  return option == PR_SET_TSC || option == PR_SET_DUMPABLE ? 0 : PASS;
+}

@@ -1,0 +1,119 @@
+// Decides the calls that read a clock, sleep or yield.
+#include <sys/resource.h>
+#include <sys/time.h>
+#include <sys/times.h>
+#include <time.h>
+
+#include "stepper.h"
+
+// Far beyond any run, and small enough that sums of times do not overflow.
+#define MAX_SECONDS 3000000000L
+#define NS_PER_TICK (10 * NS_PER_MS)
+// A sleep may always last longer. Runtimes that poll every few microseconds would otherwise cause most stops.
+#define MAX_OVERSLEEP_NS (2 * NS_PER_MS)
+#define FIRST_YIELD_NS (10 * NS_PER_US)
+#define MAX_YIELD_DOUBLINGS 7
+
+int64_t ns_of(int64_t seconds, int64_t ns) { return MIN(seconds, MAX_SECONDS) * NS_PER_S + MIN(ns, INT64_MAX / 4); }
+
+long peek_timespec(const struct thread *thread, long address, int64_t *ns) {
+  struct timespec time;
+  if (!peek(thread, address, &time, sizeof time)) return -EFAULT;
+  if (time.tv_sec < 0 || time.tv_nsec < 0 || time.tv_nsec >= NS_PER_S) return -EINVAL;
+  *ns = ns_of(time.tv_sec, time.tv_nsec);
+  return 0;
+}
+
+long give_timespec(const struct thread *thread, long address, int64_t ns) {
+  return give(thread, address, &(struct timespec){ns / NS_PER_S, ns % NS_PER_S}, sizeof(struct timespec));
+}
+
+static struct timeval timeval_of(int64_t ns) { return (struct timeval){ns / NS_PER_S, ns % NS_PER_S / NS_PER_US}; }
+
+bool is_wall_clock(long clock) {
+  int id = (int)clock;
+  return id == CLOCK_REALTIME || id == CLOCK_REALTIME_COARSE || id == CLOCK_REALTIME_ALARM || id == CLOCK_TAI;
+}
+
+bool is_cpu_clock(long clock) {
+  return (int)clock < 0 || (int)clock == CLOCK_PROCESS_CPUTIME_ID || (int)clock == CLOCK_THREAD_CPUTIME_ID;
+}
+
+void set_clock_deadline(struct thread *thread, bool is_wall, int64_t ns) {
+  set_deadline(thread, is_wall ? ns - clock_page->wall_offset_ns : ns);
+  thread->attempt.is_wall_deadline = is_wall;
+}
+
+// A negative clock has the id of a thread or a process, and a bit that says which.
+static long give_cpu_time(struct thread *thread, int clock) {
+  const struct thread *owner = clock < 0 && ~(clock >> 3) != 0 ? find_thread(~(clock >> 3)) : thread;
+  if (!owner) return -EINVAL;
+  bool is_thread = clock < 0 ? clock & 4 : clock == CLOCK_THREAD_CPUTIME_ID;
+  return give_timespec(thread, thread->args[1], is_thread ? owner->cpu_ns : owner->process->cpu_ns);
+}
+
+long on_clock_gettime(struct thread *thread) {
+  int clock = (int)thread->args[0];
+  if (clock > CLOCK_TAI) return -EINVAL;
+  if (is_cpu_clock(clock)) return give_cpu_time(thread, clock);
+  return give_timespec(thread, thread->args[1], is_wall_clock(clock) ? WALL_NOW : NOW);
+}
+
+long on_clock_getres(struct thread *thread) {
+  int clock = (int)thread->args[0];
+  if (clock > CLOCK_TAI) return -EINVAL;
+  bool is_coarse = clock == CLOCK_REALTIME_COARSE || clock == CLOCK_MONOTONIC_COARSE;
+  return thread->args[1] ? give_timespec(thread, thread->args[1], is_coarse ? NS_PER_MS : 1) : 0;
+}
+
+long on_gettimeofday(struct thread *thread) {
+  struct timeval now = timeval_of(WALL_NOW);
+  if (thread->args[1]) poke(thread, thread->args[1], &(struct timezone){0, 0}, sizeof(struct timezone));
+  return thread->args[0] ? give(thread, thread->args[0], &now, sizeof now) : 0;
+}
+
+long on_time(struct thread *thread) {
+  time_t now = WALL_NOW / NS_PER_S;
+  return thread->args[0] && !poke(thread, thread->args[0], &now, sizeof now) ? -EFAULT : now;
+}
+
+long on_times(struct thread *thread) {
+  struct tms times = {.tms_utime = thread->process->cpu_ns / NS_PER_TICK};
+  return thread->args[0] && !poke(thread, thread->args[0], &times, sizeof times) ? -EFAULT : NOW / NS_PER_TICK;
+}
+
+long on_getrusage(struct thread *thread) {
+  int who = (int)thread->args[0];
+  int64_t ns = who == RUSAGE_THREAD ? thread->cpu_ns : who == RUSAGE_SELF ? thread->process->cpu_ns : 0;
+  struct rusage usage = {.ru_utime = timeval_of(ns), .ru_maxrss = 65536};
+  return give(thread, thread->args[1], &usage, sizeof usage);
+}
+
+// nanosleep and clock_nanosleep
+long on_sleep(struct thread *thread) {
+  bool has_clock = thread->call == SYS_clock_nanosleep;
+  bool is_absolute = has_clock && thread->args[1] & TIMER_ABSTIME;
+  const long *times = thread->args + (has_clock ? 2 : 0);
+  if (has_clock && is_cpu_clock(thread->args[0])) return refuse(thread, UNSUPPORTED, EINVAL, "a sleep on a CPU clock");
+  if (!thread->attempt.is_retry) {
+    int64_t ns;
+    long result = peek_timespec(thread, times[0], &ns);
+    if (result < 0) return result;
+    if (is_absolute) set_clock_deadline(thread, is_wall_clock(thread->args[0]), ns);
+    else set_timeout(thread, ns + (int64_t)(random_word() % MAX_OVERSLEEP_NS));
+    thread->attempt.progress = NOW + ns;
+  }
+  if (has_expired(thread)) return 0;
+  int64_t left = MAX((int64_t)thread->attempt.progress - NOW, 0);
+  if (!is_absolute && times[1] && is_signaled(thread)) give_timespec(thread, times[1], left);
+  return block(thread, FAILS);
+}
+
+// A thread that yields again and again is waiting for something, so it stays away for longer each time.
+long on_yield(struct thread *thread) {
+  if (thread->attempt.is_retry) return 0;
+  int64_t longest = FIRST_YIELD_NS << MIN(thread->yields / 4, MAX_YIELD_DOUBLINGS);
+  thread->yields += thread->yields < INT_MAX;
+  set_timeout(thread, 1 + (int64_t)(random_word() % longest));
+  return block(thread, UNINTERRUPTIBLE);
+}

@@ -1,0 +1,127 @@
+// Knows what each descriptor of a process is, and decides the calls that close, lock or control one.
+#include <fcntl.h>
+#include <linux/sockios.h>
+#include <sys/file.h>
+#include <sys/ioctl.h>
+#include <sys/sysmacros.h>
+
+#include "tcp.h"
+
+#define CLOSE_RANGE_ONLY_MARKS 4
+
+static enum file_kind kind_of(struct descriptor *descriptor, const struct stat *status) {
+  if (S_ISSOCK(status->st_mode)) descriptor->proxy = find_proxy(status->st_ino);
+  if (descriptor->proxy) return PROXY;
+  if (is_output(status, &descriptor->stream)) return OUTPUT_STREAM;
+  // Files without an inode of their own, such as an eventfd, have no type.
+  if (S_ISSOCK(status->st_mode) || S_ISFIFO(status->st_mode) || (status->st_mode & S_IFMT) == 0) return CAN_BLOCK;
+  if (S_ISREG(status->st_mode) && is_own_device(status->st_dev)) return DISK_FILE;
+  bool is_random = S_ISCHR(status->st_mode) && (status->st_rdev == makedev(1, 8) || status->st_rdev == makedev(1, 9));
+  return is_random ? RANDOM_DEVICE : NEVER_BLOCKS;
+}
+
+struct descriptor *descriptor_of(struct process *process, long number) {
+  int index = (int)number;
+  if (index < 0 || process->is_dead) return NULL;
+  if (index < process->descriptor_count && process->descriptors[index]) return process->descriptors[index];
+  struct stat status;
+  int file = (int)syscall(SYS_pidfd_getfd, process->pidfd, index, 0);
+  if (file < 0 && (errno == EBADF || errno == ESRCH)) return NULL;
+  must(fstat((int)must(file, "borrow a descriptor with pidfd_getfd"), &status), "inspect a descriptor");
+  struct descriptor *it = allocate(sizeof *it);
+  *it = (struct descriptor){file, 1, .mode = status.st_mode, .device = status.st_dev, .inode = status.st_ino};
+  it->kind = kind_of(it, &status);
+  it->is_log = it->kind == DISK_FILE && is_log(file);
+  if (it->proxy) it->proxy->references++;
+  process->descriptors = grow(process->descriptors, &process->descriptor_count, index + 1, sizeof(struct descriptor *));
+  return process->descriptors[index] = it;
+}
+
+struct descriptor *held_descriptor(struct thread *thread) {
+  if (thread->attempt.held) return thread->attempt.held;
+  struct descriptor *it = descriptor_of(thread->process, thread->args[0]);
+  if (it) it->references++;
+  return thread->attempt.held = it;
+}
+
+void release_descriptor(struct descriptor *descriptor) {
+  if (--descriptor->references > 0) return;
+  close(descriptor->file);
+  if (descriptor->proxy) release_proxy(descriptor->proxy);
+  free(descriptor);
+  note_close();
+}
+
+void forget_descriptors(struct process *process, unsigned long first, unsigned long last) {
+  for (unsigned long at = first; at <= last && at < (unsigned long)process->descriptor_count; at++) {
+    if (process->descriptors[at]) release_descriptor(process->descriptors[at]);
+    process->descriptors[at] = NULL;
+  }
+  note_close();
+  wake_waiters(&any_release);
+}
+
+bool is_nonblocking(const struct descriptor *descriptor) { return fcntl(descriptor->file, F_GETFL) & O_NONBLOCK; }
+
+long on_close(struct thread *thread) {
+  forget_descriptors(thread->process, (unsigned)thread->args[0], (unsigned)thread->args[0]);
+  return PASS;
+}
+
+long on_close_range(struct thread *thread) {
+  if (!(thread->args[2] & CLOSE_RANGE_ONLY_MARKS))
+    forget_descriptors(thread->process, (unsigned)thread->args[0], (unsigned)thread->args[1]);
+  return PASS;
+}
+
+// dup2 and dup3
+long on_replace(struct thread *thread) {
+  forget_descriptors(thread->process, (unsigned)thread->args[1], (unsigned)thread->args[1]);
+  return PASS;
+}
+
+// Tries to take a lock without waiting, and again whenever a lock may have been released.
+static long lock_with(struct thread *thread, long nonblocking_operation) {
+  long result = perform_with(thread, 1, nonblocking_operation);
+  if (result != -EAGAIN && result != -EACCES) {
+    wake_waiters(&any_release);
+    return result;
+  }
+  thread->attempt.awaited = &any_release;
+  return block(thread, RESTARTS);
+}
+
+long on_flock(struct thread *thread) {
+  if (!(thread->args[1] & LOCK_NB)) return lock_with(thread, thread->args[1] | LOCK_NB);
+  wake_waiters(&any_release);
+  return PASS;
+}
+
+long on_fcntl(struct thread *thread) {
+  switch ((int)thread->args[1]) {
+    case F_SETLKW:
+      return lock_with(thread, F_SETLK);
+    case F_OFD_SETLKW:
+      return lock_with(thread, F_OFD_SETLK);
+    case F_SETLK:
+    case F_OFD_SETLK:
+      wake_waiters(&any_release);
+      return PASS;
+    case F_SETFL:
+      return thread->args[2] & O_ASYNC ? refuse(thread, UNSUPPORTED, EINVAL, "signal-driven I/O (O_ASYNC)") : PASS;
+    case F_SETLEASE:
+    case F_NOTIFY:
+      return refuse(thread, UNSUPPORTED, EINVAL, "a lease or a notification of fcntl");
+    default:
+      return PASS;
+  }
+}
+
+long on_ioctl(struct thread *thread) {
+  unsigned request = thread->args[1];
+  if (request != FIONREAD && request != SIOCOUTQ && request != SIOCATMARK) return PASS;
+  const struct socket *socket = object_of(held_descriptor(thread), &tcp_type);
+  if (!socket) return PASS;
+  int count = request == FIONREAD ? (int)socket->received.size : 0;
+  return give(thread, thread->args[2], &count, sizeof count);
+}

@@ -1,0 +1,72 @@
+// The numbers and times of files, as programs see them.
+#include <search.h>
+#include <sys/sysmacros.h>
+
+#include "stepper.h"
+
+// The time of the project's files and of the folders: January 1, 2025.
+#define OLD_NS (1735689600 * NS_PER_S)
+#define BLOCK_BYTES 4096
+
+struct inode {
+  dev_t device;
+  ino_t real, virtual;
+  // Zero until it is known.
+  int64_t modified_ns;
+};
+
+static int compare_inodes(const void *left, const void *right) {
+  const struct inode *a = left, *b = right;
+  if (a->real != b->real) return a->real < b->real ? -1 : 1;
+  return (a->device > b->device) - (a->device < b->device);
+}
+
+// Files are numbered in the order in which programs first meet them.
+static struct inode *inode_of(dev_t device, ino_t real) {
+  static void *tree;
+  static ino_t last = 1;
+  struct inode key = {.device = device, .real = real};
+  struct inode **found = tfind(&key, &tree, compare_inodes);
+  if (found) return *found;
+  struct inode *it = allocate(sizeof *it);
+  *it = (struct inode){device, real, ++last, 0};
+  if (!tsearch(it, &tree, compare_inodes)) abort();
+  return it;
+}
+
+ino_t virtual_inode(dev_t device, ino_t inode) { return inode_of(device, inode)->virtual; }
+
+void note_modified(dev_t device, ino_t inode) { inode_of(device, inode)->modified_ns = WALL_NOW; }
+
+void set_times(const struct stat *status, const struct timespec times[2]) {
+  struct inode *inode = inode_of(status->st_dev, status->st_ino);
+  if (!times || times[1].tv_nsec == UTIME_NOW) inode->modified_ns = WALL_NOW;
+  else if (times[1].tv_nsec != UTIME_OMIT) inode->modified_ns = MAX(ns_of(times[1].tv_sec, times[1].tv_nsec), 1);
+}
+
+// All read-only files are on one device, because the host's mounts differ between machines.
+static dev_t virtual_device(dev_t device) {
+  static dev_t seen[16];
+  if (!is_own_device(device)) return makedev(8, 0);
+  size_t at = 0;
+  while (at < COUNT(seen) - 1 && seen[at] && seen[at] != device) at++;
+  seen[at] = device;
+  return makedev(8, at + 1);
+}
+
+// Installed programs keep their times, because runtimes compare those with the times in their caches of compiled code.
+void normalize_status(struct stat *status, bool is_installed) {
+  struct inode *inode = inode_of(status->st_dev, status->st_ino);
+  bool is_own = is_own_device(status->st_dev);
+  if (inode->modified_ns == 0)
+    inode->modified_ns = is_installed && !is_own && S_ISREG(status->st_mode) ? status->st_mtime * NS_PER_S : OLD_NS;
+  if (S_ISDIR(status->st_mode)) status->st_size = BLOCK_BYTES;
+  if (!is_own) status->st_nlink = MIN(status->st_nlink, 1);
+  if (!is_own) status->st_blocks = (status->st_size + BLOCK_BYTES - 1) / BLOCK_BYTES * (BLOCK_BYTES / 512);
+  status->st_dev = virtual_device(status->st_dev);
+  status->st_ino = inode->virtual;
+  status->st_uid = status->st_gid = USER_ID;
+  status->st_blksize = BLOCK_BYTES;
+  struct timespec time = {inode->modified_ns / NS_PER_S, inode->modified_ns % NS_PER_S};
+  status->st_atim = status->st_mtim = status->st_ctim = time;
+}

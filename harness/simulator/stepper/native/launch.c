@@ -1,0 +1,152 @@
+// Starts the node's first process, and prepares each program before its first instruction.
+#include <elf.h>
+#include <fcntl.h>
+#include <sys/mman.h>
+#include <sys/personality.h>
+#include <sys/prctl.h>
+#include <sys/ptrace.h>
+#include <sys/resource.h>
+
+#include "stepper.h"
+
+#define CLOCK_FILE "/run/faultline/clock"
+// The kernel's vDSO has at least one page. Its last word becomes the instruction with which we make calls.
+#define VDSO_BYTES (4096 - sizeof(long))
+
+pid_t first_process;
+static long vdso[VDSO_BYTES / sizeof(long)];
+static size_t vdso_words;
+
+void load_vdso(const char *image, size_t size) {
+  Elf64_Ehdr header;
+  Elf64_Phdr segment;
+  memcpy(&header, image, sizeof header);
+  memcpy(&segment, image + header.e_phoff, sizeof segment);
+  if (segment.p_filesz > MIN(size, sizeof vdso)) die("the vDSO has more than %zu bytes", sizeof vdso);
+  // The sections' headers are not copied.
+  header.e_shoff = header.e_shnum = header.e_shstrndx = 0;
+  memcpy(vdso, image, segment.p_filesz);
+  memcpy(vdso, &header, sizeof header);
+  vdso_words = (segment.p_filesz + sizeof(long) - 1) / sizeof(long);
+}
+
+void share_clock(void) {
+  int file = (int)must(open(CLOCK_FILE, O_RDWR | O_CREAT | O_CLOEXEC, 0600), "create " CLOCK_FILE);
+  must(ftruncate(file, CLOCK_PAGE_BYTES), "size the clock's file");
+  void *page = mmap(NULL, CLOCK_PAGE_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+  must(page == MAP_FAILED ? -1 : 0, "map the clock's file");
+  clock_page = page;
+  close(file);
+}
+
+// The limits that a program inherits depend on the user and on the size of the machine.
+static void set_limits(void) {
+  const struct {
+    int resource;
+    rlim_t soft, hard;
+  } limits[] = {
+      {RLIMIT_NOFILE, 16384, 16384}, {RLIMIT_STACK, 8 << 20, 64 << 20},   {RLIMIT_CORE, 0, 0},
+      {RLIMIT_MEMLOCK, 65536, 65536}, {RLIMIT_SIGPENDING, 4096, 4096},
+  };
+  for (size_t at = 0; at < COUNT(limits); at++) {
+    struct rlimit own;
+    getrlimit(limits[at].resource, &own);
+    struct rlimit limit = {MIN(limits[at].soft, own.rlim_max), MIN(limits[at].hard, own.rlim_max)};
+    setrlimit(limits[at].resource, &limit);
+  }
+}
+
+static _Noreturn void run_child(const char *folder, char **arguments, char **variables, const int streams[3], int go) {
+  char byte;
+  for (int at = 0; at < 3; at++) dup2(streams[at], at);
+  if (read(go, &byte, 1) != 1) _exit(126);
+  syscall(SYS_close_range, 3, UINT_MAX, 0);
+  for (int number = 1; number < NSIG; number++) signal(number, SIG_DFL);
+  setsid();
+  umask(022);
+  set_limits();
+  personality(ADDR_NO_RANDOMIZE);
+  prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+  environ = variables;
+  int result = chdir(folder);
+  trap_counter();
+  install_filter();
+  // The user is not root in the namespace, so the exec drops all capabilities.
+  if (result == 0) execvp(arguments[0], arguments);
+  char message[PATH_MAX];
+  snprintf(message, sizeof message, "Cannot run %s: %s\n", arguments[0], strerror(errno));
+  _exit(write(STDERR_FILENO, message, strlen(message)) < 0 ? 126 : 127);
+}
+
+void launch(const struct frame *frame) {
+  // Each string has at least one byte, and both lists end with a null pointer.
+  char **words = allocate((frame->size + 2) * sizeof *words);
+  size_t count = 0;
+  for (char *at = frame->data + strlen(frame->data) + 1; at < frame->data + frame->size; at += strlen(at) + 1) {
+    words[count++] = at;
+    if (count == frame->id) count++;
+  }
+  int streams[3], go[2];
+  open_streams(streams);
+  must(pipe2(go, O_CLOEXEC), "create a pipe");
+  pid_t id = (pid_t)must(fork(), "start a process");
+  if (id == 0) run_child(frame->data, words, words + frame->id + 1, streams, go[0]);
+  long options = PTRACE_O_TRACESECCOMP | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK |
+                 PTRACE_O_TRACEEXEC | PTRACE_O_TRACESYSGOOD | PTRACE_O_EXITKILL;
+  must(ptrace(PTRACE_SEIZE, id, 0, options), "trace a process with ptrace");
+  must(write(go[1], "", 1), "release a process");
+  for (int at = 0; at < 3; at++) close(streams[at]);
+  close(go[0]);
+  close(go[1]);
+  free(words);
+  first_process = id;
+  await_call(add_thread(add_process(id), id));
+}
+
+// Seeds the bytes of AT_RANDOM, and returns the address of the vDSO.
+static long visit_auxiliary_vector(struct thread *thread) {
+  long vdso_address = 0, at = (long)(stack_pointer(thread) + sizeof(long)), entry[2];
+  for (int ended_lists = 0; ended_lists < 2 && peek(thread, at, entry, sizeof(long)); at += sizeof(long))
+    ended_lists += entry[0] == 0;
+  for (; peek(thread, at, entry, sizeof entry) && entry[0] != AT_NULL; at += sizeof entry) {
+    if (entry[0] == AT_SYSINFO_EHDR) vdso_address = entry[1];
+    if (entry[0] != AT_RANDOM) continue;
+    char bytes[16];
+    fill_random(bytes, sizeof bytes);
+    poke(thread, entry[1], bytes, sizeof bytes);
+  }
+  return vdso_address;
+}
+
+// Overwriting the kernel's vDSO also covers the runtimes that find it through /proc/self/auxv.
+static bool replace_vdso(struct thread *thread, long address) {
+  long code = 0;
+  memcpy(&code, syscall_code, sizeof syscall_code);
+  thread->process->syscall_instruction = address + (long)VDSO_BYTES;
+  if (address == 0 || ptrace(PTRACE_POKETEXT, thread->id, thread->process->syscall_instruction, code) < 0) return false;
+  for (size_t at = 0; at < vdso_words; at++) ptrace(PTRACE_POKETEXT, thread->id, address + at * sizeof(long), vdso[at]);
+  return true;
+}
+
+// A new stack has room for the path.
+static bool map_clock(struct thread *thread) {
+  long path = (long)stack_pointer(thread) - 256;
+  poke(thread, path, CLOCK_FILE, sizeof CLOCK_FILE);
+  long file = perform_as(thread, SYS_openat, (long[6]){AT_FDCWD, path, O_RDWR});
+  long mapping[] = {CLOCK_PAGE_ADDRESS, CLOCK_PAGE_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_FIXED, file, 0};
+  long address = perform_as(thread, SYS_mmap, mapping);
+  perform_as(thread, SYS_close, (long[6]){file});
+  return address == CLOCK_PAGE_ADDRESS;
+}
+
+void prepare_image(struct thread *thread) {
+  load_registers(thread);
+  thread->attempt.is_performed = true;
+  if (!replace_vdso(thread, visit_auxiliary_vector(thread)) || !map_clock(thread)) {
+    if (thread->state != DEAD) give_up(thread, BLOCKS, "cannot get the virtual clock, which needs a 64-bit program");
+    return;
+  }
+  trap_processor_id(thread);
+  set_result(thread, 0);
+  thread->attempt.is_performed = false;
+}

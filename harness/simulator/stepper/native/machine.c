@@ -1,0 +1,38 @@
+// Decides the calls that describe the machine.
+#include <sys/personality.h>
+#include <sys/sysinfo.h>
+
+#include "stepper.h"
+
+#define QUERY_PERSONALITY 0xffffffff
+
+long on_sysinfo(struct thread *thread) {
+  unsigned long bytes = (unsigned long)configuration.memory_megabytes << 20;
+  struct sysinfo info;
+  // An initializer would leave the padding undefined.
+  memset(&info, 0, sizeof info);
+  info.uptime = NOW / NS_PER_S;
+  info.totalram = bytes;
+  info.freeram = bytes / 4 * 3;
+  info.procs = count_threads();
+  info.mem_unit = 1;
+  return give(thread, thread->args[0], &info, sizeof info);
+}
+
+long on_sched_getaffinity(struct thread *thread) {
+  uint64_t processors = (1UL << configuration.processors) - 1;
+  if ((unsigned)thread->args[1] < sizeof processors) return -EINVAL;
+  return poke(thread, thread->args[2], &processors, sizeof processors) ? (long)sizeof processors : -EFAULT;
+}
+
+long on_getcpu(struct thread *thread) {
+  for (int at = 0; at < 2; at++)
+    if (thread->args[at] && !poke(thread, thread->args[at], &(int){0}, sizeof(int))) return -EFAULT;
+  return 0;
+}
+
+// Addresses must stay the same in every run.
+long on_personality(struct thread *thread) {
+  if ((unsigned)thread->args[0] == QUERY_PERSONALITY) return PASS;
+  return perform_with(thread, 0, thread->args[0] | ADDR_NO_RANDOMIZE);
+}

@@ -1,0 +1,76 @@
+// Takes the controller's commands.
+#include "stepper.h"
+
+struct configuration configuration;
+volatile struct clock_page *clock_page;
+
+static void report_idle(int64_t next_ns) {
+  collect_closed_proxies();
+  struct idle idle = {next_ns == NEVER ? -1 : next_ns, finish_calls(), stop_count};
+  stop_count = 0;
+  report(IDLE, 0, &idle, sizeof idle);
+  flush_reports();
+}
+
+static void obey(const struct frame *frame) {
+  switch ((enum command)frame->type) {
+    case CONFIGURE:
+      memcpy(&configuration, frame->data, sizeof configuration);
+      configure_host();
+      break;
+    case LOAD_VDSO:
+      load_vdso(frame->data, frame->size);
+      break;
+    case MAKE_FOLDER:
+    case MAKE_FILE:
+    case MAKE_LINK:
+    case BIND:
+    case MOUNT_MEMORY:
+      build_root(frame);
+      break;
+    case FOLLOW_LOG:
+      follow_log(frame->data);
+      break;
+    case ENTER_ROOT:
+      build_root(frame);
+      share_clock();
+      start_watchdog();
+      report_idle(NEVER);
+      break;
+    case START:
+      launch(frame);
+      break;
+    case RUN:
+      report_idle(run_turn((const struct turn *)frame->data));
+      break;
+    case KILL:
+      kill_everything();
+      forget_dead();
+      report_idle(NEVER);
+      break;
+    case SIGNAL:
+      if (first_process) send_signal(first_process, (int)frame->id);
+      break;
+    case INPUT:
+      add_input(frame->data, frame->size);
+      break;
+    case INCOMING:
+    case CONNECTED:
+    case RECEIVED:
+    case BROKEN:
+    case ROOM:
+      on_network_frame(frame);
+      break;
+    default:
+      die("got the unknown command %u", frame->type);
+  }
+}
+
+int main(void) {
+  signal(SIGPIPE, SIG_IGN);
+  enter_namespaces();
+  for (;;) {
+    struct frame frame = receive_frame();
+    obey(&frame);
+  }
+}

@@ -1,0 +1,103 @@
+// The frames between the controller and the stepper. ../protocol.ts has the same numbers and layouts.
+// A frame is three 32-bit words (type, id and size) and then `size` bytes. Strings end with a zero byte.
+#pragma once
+#include <stddef.h>
+#include <stdint.h>
+
+enum command {
+  // Before the first start, in this order. Paths are those that the programs see.
+  CONFIGURE = 1,  // struct configuration
+  LOAD_VDSO,      // the image
+  MAKE_FOLDER,    // path
+  MAKE_FILE,      // path, and then the content
+  MAKE_LINK,      // path, target
+  BIND,           // path, a path of the host
+  MOUNT_MEMORY,   // id: megabytes; path
+  FOLLOW_LOG,     // path. What programs write to this file is also their output.
+  ENTER_ROOT,
+  // At any later time.
+  START,   // id: the number of arguments; folder, arguments, variables
+  RUN,     // struct turn. The answer ends with IDLE.
+  KILL,    // The answer ends with IDLE.
+  SIGNAL,  // id: the signal, for the first process
+  INPUT,   // bytes for stdin. None: its end.
+  // The id is that of a socket.
+  INCOMING,   // struct route
+  CONNECTED,  //
+  RECEIVED,   // bytes. None: the end of the stream.
+  BROKEN,     // a 32-bit errno
+  ROOM,       // 32 bits: how many more bytes may be sent
+};
+
+enum report {
+  IDLE = 1,  // struct idle
+  OUTPUT,    // id: enum stream; bytes
+  EXITED,    // id: the wait status of the first process. All others have been killed.
+  PROBLEM,   // id: enum problem; what, thread, program, file and address of the place
+  CALLS,     // struct call_record, repeated
+  // The id is that of a socket.
+  LISTEN,      // struct route, with only the local address
+  CONNECT,     // struct route
+  ACCEPTED,    //
+  SENT,        // bytes. None: the end of the stream.
+  CONSUMED,    // 32 bits: how many bytes the program has read
+  KEEP_ALIVE,  // 32 bits each: idle seconds (0: off), interval seconds, probes, user timeout in ms
+  CLOSED,      // 32 bits: whether with a reset
+};
+
+enum stream { STANDARD_OUTPUT, STANDARD_ERROR, ASSERTIONS, STREAM_COUNT };
+
+enum problem {
+  ABSENT,       // The call failed as it does on some real machines.
+  UNSUPPORTED,  // The call failed, and would work on a real machine.
+  SPINS,        // From here on, the programs have been killed.
+  BLOCKS,
+  OVER_LIMIT,
+  FAILED,  // The stepper itself exits.
+};
+
+struct configuration {
+  uint64_t seed;
+  uint32_t address;
+  uint32_t processors;
+  uint32_t max_threads;
+  uint32_t memory_megabytes;
+  uint32_t watchdog_ms;
+  uint32_t records_calls;
+  uint32_t has_input;
+  uint32_t sends_at_once;  // The room of a new connection, in bytes.
+  char host_name[64];
+};
+
+struct turn {
+  int64_t monotonic_ns;
+  int64_t wall_offset_ns;
+};
+
+struct idle {
+  int64_t next_ns;  // When the node needs its next turn, or -1.
+  uint32_t hash;
+  uint32_t stops;
+};
+
+// IPv4 addresses are in network order, and everything else in the machine's.
+struct route {
+  uint32_t local_address, local_port, remote_address, remote_port, listener;
+};
+
+struct call_record {
+  uint32_t thread, hash;
+  char name[24];
+};
+
+struct frame {
+  uint32_t type, id, size;
+  char *data;  // Followed by a zero byte, and valid until the next frame.
+};
+
+// Exits at the end of the controller's stream.
+struct frame receive_frame(void);
+// Returns space for the frame's bytes, which is valid until the next report.
+void *begin_report(enum report type, uint32_t id, size_t size);
+void report(enum report type, uint32_t id, const void *data, size_t size);
+void flush_reports(void);

@@ -1,0 +1,120 @@
+// The kernel keeps and delivers signals. The stepper ends the waits that a pending signal would interrupt.
+#include "stepper.h"
+
+// The results with which the kernel restarts a call: if the handler has SA_RESTART, or only if there is no handler.
+#define ERESTARTSYS 512
+#define ERESTARTNOHAND 514
+#define IGNORED_BY_DEFAULT (SIGNAL_BIT(SIGCHLD) | SIGNAL_BIT(SIGCONT) | SIGNAL_BIT(SIGURG) | SIGNAL_BIT(SIGWINCH))
+
+struct signal_sets {
+  uint64_t own, shared, blocked, ignored, caught;
+};
+
+static struct signal_sets sets_of(pid_t thread) {
+  struct signal_sets it = {0};
+  const char *lines = strstr(read_text("/proc/%d/status", thread), "SigPnd:");
+  if (lines)
+    sscanf(lines, "SigPnd: %lx ShdPnd: %lx SigBlk: %lx SigIgn: %lx SigCgt: %lx", &it.own, &it.shared, &it.blocked,
+           &it.ignored, &it.caught);
+  return it;
+}
+
+uint64_t pending_signals(pid_t thread) {
+  struct signal_sets sets = sets_of(thread);
+  return sets.own | sets.shared;
+}
+
+static void alert(struct thread *thread) {
+  thread->may_have_signal = true;
+  wake(thread);
+}
+
+void note_thread_signal(pid_t id) {
+  struct thread *thread = find_thread(id);
+  if (thread) alert(thread);
+  update_signal_files();
+}
+
+// Whichever thread resumes first takes a signal for its process. Linux prefers the first thread, and programs rely on it.
+void note_signals(void) {
+  reap_killed();
+  EACH_PROCESS(process) {
+    uint64_t pending = process->is_dead ? 0 : sets_of(process->id).shared;
+    if (pending == 0) continue;
+    if (pending & SIGNAL_BIT(SIGCONT)) process->is_stopped = false;
+    EACH_THREAD(it) {
+      if (it->process != process) continue;
+      alert(it);
+      if (it->id == process->id) run_first(it);
+    }
+  }
+  update_signal_files();
+}
+
+void send_signal(pid_t process, int signal) {
+  kill(process, signal);
+  note_signals();
+}
+
+// Under ptrace, the kernel also queues the signals that a process ignores. They must not end a wait.
+bool is_signaled(struct thread *thread) {
+  if (!thread->may_have_signal) return false;
+  struct signal_sets sets = sets_of(thread->id);
+  uint64_t pending = sets.own | sets.shared, ignored = sets.ignored | (IGNORED_BY_DEFAULT & ~sets.caught);
+  thread->may_have_signal = pending != 0;
+  return pending & ~ignored & ~(thread->attempt.has_mask ? thread->attempt.mask : sets.blocked);
+}
+
+long interrupt(struct thread *thread, enum interruption interruption) {
+  const struct attempt *attempt = &thread->attempt;
+  // rt_sigsuspend returns at once, and leaves the call's mask in place until the handler has run.
+  if (attempt->has_mask)
+    perform_as(thread, SYS_rt_sigsuspend, (long[6]){in_scratch(&attempt->mask, sizeof(uint64_t)), sizeof(uint64_t)});
+  else if (!attempt->is_performed) perform_as(thread, SYS_getpid, (long[6]){0});
+  set_interrupted(thread, interruption == RESTARTS ? -ERESTARTSYS : -ERESTARTNOHAND);
+  return SETTLED;
+}
+
+bool use_mask(struct thread *thread, long address) {
+  thread->attempt.has_mask = address != 0;
+  return !address || peek(thread, address, &thread->attempt.mask, sizeof thread->attempt.mask);
+}
+
+// Every call that sends a signal.
+long on_kill(struct thread *thread) {
+  long result = perform(thread);
+  const long *args = thread->args;
+  bool has_group = thread->call == SYS_tgkill || thread->call == SYS_rt_tgsigqueueinfo;
+  if (result < 0) return result;
+  if (!has_group && thread->call != SYS_tkill) {
+    if ((int)args[1] != 0) note_signals();
+  } else if ((int)args[has_group + 1] == SIGKILL) {
+    note_signals();
+  } else {
+    note_thread_signal((pid_t)args[has_group]);
+  }
+  return result;
+}
+
+long on_sigaction(struct thread *thread) {
+  if ((int)thread->args[0] == SIGSEGV && thread->args[1])
+    peek(thread, thread->args[1], thread->process->segv_action, sizeof thread->process->segv_action);
+  return PASS;
+}
+
+// rt_sigsuspend and pause
+long on_sigsuspend(struct thread *thread) {
+  if (thread->call == SYS_rt_sigsuspend && !use_mask(thread, thread->args[0])) return -EFAULT;
+  return block(thread, FAILS);
+}
+
+long on_sigtimedwait(struct thread *thread) {
+  uint64_t wanted;
+  int64_t ns = 0;
+  long result = thread->args[2] ? peek_timespec(thread, thread->args[2], &ns) : 0;
+  if (result < 0) return result;
+  if (!peek(thread, thread->args[0], &wanted, sizeof wanted)) return -EFAULT;
+  if (pending_signals(thread->id) & wanted) return PASS;
+  if (thread->args[2]) set_timeout(thread, ns);
+  return has_expired(thread) ? -EAGAIN : block(thread, FAILS);
+}

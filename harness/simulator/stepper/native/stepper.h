@@ -1,0 +1,430 @@
+// The stepper runs the programs of one node, one thread at a time, in virtual time. ../README.md has the design.
+// This header has what all files share, in the order of their layers.
+#pragma once
+#include <errno.h>
+#include <limits.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <sys/uio.h>
+#include <sys/user.h>
+#include <unistd.h>
+
+#include "clock-page.h"
+#include "protocol.h"
+
+#define COUNT(array) (sizeof(array) / sizeof *(array))
+#define MIN(a, b) ((a) < (b) ? (a) : (b))
+#define MAX(a, b) ((a) > (b) ? (a) : (b))
+#define NEVER INT64_MAX
+#define NS_PER_MS 1000000L
+#define NS_PER_US 1000L
+#define NOW (clock_page->monotonic_ns)
+#define WALL_NOW (NOW + clock_page->wall_offset_ns)
+#define USER_ID 1000
+#define SIGNAL_BIT(signal) (1UL << ((signal)-1))
+#define EACH_THREAD(it) for (struct thread *it = threads; it; it = it->next)
+#define EACH_PROCESS(it) for (struct process *it = processes; it; it = it->next)
+
+// The handler of a call returns the call's result, or one of these.
+#define PASS LONG_MIN           // The kernel makes the call unchanged. It must not block.
+#define WAITS (LONG_MIN + 1)    // The thread is blocked. The handler is called again when that may have changed.
+#define SETTLED (LONG_MIN + 2)  // The handler has set the registers itself.
+
+struct process {
+  struct process *next;
+  pid_t id;
+  int pidfd;
+  int thread_count;
+  bool is_dead, is_stopped;
+  // Set while the process borrows the memory of a thread that called vfork.
+  struct thread *lender;
+  long syscall_instruction;
+  int64_t cpu_ns;
+  // The descriptors that calls have used, by their number.
+  struct descriptor **descriptors;
+  int descriptor_count;
+  // The `struct sigaction` of SIGSEGV, in the kernel's layout.
+  long segv_action[4];
+};
+
+enum thread_state {
+  RESUMABLE,
+  CALLING,  // The stepper has yet to decide the call, or must look at it again.
+  BLOCKED,
+  PARKED,  // Only another thread's exit or exec lets it go on.
+  DEAD,
+};
+
+struct watch {
+  struct descriptor *descriptor;
+  short events;
+};
+
+// What a thread keeps from the start of a call to its result.
+struct attempt {
+  bool is_retry, is_woken, has_mask;
+  // The registers are those of a call that the kernel has finished.
+  bool is_performed;
+  int64_t deadline;
+  bool is_wall_deadline;
+  // Any object, for `wake_waiters`.
+  const void *awaited;
+  // The signal mask of a call such as ppoll.
+  uint64_t mask;
+  size_t progress;
+  // The file of the first argument. As in Linux, a close by another thread does not affect the call.
+  struct descriptor *held;
+  struct {
+    long address;
+    uint32_t value, bits;
+    uint64_t order;
+    bool is_shared;
+  } futex;
+};
+
+struct thread {
+  struct thread *next;
+  pid_t id;
+  struct process *process;
+  enum thread_state state;
+  struct user_regs_struct registers;
+  // The call in its modern form, such as openat for open.
+  long call, args[6];
+  struct attempt attempt;
+  struct watch *watches;
+  int watch_count, watch_capacity;
+  bool may_have_signal, goes_first;
+  int yields;
+  int64_t cpu_ns;
+  // The word that the kernel clears when the thread exits.
+  long exit_word;
+};
+
+// main.c
+extern struct configuration configuration;
+extern volatile struct clock_page *clock_page;
+
+// support.c
+_Noreturn void die(const char *format, ...) __attribute__((format(printf, 1, 2)));
+// Dies with `what` and errno if the result is negative.
+long must(long result, const char *what);
+// Returns zeroed memory.
+void *allocate(size_t size);
+// Makes room for `count` items. New ones are zeroed.
+void *grow(void *items, int *capacity, int count, size_t item_size);
+uint64_t random_word(void);
+void fill_random(void *bytes, size_t size);
+// Returns the start of a file as a string, which is empty if the file cannot be read. Valid until the next call.
+const char *read_text(const char *format, ...) __attribute__((format(printf, 1, 2)));
+
+// A queue of bytes.
+struct bytes {
+  char *data;
+  size_t start, size, capacity;
+};
+char *append_bytes(struct bytes *queue, size_t size);
+void consume_bytes(struct bytes *queue, size_t size);
+
+// memory.c: the memory of a thread. The functions return false for a bad address.
+bool peek(const struct thread *thread, long address, void *to, size_t size);
+bool poke(const struct thread *thread, long address, const void *from, size_t size);
+bool peek_string(const struct thread *thread, long address, char *to, size_t size);
+// Returns 0 or -EFAULT.
+long give(const struct thread *thread, long address, const void *from, size_t size);
+// Copies bytes to the shared page, and returns the address at which threads see them.
+long in_scratch(const void *from, size_t size);
+
+// The buffers of a call that reads or writes.
+struct buffers {
+  struct iovec parts[IOV_MAX];
+  int count;
+  size_t size;
+};
+bool gather(const struct thread *thread, const struct buffers *buffers, size_t offset, void *to, size_t size);
+bool scatter(const struct thread *thread, const struct buffers *buffers, size_t offset, const void *from, size_t size);
+
+// One line of /proc/PID/maps.
+struct mapping {
+  unsigned long start, end, offset, inode;
+  dev_t device;
+  bool is_shared;
+  char path[PATH_MAX];
+  // Where the mappings of the same file start.
+  unsigned long base;
+};
+bool find_mapping(pid_t thread, unsigned long address, struct mapping *found);
+
+// x86-64.c
+extern const uint32_t audit_architecture;
+extern const unsigned char syscall_code[2];
+void load_registers(struct thread *thread);
+// Sets `call` and `args` from the registers.
+void read_call(struct thread *thread);
+// Makes the thread start another call, from the start of its own or else from the process's `syscall_instruction`.
+void set_call(const struct thread *thread, long call, const long args[6], bool is_at_start);
+long read_result(const struct thread *thread);
+// Restores the thread's registers. If the call has not been made, the kernel skips it.
+void set_result(struct thread *thread, long result);
+// The same for a result with which the kernel restarts the call or lets it fail, after a signal's handler.
+void set_interrupted(struct thread *thread, long result);
+unsigned long program_counter(const struct thread *thread);
+unsigned long stack_pointer(const struct thread *thread);
+void trap_counter(void);
+void trap_processor_id(struct thread *thread);
+// After a SIGSEGV: emulates the instruction, if it is one that we trap.
+enum instruction { NOT_TRAPPED, READS_COUNTER, READS_PROCESSOR_ID };
+enum instruction emulate_instruction(struct thread *thread);
+
+// threads.c
+extern struct thread *threads;
+extern struct process *processes;
+struct process *add_process(pid_t id);
+struct thread *add_thread(struct process *process, pid_t id);
+struct thread *find_thread(pid_t id);
+int count_threads(void);
+void on_thread_reaped(struct thread *thread, int status);
+// Waits for the end of the processes that have got SIGKILL, which the kernel acts on at once.
+void reap_killed(void);
+void kill_everything(void);
+// Frees the dead. Call it only between two threads' runs.
+void forget_dead(void);
+
+// tracing.c
+extern uint32_t stop_count;
+// Runs the thread up to its next call that the stepper decides.
+void resume(struct thread *thread);
+// The same for a thread that is already running.
+void await_call(struct thread *thread);
+// Lets the kernel make a call in the thread, and returns its result. The call must not block.
+long perform_as(struct thread *thread, long call, const long args[6]);
+long perform(struct thread *thread);
+// Like `perform`, with one argument changed.
+long perform_with(struct thread *thread, int index, long value);
+uint64_t signal_mask(const struct thread *thread);
+
+// launch.c
+extern pid_t first_process;
+void load_vdso(const char *image, size_t size);
+void share_clock(void);
+void launch(const struct frame *frame);
+void prepare_image(struct thread *thread);
+
+// sandbox.c
+// Returns in a new process, which is the first of new namespaces.
+void enter_namespaces(void);
+void configure_host(void);
+void build_root(const struct frame *frame);
+// Whether the device is one of the node's writable file systems.
+bool is_own_device(dev_t device);
+
+// scheduler.c
+// Runs until all threads wait for a time after the turn. Returns when the node needs its next one.
+int64_t run_turn(const struct turn *turn);
+// Sets the deadline at the first attempt of a call.
+void set_deadline(struct thread *thread, int64_t monotonic_ns);
+void set_timeout(struct thread *thread, int64_t ns);
+bool has_expired(const struct thread *thread);
+enum interruption { UNINTERRUPTIBLE, RESTARTS, FAILS };
+// Blocks the thread until its deadline, a watched file, `awaited` or a signal wakes it. Return this from the handler.
+long block(struct thread *thread, enum interruption interruption);
+void watch(struct thread *thread, struct descriptor *descriptor, short events);
+bool is_ready(const struct descriptor *descriptor, short events);
+void wake(struct thread *thread);
+void run_first(struct thread *thread);
+void wake_waiters(const void *awaited);
+void end_attempt(struct thread *thread);
+// Call this when a real file may have become ready.
+void note_file_change(void);
+// Awaited by calls that can only be tried again, such as for a lock, whenever something has been released.
+extern const char any_release;
+
+// calls.c
+void install_filter(void);
+// Returns whether the kernel will make the call when the thread resumes.
+bool decide(struct thread *thread);
+const char *name_of_call(long call);
+// Adds what a program has sent to the hash of the run.
+void hash_bytes(const void *bytes, size_t size);
+// Reports the calls of this turn if they are recorded, and returns the hash of all calls.
+uint32_t finish_calls(void);
+
+// problems.c
+void start_watchdog(void);
+// Call this when a signal has interrupted the wait for a thread.
+void watch_over(struct thread *thread);
+void check_memory(void);
+// Reports a call once, and returns `-error`.
+long refuse(struct thread *thread, enum problem problem, int error, const char *what);
+// Reports the problem, and kills all programs.
+void give_up(struct thread *thread, enum problem problem, const char *what);
+
+// descriptors.c
+enum file_kind {
+  NEVER_BLOCKS,
+  DISK_FILE,  // A regular file that the node can change.
+  CAN_BLOCK,  // A pipe, a Unix socket, an eventfd or the like.
+  RANDOM_DEVICE,
+  OUTPUT_STREAM,
+  PROXY,
+};
+struct descriptor {
+  // The stepper's own descriptor of the same open file.
+  int file;
+  int references;
+  enum file_kind kind;
+  mode_t mode;
+  dev_t device;
+  ino_t inode;
+  enum stream stream;
+  bool is_log;
+  struct proxy *proxy;
+};
+// Null if the number is not open.
+struct descriptor *descriptor_of(struct process *process, long number);
+// The descriptor in the call's first argument.
+struct descriptor *held_descriptor(struct thread *thread);
+void release_descriptor(struct descriptor *descriptor);
+// Call this before the kernel closes descriptors, because the stepper's copies would keep their files open.
+void forget_descriptors(struct process *process, unsigned long first, unsigned long last);
+bool is_nonblocking(const struct descriptor *descriptor);
+
+// proxies.c
+// A file that the stepper emulates. The program holds a Unix socket, whose readiness the stepper sets from the other
+// end, so that poll and epoll work unchanged.
+struct proxy {
+  struct proxy *next;
+  const struct proxy_type *type;
+  void *object;
+  ino_t inode;
+  int own_end;  // -1 once either side has closed.
+  int references;
+  bool is_readable, is_writable, has_ended;
+};
+struct proxy_type {
+  long (*read)(struct thread *thread, struct descriptor *descriptor, const struct buffers *buffers, int flags);
+  // The object must be freed.
+  void (*on_closed)(void *object);
+};
+// Gives the thread a new descriptor, and returns its number or an error. Flags are SOCK_CLOEXEC and SOCK_NONBLOCK.
+long open_proxy(struct thread *thread, long flags, const struct proxy_type *type, void *object, struct proxy **opened);
+struct proxy *find_proxy(ino_t inode);
+// Null if the descriptor is something else.
+void *object_of(const struct descriptor *descriptor, const struct proxy_type *type);
+// Each call is a new edge for epoll.
+void raise_readable(struct proxy *proxy);
+void clear_readable(const struct descriptor *descriptor);
+void raise_writable(struct proxy *proxy);
+void clear_writable(const struct descriptor *descriptor);
+void raise_end_of_stream(struct proxy *proxy);
+void raise_error(struct proxy *proxy);
+void release_proxy(struct proxy *proxy);
+void note_close(void);
+// Tells the objects whose last descriptor has been closed.
+void collect_closed_proxies(void);
+
+// streams.c
+// Creates the node's stdin, stdout and stderr for a new start.
+void open_streams(int files[3]);
+bool is_output(const struct stat *status, enum stream *stream);
+void follow_log(const char *path);
+bool is_log(int file);
+void add_input(const char *bytes, size_t size);
+void flush_input(void);
+
+// transfers.c
+// Where the bytes of a write come from: a thread's buffers, or else a file.
+struct source {
+  const struct buffers *buffers;
+  int file;
+  off_t offset;
+  size_t size;
+};
+// Reports some bytes of the source, and adds them to the hash. Returns false for a bad address.
+bool report_bytes(struct thread *thread, enum report type, uint32_t id, const struct source *source, size_t offset,
+                  size_t size);
+
+// inodes.c
+void note_modified(dev_t device, ino_t inode);
+void set_times(const struct stat *status, const struct timespec times[2]);
+ino_t virtual_inode(dev_t device, ino_t inode);
+// Replaces everything that differs between two runs or two copies of a project.
+void normalize_status(struct stat *status, bool is_installed);
+
+// files.c
+// Writes a path at which the stepper finds what the thread means. Returns false for a bad address.
+bool resolve_path(const struct thread *thread, long folder, long address, char path[PATH_MAX]);
+
+// proc.c
+// If the path is in /proc and differs between runs, writes the path of its substitute.
+bool substitute_proc_path(const struct thread *thread, const char *path, char substitute[PATH_MAX]);
+
+// disk.c
+long write_to_disk(struct thread *thread, struct descriptor *descriptor);
+long open_to_change(struct thread *thread, const char *path, const struct stat *existing);
+
+// clocks.c
+// The functions return 0 or an error.
+long peek_timespec(const struct thread *thread, long address, int64_t *ns);
+long give_timespec(const struct thread *thread, long address, int64_t ns);
+int64_t ns_of(int64_t seconds, int64_t ns);
+bool is_wall_clock(long clock);
+bool is_cpu_clock(long clock);
+// Sets the deadline of a call to a time on one of the clocks.
+void set_clock_deadline(struct thread *thread, bool is_wall, int64_t ns);
+
+// timers.c
+// Returns when the next timer is due.
+int64_t fire_timers(void);
+void shift_wall_timers(int64_t ns);
+void drop_timers(const struct process *process, bool is_exec);
+
+// futexes.c
+// Wakes the threads whose word the kernel has changed at the exit of a thread.
+void wake_changed_futexes(void);
+
+// signals.c
+// Call this after a signal may have been sent to any process.
+void note_signals(void);
+void note_thread_signal(pid_t id);
+void send_signal(pid_t process, int signal);
+// Whether a signal would end a wait of the thread.
+bool is_signaled(struct thread *thread);
+// Ends the call because of that signal.
+long interrupt(struct thread *thread, enum interruption interruption);
+// Takes the signal mask for the time of the call. Returns false for a bad address.
+bool use_mask(struct thread *thread, long address);
+uint64_t pending_signals(pid_t thread);
+
+// signal-files.c
+void update_signal_files(void);
+
+// children.c
+void on_cloned(struct thread *parent, pid_t id);
+
+// tcp.c
+void on_network_frame(const struct frame *frame);
+extern const struct proxy_type tcp_type;
+long send_tcp(struct thread *thread, struct descriptor *descriptor, const struct source *source, int flags);
+
+// sockets.c
+// For a socket that is not TCP: returns 0 if the thread may send to this address, and otherwise an error.
+long check_destination(struct thread *thread, long address, long size);
+// Sets the call's timeout from SO_RCVTIMEO or SO_SNDTIMEO of a real socket.
+void use_socket_timeout(struct thread *thread, const struct descriptor *descriptor, int option);
+
+// The handlers of calls. calls.def says which call has which.
+#define PASSED(name)
+#define REFUSED(name, problem, error)
+#define ANSWERED(name, result)
+#define DECIDED(name, handler) long handler(struct thread *thread);
+#include "calls.def"
+#undef PASSED
+#undef REFUSED
+#undef ANSWERED
+#undef DECIDED

@@ -1,0 +1,86 @@
+// Errors, memory, randomness and byte queues.
+#include <fcntl.h>
+#include <stdarg.h>
+
+#include "stepper.h"
+
+void die(const char *format, ...) {
+  char text[2 * PATH_MAX];
+  va_list arguments;
+  va_start(arguments, format);
+  vsnprintf(text, sizeof text, format, arguments);
+  va_end(arguments);
+  report(PROBLEM, FAILED, text, strlen(text) + 1);
+  flush_reports();
+  _exit(1);
+}
+
+long must(long result, const char *what) {
+  if (result < 0) die("could not %s: %s", what, strerror(errno));
+  return result;
+}
+
+void *allocate(size_t size) {
+  void *memory = calloc(1, size);
+  if (!memory) abort();
+  return memory;
+}
+
+void *grow(void *items, int *capacity, int count, size_t item_size) {
+  if (count <= *capacity) return items;
+  int wanted = MAX(2 * count, 8);
+  char *grown = realloc(items, wanted * item_size);
+  if (!grown) abort();
+  memset(grown + *capacity * item_size, 0, (wanted - *capacity) * item_size);
+  *capacity = wanted;
+  return grown;
+}
+
+// SplitMix64
+uint64_t random_word(void) {
+  uint64_t word = configuration.seed += 0x9e3779b97f4a7c15;
+  word = (word ^ word >> 30) * 0xbf58476d1ce4e5b9;
+  word = (word ^ word >> 27) * 0x94d049bb133111eb;
+  return word ^ word >> 31;
+}
+
+void fill_random(void *bytes, size_t size) {
+  for (size_t at = 0; at < size; at += sizeof(uint64_t)) {
+    uint64_t word = random_word();
+    memcpy((char *)bytes + at, &word, MIN(sizeof word, size - at));
+  }
+}
+
+const char *read_text(const char *format, ...) {
+  static char text[8192];
+  char path[PATH_MAX];
+  va_list arguments;
+  va_start(arguments, format);
+  vsnprintf(path, sizeof path, format, arguments);
+  va_end(arguments);
+  int file = open(path, O_RDONLY | O_CLOEXEC);
+  ssize_t size = file < 0 ? 0 : read(file, text, sizeof text - 1);
+  if (file >= 0) close(file);
+  text[MAX(size, 0)] = 0;
+  return text;
+}
+
+char *append_bytes(struct bytes *queue, size_t size) {
+  if (queue->start > 0 && queue->start + queue->size + size > queue->capacity) {
+    memmove(queue->data, queue->data + queue->start, queue->size);
+    queue->start = 0;
+  }
+  if (!queue->data || queue->size + size > queue->capacity) {
+    queue->capacity = 2 * (queue->size + size) + 64;
+    char *grown = realloc(queue->data, queue->capacity);
+    if (!grown) abort();
+    queue->data = grown;
+  }
+  queue->size += size;
+  return queue->data + queue->start + queue->size - size;
+}
+
+void consume_bytes(struct bytes *queue, size_t size) {
+  queue->size -= size;
+  queue->start = queue->size == 0 ? 0 : queue->start + size;
+}

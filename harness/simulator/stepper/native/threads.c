@@ -1,0 +1,156 @@
+// The lists of threads and processes, and their ends.
+#include <sys/ptrace.h>
+#include <sys/wait.h>
+
+#include "stepper.h"
+
+// Both are in the order of their creation.
+struct thread *threads;
+struct process *processes;
+static bool has_dead;
+
+struct process *add_process(pid_t id) {
+  struct process **last = &processes;
+  while (*last) last = &(*last)->next;
+  *last = allocate(sizeof **last);
+  (*last)->id = id;
+  (*last)->pidfd = (int)syscall(SYS_pidfd_open, id, 0);
+  return *last;
+}
+
+struct thread *add_thread(struct process *process, pid_t id) {
+  struct thread **last = &threads;
+  while (*last) last = &(*last)->next;
+  *last = allocate(sizeof **last);
+  **last = (struct thread){.id = id, .process = process, .call = -1, .attempt.deadline = NEVER};
+  process->thread_count++;
+  return *last;
+}
+
+struct thread *find_thread(pid_t id) {
+  EACH_THREAD(it) if (it->id == id && it->state != DEAD) return it;
+  return NULL;
+}
+
+int count_threads(void) {
+  int count = 0;
+  EACH_PROCESS(it) count += it->thread_count;
+  return count;
+}
+
+static void mark_dead(struct thread *thread) {
+  if (thread->state == DEAD) return;
+  thread->state = DEAD;
+  thread->process->thread_count--;
+  has_dead = true;
+}
+
+static int await_death(pid_t id) {
+  for (int status = 0;;) {
+    pid_t result = waitpid(id, &status, __WALL);
+    if (result < 0 ? errno != EINTR : !WIFSTOPPED(status)) return status;
+  }
+}
+
+// The kernel reports the first thread of a process only after all others.
+static int reap_process(struct process *process, int status) {
+  EACH_THREAD(it) {
+    if (it->process != process || it->id == process->id || it->state == DEAD) continue;
+    await_death(it->id);
+    mark_dead(it);
+  }
+  struct thread *first = find_thread(process->id);
+  if (first) {
+    status = await_death(first->id);
+    mark_dead(first);
+  }
+  process->is_dead = true;
+  if (process->lender && process->lender->state == PARKED) process->lender->state = RESUMABLE;
+  forget_descriptors(process, 0, UINT_MAX);
+  drop_timers(process, false);
+  return status;
+}
+
+// As in a container, the node ends with its first process.
+static void end_process(struct process *process, int status) {
+  status = reap_process(process, status);
+  if (process->id != first_process) return;
+  kill_everything();
+  report(EXITED, status, NULL, 0);
+}
+
+// The first thread of a process stays parked in its `exit`. As a zombie, it would make the process's files unreachable.
+static void on_lone_exit(struct process *process) {
+  struct thread *first = find_thread(process->id);
+  if (process->thread_count == 1 && first && first->state == PARKED && first->call == SYS_exit)
+    first->state = RESUMABLE;
+}
+
+void on_thread_reaped(struct thread *thread, int status) {
+  struct process *process = thread->process;
+  bool is_alone = thread->call == SYS_exit && thread->id != process->id && WIFEXITED(status);
+  mark_dead(thread);
+  if (is_alone) {
+    on_lone_exit(process);
+  } else {
+    end_process(process, status);
+    note_signals();
+    // Orphans become the stepper's children.
+    while (waitpid(-1, NULL, WNOHANG | __WALL) > 0) continue;
+  }
+  wake_changed_futexes();
+  wake_waiters(&any_release);
+}
+
+// Every thread but the running one is stopped, so ptrace fails only for one that is dying.
+static struct process *find_killed(void) {
+  EACH_PROCESS(it) {
+    unsigned long unused;
+    if (!it->is_dead && ptrace(PTRACE_GETEVENTMSG, it->id, 0, &unused) < 0) return it;
+  }
+  return NULL;
+}
+
+void reap_killed(void) {
+  for (struct process *killed; (killed = find_killed());) {
+    end_process(killed, SIGKILL);
+    wake_changed_futexes();
+    wake_waiters(&any_release);
+  }
+}
+
+void kill_everything(void) {
+  first_process = 0;
+  // In its own namespace, the first process reaches all others and no more.
+  if (getpid() != 1) abort();
+  kill(-1, SIGKILL);
+  while (waitpid(-1, NULL, __WALL) > 0 || errno == EINTR) continue;
+  EACH_THREAD(it) mark_dead(it);
+  EACH_PROCESS(it) if (!it->is_dead) reap_process(it, SIGKILL);
+}
+
+void forget_dead(void) {
+  if (!has_dead) return;
+  has_dead = false;
+  EACH_PROCESS(it) if (it->lender && it->lender->state == DEAD) it->lender = NULL;
+  for (struct thread **link = &threads, *it; (it = *link);) {
+    if (it->state != DEAD) {
+      link = &it->next;
+      continue;
+    }
+    *link = it->next;
+    end_attempt(it);
+    free(it->watches);
+    free(it);
+  }
+  for (struct process **link = &processes, *it; (it = *link);) {
+    if (!it->is_dead) {
+      link = &it->next;
+      continue;
+    }
+    *link = it->next;
+    close(it->pidfd);
+    free(it->descriptors);
+    free(it);
+  }
+}

@@ -1,0 +1,244 @@
+// Decides the calls that read and write.
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+
+#include "stepper.h"
+
+#define CHUNK_BYTES 65536
+// The most that Linux transfers in one call.
+#define MAX_TRANSFER_BYTES 0x7ffff000UL
+
+struct transfer {
+  struct buffers buffers;
+  int flags;
+  // The address of the destination, and its size.
+  long name, name_size;
+};
+
+static long describe_vector(const struct thread *thread, long address, unsigned long count, struct buffers *buffers) {
+  if (count > IOV_MAX) return -EINVAL;
+  if (!peek(thread, address, buffers->parts, count * sizeof(struct iovec))) return -EFAULT;
+  buffers->count = (int)count;
+  buffers->size = 0;
+  for (unsigned long at = 0; at < count; at++) buffers->size += MIN(buffers->parts[at].iov_len, MAX_TRANSFER_BYTES);
+  return 0;
+}
+
+// Returns 0 or an error.
+static long describe(const struct thread *thread, struct transfer *it) {
+  const long *args = thread->args;
+  struct msghdr message;
+  it->flags = 0;
+  it->name = it->name_size = 0;
+  switch (thread->call) {
+    case SYS_recvmsg:
+    case SYS_sendmsg:
+      if (!peek(thread, args[1], &message, sizeof message)) return -EFAULT;
+      it->flags = (int)args[2];
+      it->name = (long)message.msg_name;
+      it->name_size = message.msg_namelen;
+      return describe_vector(thread, (long)message.msg_iov, message.msg_iovlen, &it->buffers);
+    case SYS_preadv2:
+    case SYS_pwritev2:
+      if (args[5] & RWF_NOWAIT) it->flags = MSG_DONTWAIT;
+      return describe_vector(thread, args[1], args[2], &it->buffers);
+    case SYS_readv:
+    case SYS_writev:
+    case SYS_pwritev:
+      return describe_vector(thread, args[1], args[2], &it->buffers);
+    case SYS_recvfrom:
+    case SYS_sendto:
+      it->flags = (int)args[3];
+      it->name = args[4];
+      it->name_size = args[5];
+      break;
+    default:
+      break;
+  }
+  it->buffers.count = 1;
+  it->buffers.size = MIN((size_t)args[2], MAX_TRANSFER_BYTES);
+  it->buffers.parts[0] = (struct iovec){(void *)args[1], it->buffers.size};
+  return 0;
+}
+
+static long read_random(struct thread *thread, const struct buffers *buffers) {
+  char bytes[4096];
+  for (size_t done = 0; done < buffers->size; done += sizeof bytes) {
+    size_t size = MIN(sizeof bytes, buffers->size - done);
+    fill_random(bytes, size);
+    if (!scatter(thread, buffers, done, bytes, size)) return -EFAULT;
+  }
+  return (long)buffers->size;
+}
+
+long on_getrandom(struct thread *thread) {
+  static struct buffers buffers = {.count = 1};
+  buffers.size = MIN((size_t)thread->args[1], MAX_TRANSFER_BYTES);
+  buffers.parts[0] = (struct iovec){(void *)thread->args[0], buffers.size};
+  return read_random(thread, &buffers);
+}
+
+// Waits for a real file, for as long as a socket's timeout allows.
+static long await_file(struct thread *thread, struct descriptor *descriptor, short events) {
+  use_socket_timeout(thread, descriptor, events == POLLOUT ? SO_SNDTIMEO : SO_RCVTIMEO);
+  if (has_expired(thread)) return -EAGAIN;
+  watch(thread, descriptor, events);
+  return block(thread, thread->attempt.deadline == NEVER ? RESTARTS : FAILS);
+}
+
+static long read_real(struct thread *thread, struct descriptor *descriptor, const struct transfer *transfer) {
+  bool is_immediate = transfer->flags & MSG_DONTWAIT || transfer->buffers.size == 0 || is_nonblocking(descriptor);
+  if (!is_immediate && !is_ready(descriptor, POLLIN)) {
+    bool is_write_only = (fcntl(descriptor->file, F_GETFL) & O_ACCMODE) == O_WRONLY;
+    return is_write_only ? PASS : await_file(thread, descriptor, POLLIN);
+  }
+  int available = 0;
+  if (!is_immediate && transfer->flags & MSG_WAITALL && !is_ready(descriptor, POLLRDHUP) &&
+      ioctl(descriptor->file, FIONREAD, &available) == 0 && (size_t)available < transfer->buffers.size) {
+    // No event says that enough bytes have arrived.
+    thread->attempt.deadline = NOW + NS_PER_MS;
+    return block(thread, RESTARTS);
+  }
+  note_file_change();
+  return PASS;
+}
+
+// A stream has neither the address of a sender nor ancillary data.
+static void clear_sender(struct thread *thread) {
+  struct msghdr message;
+  if (thread->call == SYS_recvfrom && thread->args[4]) poke(thread, thread->args[5], &(int){0}, sizeof(int));
+  if (thread->call != SYS_recvmsg || !peek(thread, thread->args[1], &message, sizeof message)) return;
+  message.msg_namelen = message.msg_controllen = message.msg_flags = 0;
+  poke(thread, thread->args[1], &message, sizeof message);
+}
+
+long on_read(struct thread *thread) {
+  static struct transfer transfer;
+  struct descriptor *descriptor = held_descriptor(thread);
+  if (!descriptor || (descriptor->kind != PROXY && descriptor->kind != CAN_BLOCK && descriptor->kind != RANDOM_DEVICE))
+    return PASS;
+  long result = describe(thread, &transfer);
+  if (result < 0) return result;
+  if (descriptor->kind == RANDOM_DEVICE) return read_random(thread, &transfer.buffers);
+  if (descriptor->kind == CAN_BLOCK) return read_real(thread, descriptor, &transfer);
+  result = descriptor->proxy->type->read(thread, descriptor, &transfer.buffers, transfer.flags);
+  if (result >= 0) clear_sender(thread);
+  return result;
+}
+
+bool report_bytes(struct thread *thread, enum report type, uint32_t id, const struct source *source, size_t offset,
+                  size_t size) {
+  static char chunk[CHUNK_BYTES];
+  for (size_t end = offset + size; offset < end; offset += sizeof chunk) {
+    size_t part = MIN(sizeof chunk, end - offset);
+    if (source->buffers ? !gather(thread, source->buffers, offset, chunk, part)
+                        : pread(source->file, chunk, part, source->offset + (off_t)offset) != (ssize_t)part)
+      return false;
+    hash_bytes(chunk, part);
+    report(type, id, chunk, part);
+  }
+  return true;
+}
+
+// Only one thread runs, so no other can see the flag.
+static long perform_nonblocking(struct thread *thread, const struct descriptor *descriptor) {
+  int flags = fcntl(descriptor->file, F_GETFL);
+  fcntl(descriptor->file, F_SETFL, flags | O_NONBLOCK);
+  long result = perform(thread);
+  fcntl(descriptor->file, F_SETFL, flags);
+  note_file_change();
+  return result;
+}
+
+static long write_rest(struct thread *thread, const struct descriptor *descriptor, const struct buffers *buffers) {
+  static char chunk[CHUNK_BYTES];
+  size_t size = MIN(sizeof chunk, buffers->size - thread->attempt.progress);
+  if (!gather(thread, buffers, thread->attempt.progress, chunk, size)) return -EFAULT;
+  int flags = fcntl(descriptor->file, F_GETFL);
+  fcntl(descriptor->file, F_SETFL, flags | O_NONBLOCK);
+  long result = write(descriptor->file, chunk, size);
+  if (result < 0) result = -errno;
+  fcntl(descriptor->file, F_SETFL, flags);
+  note_file_change();
+  return result;
+}
+
+// A blocking write returns only when all bytes are written. The thread writes the first part, and the stepper the rest.
+static long write_real(struct thread *thread, struct descriptor *descriptor, const struct transfer *transfer) {
+  long result = transfer->name ? check_destination(thread, transfer->name, transfer->name_size) : 0;
+  if (result < 0) return result;
+  note_file_change();
+  if (transfer->flags & MSG_DONTWAIT || is_nonblocking(descriptor)) return PASS;
+  size_t *done = &thread->attempt.progress;
+  result = *done == 0 ? perform_nonblocking(thread, descriptor) : write_rest(thread, descriptor, &transfer->buffers);
+  if (result < 0 && result != -EAGAIN) return *done > 0 ? (long)*done : result;
+  *done += MAX(result, 0);
+  if (*done > 0 && (has_expired(thread) || is_signaled(thread))) return (long)*done;
+  return *done >= transfer->buffers.size && result >= 0 ? (long)*done : await_file(thread, descriptor, POLLOUT);
+}
+
+static long write_emulated(struct thread *thread, struct descriptor *descriptor, const struct source *source,
+                           int flags) {
+  if (descriptor->kind == OUTPUT_STREAM)
+    return report_bytes(thread, OUTPUT, descriptor->stream, source, 0, source->size) ? (long)source->size : -EFAULT;
+  return object_of(descriptor, &tcp_type) ? send_tcp(thread, descriptor, source, flags) : -EINVAL;
+}
+
+long on_write(struct thread *thread) {
+  static struct transfer transfer;
+  struct descriptor *descriptor = held_descriptor(thread);
+  if (!descriptor || descriptor->kind == NEVER_BLOCKS || descriptor->kind == RANDOM_DEVICE) return PASS;
+  if ((thread->call == SYS_pwrite64 || thread->call == SYS_pwritev) && !S_ISREG(descriptor->mode)) return -ESPIPE;
+  long result = describe(thread, &transfer);
+  if (result < 0) return result;
+  if (descriptor->kind == CAN_BLOCK) return write_real(thread, descriptor, &transfer);
+  struct source source = {.buffers = &transfer.buffers, .size = transfer.buffers.size};
+  if (descriptor->is_log && !thread->attempt.is_retry)
+    report_bytes(thread, OUTPUT, STANDARD_ERROR, &source, 0, source.size);
+  if (descriptor->kind == DISK_FILE) return write_to_disk(thread, descriptor);
+  return write_emulated(thread, descriptor, &source, transfer.flags);
+}
+
+long on_sendfile(struct thread *thread) {
+  struct descriptor *to = held_descriptor(thread), *from = descriptor_of(thread->process, thread->args[1]);
+  struct stat status;
+  if (!to || !from || to->kind == NEVER_BLOCKS || to->kind == RANDOM_DEVICE) return PASS;
+  if (fstat(from->file, &status) < 0 || !S_ISREG(status.st_mode)) return -EINVAL;
+  if (to->kind == DISK_FILE) return write_to_disk(thread, to);
+  if (to->kind == CAN_BLOCK) {
+    long result = perform_nonblocking(thread, to);
+    return result == -EAGAIN && !is_nonblocking(to) ? await_file(thread, to, POLLOUT) : result;
+  }
+  long pointer = thread->args[2];
+  struct source source = {.file = from->file, .offset = lseek(from->file, 0, SEEK_CUR)};
+  if (pointer && !peek(thread, pointer, &source.offset, sizeof source.offset)) return -EFAULT;
+  source.size = MIN((size_t)thread->args[3], (size_t)MAX(status.st_size - source.offset, 0));
+  long result = write_emulated(thread, to, &source, 0);
+  if (result <= 0) return result;
+  source.offset += result;
+  if (pointer) poke(thread, pointer, &source.offset, sizeof source.offset);
+  else lseek(from->file, source.offset, SEEK_SET);
+  return result;
+}
+
+// splice, tee and vmsplice. Not every kind of file supports them, so programs fall back to read and write.
+long on_splice(struct thread *thread) { return refuse(thread, ABSENT, EINVAL, "splice, tee or vmsplice"); }
+
+// recvmmsg and sendmmsg, as far as datagrams within the node need them.
+long on_message_batch(struct thread *thread) {
+  struct descriptor *descriptor = held_descriptor(thread);
+  struct msghdr first;
+  if (!descriptor || !S_ISSOCK(descriptor->mode)) return PASS;
+  if (descriptor->kind == PROXY) return refuse(thread, UNSUPPORTED, ENOSYS, "recvmmsg or sendmmsg on a TCP socket");
+  bool is_send = thread->call == SYS_sendmmsg;
+  for (unsigned at = 0; is_send && at < MIN((unsigned)thread->args[2], IOV_MAX); at++) {
+    if (!peek(thread, thread->args[1] + (long)(at * sizeof(struct mmsghdr)), &first, sizeof first)) return -EFAULT;
+    long problem = first.msg_name ? check_destination(thread, (long)first.msg_name, first.msg_namelen) : 0;
+    if (problem < 0) return problem;
+  }
+  long result = perform_nonblocking(thread, descriptor);
+  if (result != -EAGAIN || thread->args[3] & MSG_DONTWAIT || is_nonblocking(descriptor)) return result;
+  return await_file(thread, descriptor, is_send ? POLLOUT : POLLIN);
+}

@@ -1,0 +1,47 @@
+// Replaces the kernel's vDSO, so that even a static program reads the virtual clock without a system call.
+#include <sys/syscall.h>
+#include <sys/time.h>
+#include <time.h>
+
+#include "../clock-page.h"
+
+#define PAGE ((volatile struct clock_page *)CLOCK_PAGE_ADDRESS)
+
+static inline long system_call(long number, long first, void *second) {
+  __asm__ volatile("syscall" : "+a"(number) : "D"(first), "S"(second) : "rcx", "r11", "memory");
+  return number;
+}
+
+static inline int64_t read_clock(int is_wall) {
+  if (--PAGE->reads_left < 0) system_call(SYS_sched_yield, 0, 0);
+  PAGE->monotonic_ns += CLOCK_READ_NS;
+  return PAGE->monotonic_ns + (is_wall ? PAGE->wall_offset_ns : 0);
+}
+
+int __vdso_clock_gettime(clockid_t clock, struct timespec *time) {
+  int is_wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
+  if (!is_wall && clock != CLOCK_MONOTONIC && clock != CLOCK_MONOTONIC_COARSE && clock != CLOCK_MONOTONIC_RAW)
+    return (int)system_call(SYS_clock_gettime, clock, time);
+  int64_t ns = read_clock(is_wall);
+  *time = (struct timespec){ns / NS_PER_S, ns % NS_PER_S};
+  return 0;
+}
+
+int __vdso_gettimeofday(struct timeval *time, struct timezone *zone) {
+  int64_t ns = read_clock(1);
+  if (time) *time = (struct timeval){ns / NS_PER_S, ns % NS_PER_S / 1000};
+  if (zone) *zone = (struct timezone){0, 0};
+  return 0;
+}
+
+time_t __vdso_time(time_t *time) {
+  time_t seconds = read_clock(1) / NS_PER_S;
+  if (time) *time = seconds;
+  return seconds;
+}
+
+int __vdso_getcpu(unsigned *processor, unsigned *node) {
+  if (processor) *processor = 0;
+  if (node) *node = 0;
+  return 0;
+}

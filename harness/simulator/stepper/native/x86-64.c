@@ -1,0 +1,140 @@
+// Everything that depends on the processor: registers, old forms of calls, and the instructions that we trap.
+#include <asm/prctl.h>
+#include <cpuid.h>
+#include <fcntl.h>
+#include <linux/audit.h>
+#include <sched.h>
+#include <sys/prctl.h>
+#include <sys/ptrace.h>
+
+#include "stepper.h"
+
+const uint32_t audit_architecture = AUDIT_ARCH_X86_64;
+const unsigned char syscall_code[2] = {0x0f, 0x05};
+
+void load_registers(struct thread *thread) { ptrace(PTRACE_GETREGS, thread->id, 0, &thread->registers); }
+
+static void become(struct thread *thread, long call, const long args[6]) {
+  thread->call = call;
+  memcpy(thread->args, args, sizeof thread->args);
+}
+
+// The handlers then need to know only one form of each call.
+static void modernize(struct thread *thread) {
+  long a = thread->args[0], b = thread->args[1], c = thread->args[2], d = thread->args[3];
+  const struct {
+    long old, modern, args[6];
+  } forms[] = {
+      {SYS_epoll_wait, SYS_epoll_pwait, {a, b, c, d, 0, sizeof(uint64_t)}},
+      {SYS_open, SYS_openat, {AT_FDCWD, a, b, c}},
+      {SYS_creat, SYS_openat, {AT_FDCWD, a, O_CREAT | O_WRONLY | O_TRUNC, b}},
+      {SYS_stat, SYS_newfstatat, {AT_FDCWD, a, b, 0}},
+      {SYS_lstat, SYS_newfstatat, {AT_FDCWD, a, b, AT_SYMLINK_NOFOLLOW}},
+      {SYS_accept, SYS_accept4, {a, b, c, 0}},
+      {SYS_rename, SYS_renameat2, {AT_FDCWD, a, AT_FDCWD, b, 0}},
+      {SYS_renameat, SYS_renameat2, {a, b, c, d, 0}},
+      {SYS_mkdir, SYS_mkdirat, {AT_FDCWD, a, b}},
+      {SYS_rmdir, SYS_unlinkat, {AT_FDCWD, a, AT_REMOVEDIR}},
+      {SYS_mknod, SYS_mknodat, {AT_FDCWD, a, b, c}},
+      {SYS_unlink, SYS_unlinkat, {AT_FDCWD, a, 0}},
+      {SYS_link, SYS_linkat, {AT_FDCWD, a, AT_FDCWD, b, 0}},
+      {SYS_symlink, SYS_symlinkat, {a, AT_FDCWD, b}},
+      {SYS_fork, SYS_clone, {SIGCHLD}},
+      {SYS_vfork, SYS_clone, {CLONE_VM | CLONE_VFORK | SIGCHLD}},
+      {SYS_signalfd, SYS_signalfd4, {a, b, c, 0}},
+  };
+  for (size_t at = 0; at < COUNT(forms); at++)
+    if (forms[at].old == thread->call) become(thread, forms[at].modern, forms[at].args);
+}
+
+void read_call(struct thread *thread) {
+  const struct user_regs_struct *it = &thread->registers;
+  long args[] = {(long)it->rdi, (long)it->rsi, (long)it->rdx, (long)it->r10, (long)it->r8, (long)it->r9};
+  become(thread, (long)it->orig_rax, args);
+  if (thread->call != SYS_futex && thread->call > SYS_write) modernize(thread);
+}
+
+void set_call(const struct thread *thread, long call, const long args[6], bool is_at_start) {
+  struct user_regs_struct it = thread->registers;
+  it.rdi = args[0];
+  it.rsi = args[1];
+  it.rdx = args[2];
+  it.r10 = args[3];
+  it.r8 = args[4];
+  it.r9 = args[5];
+  it.orig_rax = is_at_start ? call : -1;
+  if (!is_at_start) {
+    it.rax = call;
+    it.rip = thread->process->syscall_instruction;
+  }
+  ptrace(PTRACE_SETREGS, thread->id, 0, &it);
+}
+
+long read_result(const struct thread *thread) {
+  return ptrace(PTRACE_PEEKUSER, thread->id, offsetof(struct user_regs_struct, rax), 0);
+}
+
+void set_result(struct thread *thread, long result) {
+  struct user_regs_struct it = thread->registers;
+  it.orig_rax = -1;
+  it.rax = result;
+  ptrace(PTRACE_SETREGS, thread->id, 0, &it);
+}
+
+void set_interrupted(struct thread *thread, long result) {
+  struct user_regs_struct it = thread->registers;
+  it.rax = result;
+  ptrace(PTRACE_SETREGS, thread->id, 0, &it);
+}
+
+unsigned long program_counter(const struct thread *thread) { return thread->registers.rip; }
+
+unsigned long stack_pointer(const struct thread *thread) { return thread->registers.rsp; }
+
+void trap_counter(void) { prctl(PR_SET_TSC, PR_TSC_SIGSEGV); }
+
+// Not every processor can do this. An exec turns it off.
+void trap_processor_id(struct thread *thread) { perform_as(thread, SYS_arch_prctl, (long[6]){ARCH_SET_CPUID, 0}); }
+
+// Hides the number of the core, and the instructions whose results we cannot decide.
+static void emulate_cpuid(struct user_regs_struct *it) {
+  enum { RTM = 1 << 11, HLE = 1 << 4, RDPID = 1 << 22, EXTENDED_TOPOLOGY = 0xb, TOPOLOGY_2 = 0x1f };
+  const uint32_t amd_topology = 0x8000001e;
+  uint32_t leaf = it->rax, subleaf = it->rcx, a, b, c, d;
+  __cpuid_count(leaf, subleaf, a, b, c, d);
+  if (leaf == 1) {
+    b &= 0xffffff;
+    c &= ~bit_RDRND;
+  } else if (leaf == 7 && subleaf == 0) {
+    b &= ~(bit_RDSEED | RTM | HLE);
+    c &= ~RDPID;
+  } else if (leaf == EXTENDED_TOPOLOGY || leaf == TOPOLOGY_2) {
+    d = 0;
+  } else if (leaf == amd_topology) {
+    a = b = c = 0;
+  }
+  it->rax = a;
+  it->rbx = b;
+  it->rcx = c;
+  it->rdx = d;
+}
+
+enum instruction emulate_instruction(struct thread *thread) {
+  struct user_regs_struct *it = &thread->registers;
+  unsigned char code[3] = {0};
+  if (!peek(thread, (long)it->rip, code, 2) || code[0] != 0x0f) return NOT_TRAPPED;
+  bool is_cpuid = code[1] == 0xa2;
+  bool is_rdtscp = code[1] == 0x01 && peek(thread, (long)it->rip, code, 3) && code[2] == 0xf9;
+  if (is_cpuid) {
+    emulate_cpuid(it);
+  } else if (code[1] == 0x31 || is_rdtscp) {
+    it->rax = (uint32_t)NOW;
+    it->rdx = (uint64_t)NOW >> 32;
+    if (is_rdtscp) it->rcx = 0;
+  } else {
+    return NOT_TRAPPED;
+  }
+  it->rip += is_rdtscp ? 3 : 2;
+  ptrace(PTRACE_SETREGS, thread->id, 0, it);
+  return is_cpuid ? READS_PROCESSOR_ID : READS_COUNTER;
+}

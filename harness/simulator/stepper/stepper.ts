@@ -1,0 +1,293 @@
+import { readFileSync } from "node:fs";
+import { constants } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { ProcessState } from "../../cluster/cluster.ts";
+import { HarnessError } from "../../core/errors.ts";
+import type { Cancel } from "../../core/time/clock.ts";
+import type { Ending, Machine } from "../engine/incarnation.ts";
+import { watchdogSeconds } from "../engine/watchdog.ts";
+import { type EventLabel, eventLabel, type World } from "../engine/world.ts";
+import { outside, type Simulation } from "../nodejs/sim-process.ts";
+import { WINDOW_BYTES } from "../tcp/end.ts";
+import type { SocketOwner, Tcp } from "../tcp/tcp.ts";
+import { stepperFiles } from "./build.ts";
+import { Channel } from "./channel.ts";
+import { Connections } from "./connections.ts";
+import { LIMITS, PROCESSORS } from "./limits.ts";
+import type { PlacedCommand } from "./placement.ts";
+import { limitProblem, outsideHostProblem, type Problem, problemOf } from "./problems.ts";
+import { type Report, STREAMS, type Stream, strings, wordOfIp, words } from "./protocol.ts";
+import { type View, viewFrames } from "./view.ts";
+
+const NS_PER_US = 1_000;
+/** How long the machine has been up when the run starts. */
+const UPTIME_NS = 1e12;
+/** After this much real time without an answer, the real event loop runs, so that Ctrl-C is handled. */
+const PATIENCE_MS = 200;
+const HOST_NAME_BYTES = 64;
+
+export interface StepperOptions {
+  readonly world: World;
+  /** Without this, a slow turn blocks the real event loop. */
+  readonly suspendFor?: Simulation["suspendFor"];
+  readonly machine: Machine;
+  /** Default: the programs reach no other host. */
+  readonly tcp?: Tcp;
+  readonly view: View;
+  /** Whether stdin gets the bytes of {@link Stepper.write}. Default: it is empty. */
+  readonly hasInput?: boolean;
+  /** The name in messages. Default: that of the node. */
+  readonly name?: string;
+  readonly hostPathOf: (path: string) => string;
+  /** These run inside an event of the stepper, or inside a call of {@link Stepper.kill}. */
+  readonly onOutput: (stream: Stream, data: Buffer) => void;
+  readonly onEnd: (ending: Ending) => void;
+  readonly onProblem: (problem: Problem) => void;
+}
+
+/** One start of the command, with all its child processes. */
+interface Life extends SocketOwner {
+  isAlive: boolean;
+  isPaused: boolean;
+  readonly releases: ((ending: Ending) => void)[];
+  connections?: Connections;
+}
+
+/**
+ * A simulated machine that runs one command at a time, and keeps its files between them. Each *turn* is an event in
+ * which the programs run until all their threads wait.
+ */
+export class Stepper {
+  readonly #options: StepperOptions;
+  readonly #channel: Channel;
+  readonly #label: EventLabel;
+  #life: Life | null = null;
+  /** When the programs need their next turn. */
+  #dueUs = Number.POSITIVE_INFINITY;
+  #cancelTurn: Cancel | null = null;
+  #outputBytes = 0;
+
+  /** Works inside an event too. @throws UsageError or HarnessError if this machine cannot run a stepper. */
+  constructor(options: StepperOptions) {
+    this.#options = options;
+    this.#label = eventLabel("timer", options.machine.node, "turn");
+    const { program, vdso } = outside(stepperFiles);
+    this.#channel = new Channel(program);
+    try {
+      outside(() => this.#setUp(readFileSync(vdso)));
+    } catch (thrown) {
+      this.close();
+      throw thrown;
+    }
+  }
+
+  get state(): ProcessState {
+    if (this.#life === null) return "down";
+    return this.#life.isPaused ? "paused" : "running";
+  }
+
+  /** Where this process finds the root folder that the programs see. */
+  get root(): string {
+    return `/proc/${this.#channel.pid}/root`;
+  }
+
+  /** @param delayUs the time until its first instruction. */
+  start({ command, env, folder }: PlacedCommand, delayUs: number): void {
+    const { machine, tcp, world } = this.#options;
+    const releases: Life["releases"] = [];
+    const onExit = (release: (ending: Ending) => void): void => void releases.push(release);
+    const life: Life = { machine, isAlive: true, isPaused: false, releases, onExit };
+    if (tcp)
+      life.connections = new Connections({
+        tcp,
+        owner: life,
+        post: (frame) => this.#channel.post(frame),
+        onChange: () => this.#wakeAt(world.nowUs),
+        onOutsideHost: (it) => this.#options.onProblem(outsideHostProblem(this.#name, it)),
+      });
+    this.#life = life;
+    const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`);
+    const data = strings(folder, ...command, ...variables);
+    this.#channel.post({ command: "start", id: command.length, data });
+    this.#wakeAt(world.nowUs + delayUs);
+  }
+
+  /** Adds to stdin. Null ends it. */
+  write(data: Buffer | null): void {
+    if (this.#life === null || data?.length === 0) return;
+    this.#channel.post({ command: "input", ...(data && { data }) });
+    this.#wakeAt(this.#options.world.nowUs);
+  }
+
+  /** Signals the first process. */
+  signal(name: NodeJS.Signals): void {
+    if (this.#life === null) return;
+    this.#channel.post({ command: "signal", id: constants.signals[name] });
+    this.#wakeAt(this.#options.world.nowUs);
+  }
+
+  /** A paused machine gets no turns, while its clock and its TCP go on. */
+  setPaused(isPaused: boolean): void {
+    if (this.#life === null) return;
+    const dueUs = this.#dueUs;
+    this.#life.isPaused = isPaused;
+    this.#clearTurn();
+    this.#wakeAt(dueUs);
+  }
+
+  /** Ends all processes at once. */
+  kill(ending: Ending): void {
+    const life = this.#life;
+    if (life === null) return;
+    this.#channel.post({ command: "kill" });
+    const reports = this.#ask();
+    // After a power loss, the peers hear nothing.
+    if (ending.by !== "power")
+      for (const it of reports) if (it.type === "closed") life.connections?.onReport(it);
+    this.#end(life, ending);
+  }
+
+  /** Removes the machine with its processes and files. */
+  close(): void {
+    this.#channel.close();
+  }
+
+  get #name(): string {
+    return this.#options.name ?? this.#options.machine.node;
+  }
+
+  #setUp(vdso: Buffer): void {
+    const { hasInput = false, machine, view } = this.#options;
+    const [[host, ip] = ["localhost", "127.0.0.1"]] = view.hosts;
+    const hostName = Buffer.alloc(HOST_NAME_BYTES);
+    hostName.write(host, 0, HOST_NAME_BYTES - 1);
+    const numbers = words(
+      ...[machine.seed, machine.seed / 2 ** 32, wordOfIp(ip), PROCESSORS],
+      ...[LIMITS.threads, LIMITS.memoryMegabytes, watchdogSeconds() * 1_000],
+      ...[Number(machine.observer.onCalls !== undefined), Number(hasInput), WINDOW_BYTES],
+    );
+    this.#channel.post({ command: "configure", data: Buffer.concat([numbers, hostName]) });
+    this.#channel.post({ command: "loadVdso", data: vdso });
+    for (const frame of viewFrames(view)) this.#channel.post(frame);
+    this.#channel.post({ command: "enterRoot" });
+    const [first] = this.#ask();
+    if (first?.type === "idle") return;
+    const problem = first && problemOf(first, this.#name, this.#options.hostPathOf);
+    throw problem?.kind === "fatal" ? problem.error : this.#vanished();
+  }
+
+  /** Sends the posted commands, and waits for the answer. The stepper's own watchdog bounds that wait. */
+  #ask(): readonly Report[] {
+    this.#channel.flush();
+    for (;;) {
+      const reports = this.#channel.answer(PATIENCE_MS);
+      if (reports) return reports;
+    }
+  }
+
+  #wakeAt(atUs: number): void {
+    if (atUs >= this.#dueUs || this.#life === null) return;
+    this.#clearTurn();
+    this.#dueUs = atUs;
+    if (!this.#life.isPaused)
+      this.#cancelTurn = this.#options.world.at(atUs, this.#label, this.#turn);
+  }
+
+  #clearTurn(): void {
+    this.#cancelTurn?.();
+    this.#cancelTurn = null;
+    this.#dueUs = Number.POSITIVE_INFINITY;
+  }
+
+  readonly #turn = (): void => {
+    const { machine, suspendFor, world } = this.#options;
+    const life = this.#life as Life;
+    this.#cancelTurn = null;
+    life.connections?.postChanges();
+    this.#clearTurn();
+    const wallOffsetMs = machine.wallClockMs() - Math.floor(world.nowUs / 1_000);
+    const data = Buffer.allocUnsafe(16);
+    data.writeBigInt64LE(BigInt(UPTIME_NS + world.nowUs * NS_PER_US));
+    data.writeBigInt64LE(BigInt(wallOffsetMs) * 1_000_000n - BigInt(UPTIME_NS), 8);
+    this.#channel.post({ command: "run", data });
+    this.#channel.flush();
+    let reports = suspendFor ? this.#channel.answer(PATIENCE_MS) : this.#ask();
+    const finish = (): void => this.#finishTurn(life, reports ?? []);
+    const wait = async (): Promise<void> => {
+      for (; reports === null; await sleep(0)) reports = this.#channel.answer(PATIENCE_MS);
+    };
+    if (reports) finish();
+    else suspendFor?.(wait, finish);
+  };
+
+  #finishTurn(life: Life, reports: readonly Report[]): void {
+    const { hostPathOf, machine, onOutput, onProblem, tcp, world } = this.#options;
+    let ending: Ending | undefined;
+    for (const report of reports) {
+      const { data, id, type } = report;
+      if (type === "output") {
+        this.#outputBytes += data.length;
+        onOutput(STREAMS[id] as Stream, data);
+      } else if (type === "idle") {
+        const nextNs = Number(data.readBigInt64LE());
+        world.addToHash(data.readUInt32LE(8));
+        if (nextNs >= 0)
+          this.#wakeAt(Math.min(Math.ceil((nextNs - UPTIME_NS) / NS_PER_US), 2 ** 52));
+      } else if (type === "exited") ending = endingOf(id);
+      else if (type === "problem") onProblem(problemOf(report, this.#name, hostPathOf));
+      else if (type === "calls") machine.observer.onCalls?.(this.#name, callsIn(data));
+      else if (life.connections) life.connections.onReport(report);
+      else if (type === "connect") this.#refuseConnection(id);
+    }
+    tcp?.flush();
+    if (reports.at(-1)?.type !== "idle") onProblem({ kind: "fatal", error: this.#vanished() });
+    else if (ending && life.isAlive) this.#end(life, ending);
+    else if (this.#outputBytes > LIMITS.outputMegabytes * 2 ** 20) {
+      onProblem(
+        limitProblem(`${this.#name} wrote more than ${LIMITS.outputMegabytes} MB of output`),
+      );
+      this.kill(endingOf(constants.signals.SIGKILL));
+    }
+  }
+
+  #refuseConnection(id: number): void {
+    this.#channel.post({ command: "broken", id, data: words(constants.errno.ECONNREFUSED) });
+    this.#wakeAt(this.#options.world.nowUs);
+  }
+
+  #end(life: Life, ending: Ending): void {
+    life.isAlive = false;
+    this.#life = null;
+    this.#clearTurn();
+    for (const release of life.releases) release(ending);
+    this.#options.onEnd(ending);
+  }
+
+  #vanished(): HarnessError {
+    return new HarnessError(`The stepper of ${this.#name} has exited unexpectedly`, {
+      hint: "Check whether this machine ran out of memory. To go on, run this system with --on docker.",
+    });
+  }
+}
+
+/** @param status as `waitpid` reports it. */
+function endingOf(status: number): Ending {
+  const signal = status & 0x7f;
+  const name = Object.entries(constants.signals).find(([, number]) => number === signal)?.[0];
+  const how =
+    signal === 0
+      ? `exited with status ${status >> 8}`
+      : `was ended by ${name ?? `signal ${signal}`}`;
+  return { by: "itself", how };
+}
+
+const CALL_BYTES = 32;
+
+/** Describes each `struct call_record`. The hash covers the call's time, result and data, and all earlier calls. */
+function callsIn(data: Buffer): readonly string[] {
+  return Array.from({ length: data.length / CALL_BYTES }, (_, index) => {
+    const at = index * CALL_BYTES;
+    const name = data.toString("latin1", at + 8, data.indexOf(0, at + 8));
+    return `${name} in thread ${data.readUInt32LE(at)} (hash ${data.toString("hex", at + 4, at + 8)})`;
+  });
+}
