@@ -129,7 +129,7 @@ export function dataTypeOf(history: History, initial: Json): DataType {
     };
   return {
     has: `the operation '${others[0]}', which no checker knows`,
-    hint: `Map it to a known operation, such as read, write, cas, add or enqueue, with --op ${shellWord(others[0] ?? "")}=NAME. docs/histories.md lists the operations of each checker.`,
+    hint: `Map it to a known operation, such as read, write, cas, add or enqueue, with --op ${shellWord(others[0] ?? "")}=NAME. If it neither reads nor changes the data, add --op ${shellWord(others[0] ?? "")}=ignore. docs/histories.md lists the operations of each checker.`,
   };
 }
 

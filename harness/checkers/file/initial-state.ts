@@ -3,7 +3,7 @@ import { positionText } from "../../core/history/op.ts";
 import { shellWord } from "../../core/text/shell-word.ts";
 import { canonicalJson, type Json, jsonEqual } from "../../core/values/json.ts";
 import type { CheckerResult } from "../../core/verdicts/verdict.ts";
-import { STARTS_MIDWAY } from "../../history/reading/missing-invocations.ts";
+import { isExcerpt, STARTS_MIDWAY } from "../../history/reading/missing-invocations.ts";
 
 /** Anomalies that an operation before the start of the file can explain. */
 const OF_UNKNOWN_VALUES = /thin-?air|garbage|unexpected|impossible|phantom/i;
@@ -25,25 +25,29 @@ export async function withInitialState(
   const value = first === undefined ? null : valueSeenBy(first);
   const isCommon = first !== undefined && reads.every((it) => jsonEqual(valueSeenBy(it), value));
   const flag = `--initial ${shellWord(canonicalJson(value))}`;
-  const isExcerpt = history.facts.setAside.some(({ what }) => what === STARTS_MIDWAY.what);
-  if (!isExcerpt) {
+  const { setAside } = history.facts;
+  if (!isExcerpt(setAside)) {
     if (!isCommon) return result;
     const hint = `Registers start as nil by default; ${flag} would explain the ${first.invoke.f} (${positionText(first.invoke)}).`;
     return { ...result, reason: `${result.reason?.replace(/\.$/, "")}. ${hint}` };
   }
-  if (isCommon && checkFrom !== null) {
+  // A high first index alone is too little evidence to accept a value that nothing wrote.
+  if (isCommon && checkFrom !== null && setAside.some(({ what }) => what === STARTS_MIDWAY.what)) {
     const found = await checkFrom(value);
     const reason = `${found.reason ?? "holds"} (checked with ${flag}, which the excerpt's first reads show)`;
     return { ...found, reason };
   }
-  const { findings = [], ...rest } = result;
+  const { findings: _, ...rest } = result;
   const dependsOnStart =
-    first !== undefined ||
-    checker === "counter" ||
-    (findings.length > 0 && findings.every(({ anomaly }) => OF_UNKNOWN_VALUES.test(anomaly)));
+    first !== undefined || checker === "counter" || hasOnlyUnknownValues(result);
   if (!dependsOnStart) return result;
   const reason = `The file is an excerpt, and operations before its start may explain this: ${result.reason}`;
   return { ...rest, valid: "unknown", reason };
+}
+
+/** Whether a write that is missing from the history can explain each finding. */
+export function hasOnlyUnknownValues({ findings = [] }: CheckerResult): boolean {
+  return findings.length > 0 && findings.every(({ anomaly }) => OF_UNKNOWN_VALUES.test(anomaly));
 }
 
 /** For each key, the first read or cas that can only have seen the initial value. */

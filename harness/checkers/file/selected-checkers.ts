@@ -13,6 +13,7 @@ import { explained } from "../explained.ts";
 import { checkWithinLimits } from "../limits.ts";
 import { uncheckedDeletes } from "../linearizability/delete-results.ts";
 import { onSingleKeys, refuseOtherScans } from "../linearizability/scans.ts";
+import { uncheckedChanges } from "../linearizability/sets.ts";
 import type { NamedChecker } from "../named-checker.ts";
 import { CHECKERS } from "../registry.ts";
 import {
@@ -26,6 +27,8 @@ import { type Chosen, chooseChecker, isOfRegisters, selectionFor } from "./choos
 import type { DataType } from "./data-type.ts";
 import { choiceOf, unusedOptions } from "./given-options.ts";
 import { withInitialState } from "./initial-state.ts";
+import { unlessMisread } from "./other-readings.ts";
+import { withPreviousValues } from "./previous-values.ts";
 
 type Results = Readonly<Record<string, CheckerResult>>;
 
@@ -42,6 +45,10 @@ export interface HistoryReport {
   readonly chosen: Chosen | null;
   readonly warnings: readonly string[];
 }
+
+/** The models and checkers, besides those of registers, whose writes complete with their argument. */
+const WITH_ELEMENTS: readonly string[] =
+  "kv set fifo-queue unordered-queue stack set-full queue".split(" ");
 
 const EMPTY_HISTORY: CheckerResult = {
   valid: "unknown",
@@ -100,26 +107,31 @@ export async function selectCheckers(
     if (typeof it !== "string") return withSkipped(await checkSafely(it, read, budget), setAside);
     const selection = selections.find(({ checker }) => checker.name === it);
     const hasRegisters = selection !== undefined && isOfRegisters(selection);
-    if (hasRegisters || selection?.model === "kv") refuseOtherScans(read);
-    const checkFrom = async (initial: Json) => {
-      const dropsNilReads = hasRegisters && options.nilReads !== "value";
-      const history = dropsNilReads ? withoutNilReads(read, initial) : read;
+    const isKv = selection?.model === "kv";
+    if (hasRegisters || isKv) refuseOtherScans(read);
+    const checkWith = async (history: History, initial: Json) => {
       const checker = findNamed("checker", it, named).create({ ...choice, initial });
       const result = explained(checker, await checkWithinLimits(checker, history, budget));
-      const isLinearizable =
-        it === "linearizable" || (claims?.models?.includes("linearizable") ?? false);
-      const deletes =
-        hasRegisters || isLinearizable ? uncheckedDeletes(history, isLinearizable) : [];
-      return withLines(withSkipped(result, [...history.facts.setAside, ...deletes]), history);
+      const unchecked =
+        hasRegisters || isKv
+          ? uncheckedDeletes(history)
+          : uncheckedChanges(history, selection?.model === "set");
+      return withLines(withSkipped(result, [...history.facts.setAside, ...unchecked]), history);
     };
-    const mayInfer = hasRegisters && given.initial === undefined;
-    const ofKeys = mayInfer ? onSingleKeys(read, null) : read;
-    return withInitialState(
-      await checkFrom(choice.initial),
-      ofKeys,
-      it,
-      mayInfer ? checkFrom : null,
-    );
+    const takesElements = hasRegisters || WITH_ELEMENTS.includes(selection?.model ?? it);
+    return unlessMisread(read, takesElements, async (reading) => {
+      const checkFrom = (initial: Json) => {
+        const dropsNilReads = hasRegisters && options.nilReads !== "value";
+        const history = dropsNilReads ? withoutNilReads(reading, initial) : reading;
+        return hasRegisters || isKv
+          ? withPreviousValues(history, { initial, isKv }, (each) => checkWith(each, initial))
+          : checkWith(history, initial);
+      };
+      const mayInfer = hasRegisters && given.initial === undefined;
+      const ofKeys = mayInfer ? onSingleKeys(reading, null) : reading;
+      const result = await checkFrom(choice.initial);
+      return withInitialState(result, ofKeys, it, mayInfer ? checkFrom : null);
+    });
   };
   const report = (found: Results, operationCount: number): HistoryReport => {
     const isEmpty = operationCount === 0;

@@ -4,6 +4,7 @@ import type { Json } from "../../core/values/json.ts";
 import { withLines } from "../../core/verdicts/render.ts";
 import { type CheckerResult, withSkipped } from "../../core/verdicts/verdict.ts";
 import { fileBytes } from "../../history/reading/file-bytes.ts";
+import { isExcerpt } from "../../history/reading/missing-invocations.ts";
 import { passThrough, type ReadOptions } from "../../history/reading/read-history.ts";
 import { detailsOf } from "../linearizability/details.ts";
 import {
@@ -100,6 +101,8 @@ async function checkUndecidedKeys(
 ): Promise<CheckedHistory | null> {
   const { checkedCount, keyCount, operationCount, suspectCount, work } = survey.finish();
   if (suspectCount === null || 2 * suspectCount > keyCount) return null;
+  // Only the whole check knows what else in the file may explain a violation.
+  if (isExcerpt(skipped)) return null;
   const undecided = new SomeKeys((key) => survey.isSuspect(key));
   await passThrough(fileBytes(path), name, flags, undecided);
   const { facts, ops } = undecided.historyOf(name);

@@ -3,9 +3,19 @@ import type { History } from "../../core/history/history.ts";
 import { lineOf, type Op } from "../../core/history/op.ts";
 import { type SkippedItem, SkippedOperations } from "../../core/history/skipped.ts";
 import type { Json } from "../../core/values/json.ts";
-import { STARTS_MIDWAY } from "../../history/reading/missing-invocations.ts";
+import { isExcerpt } from "../../history/reading/missing-invocations.ts";
+import { plainName } from "../../history/reading/records/field-names.ts";
 import { flagIn } from "../../history/reading/records/outcomes.ts";
 import type { Subject } from "./subject.ts";
+import { resultOfWrite } from "./write-results.ts";
+
+/** "deleted" is also a common acknowledgment, so it counts only like a result of true. */
+const FOUND_WORDS = new Map([
+  ...["deleted", "removed", "found"].map((word) => [word, true] as const),
+  ...["notfound", "keynotfound", "nokey", "nosuchkey", "missing", "absent"].map(
+    (word) => [word, false] as const,
+  ),
+]);
 
 /** `exists` is null if the history leaves it open. */
 type WithExistence<State> = { readonly state: State; readonly exists: boolean | null };
@@ -25,10 +35,10 @@ export function withDeleteResults<State, Input, Output>(
   const after = new Map(
     history.operations.map(({ invoke }) => [invoke.index, existsAfter(invoke)]),
   );
-  const isExcerpt = history.facts.setAside.some(({ what }) => what === STARTS_MIDWAY.what);
+  const startsEmpty = initial === null && !isExcerpt(history.facts.setAside);
   const extended: Model<WithExistence<State>, WithResult<Input>, Output> = {
     name: model.name,
-    init: { state: model.init, exists: initial === null && !isExcerpt ? false : null },
+    init: { state: model.init, exists: startsEmpty ? false : null },
     step(before, { existsAfter, found, input }, output) {
       if (found !== undefined && before.exists === !found) return null;
       const state = model.step(before.state, input, output);
@@ -79,15 +89,14 @@ function isWriteOf({ f, value }: Op, written: Json): boolean {
   return (f === "write" || f === "cas") && [value].flat().includes(written);
 }
 
-/** Counts the results of deletes that a checker does not use. */
-export function uncheckedDeletes(history: History, usesResults: boolean): readonly SkippedItem[] {
+/** Counts the results of deletes whose meaning is not clear. */
+export function uncheckedDeletes(history: History): readonly SkippedItem[] {
   const checked = deleteResults(history);
-  const why = usesResults
-    ? "it may not say whether the key existed; if it does, write it in a field named found, and omit that field from writes"
-    : "only linearizability takes into account whether a delete found its key";
+  const why =
+    "it may not say whether the key existed; if it does, write it in a field named found, and omit that field from writes";
   const tally = new SkippedOperations();
   for (const { end, id } of history.view(answeredDeletes))
-    if (!(usesResults && checked.has(id)))
+    if (!checked.has(id))
       tally.add({ what: "result of a delete", why, mayHide: false }, lineOf(end));
   return tally.all;
 }
@@ -100,7 +109,11 @@ function answeredDeletes(history: History) {
     .flatMap(({ completion: end, invoke }) => {
       if (end?.type !== "ok") return [];
       const isStated = typeof end.observed === "boolean";
-      const found = flagIn(isStated ? end.observed : end.value === invoke.value ? null : end.value);
-      return found === undefined ? [] : [{ id: invoke.index, end, found, isStated }];
+      const result = resultOfWrite({ invoke, completion: end });
+      const said = typeof result === "string" ? FOUND_WORDS.get(plainName(result)) : undefined;
+      const found =
+        said ?? flagIn(isStated ? end.observed : end.value === invoke.value ? null : end.value);
+      if (found === undefined) return [];
+      return [{ id: invoke.index, end, found, isStated: isStated || said === false }];
     });
 }

@@ -164,6 +164,11 @@ export class RegisterSurvey {
       return;
     }
     this.#open.delete(line.process);
+    // Such a value may be the argument, or the value that the write replaced.
+    const isOther = (value: Json = null) =>
+      value !== null && this.#values.numberOf(value) !== this.#value[row];
+    if (this.#kind[row] === write && line.type !== "fail" && isOther(line.value))
+      this.isEnough = true;
     if (line.type === "info") return;
     if (line.type === "ok") this.#okCount++;
     this.#hasObserved ||= line.type === "ok" && this.#kind[row] !== write;

@@ -66,7 +66,8 @@ export function registerSubject(
     },
     operations: translateAll(history, (operation) => {
       const known: readonly string[] = KNOWN[name];
-      if (!known.includes(operation.invoke.f))
+      const { f, recordedAs }: SingleKeyOp = operation.invoke;
+      if (!known.includes(f) && !known.includes(recordedAs ?? f))
         throw unknownOperation(operation.invoke, name, known);
       return translate(operation, values, deleted);
     }),

@@ -4,9 +4,9 @@ import { errorName, type Op } from "../../core/history/op.ts";
 import { wrongLine } from "../../core/history/wrong-line.ts";
 import { elementsOf, pairsOf } from "../../core/values/exact.ts";
 import { canonicalJson, isPair, type Json, jsonEqual } from "../../core/values/json.ts";
-import { flagIn } from "../../history/reading/records/outcomes.ts";
 import { viewForInitial } from "./register-rows.ts";
 import { deletedValue } from "./translate.ts";
+import { hasCreated } from "./write-results.ts";
 
 export const SCANS: readonly string[] = ["scan", "range"];
 const BOUND_FIELD = /^field ".*(?:limit|offset|cursor|range.?end|end.?key|max.?keys|\bto)"$/i;
@@ -80,7 +80,7 @@ export function refuseOtherScans(history: History): void {
 function endOfCreate(invoke: Op, end: Op): Op {
   const isRefused =
     end.type === "ok"
-      ? end.value !== invoke.value && flagIn(end.value) === false
+      ? hasCreated({ invoke, completion: end }) === false
       : end.type === "fail" && errorName(end) === "key-already-exists";
   return isRefused ? { ...end, type: "fail", error: "precondition-failed" } : end;
 }

@@ -77,7 +77,7 @@ export const CHECK_FLAGS = {
     ),
     op: option(
       mapping("increment=add"),
-      "OLD=NEW: rename an operation of the file, as in increment=add",
+      "OLD=NEW: rename an operation of the file, as in increment=add; OLD=ignore skips an operation",
     ),
   }),
   ...inGroup("Transactions", {

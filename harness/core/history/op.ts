@@ -31,6 +31,10 @@ export interface Op {
    * take.
    */
   readonly observed?: Json;
+  /** In a file: what a successful write, create or delete returned, if its meaning is not known. */
+  readonly result?: Json;
+  /** In a file: the value that a successful write or delete replaced. */
+  readonly previous?: Json;
   /** Marks a read that the test made after the system had recovered (Jepsen's `:final? true`). */
   readonly final?: true;
   /** Marks an `assign` that rewinds a log's consumer (Jepsen's `:seek-to-beginning? true`). */

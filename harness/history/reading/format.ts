@@ -87,6 +87,10 @@ export interface Entry {
   readonly error?: Json | undefined;
   /** What a failed cas found instead. */
   readonly observed?: Json | undefined;
+  /** See `Op.result`. */
+  readonly result?: Json | undefined;
+  /** See `Op.previous`. */
+  readonly previous?: Json | undefined;
   /** Jepsen's `:final? true`. */
   readonly final?: true;
   /** Jepsen's `:seek-to-beginning? true`. */

@@ -4,6 +4,7 @@ import type { Op } from "../../core/history/op.ts";
 import { SkippedOperations } from "../../core/history/skipped.ts";
 import { NEMESIS, type Process, type TimeNs } from "../../core/ids.ts";
 import type { Entry, EntrySink, Names, SkipReason } from "./format.ts";
+import { withoutHelperSteps } from "./helper-steps.ts";
 import { findKeys, type KeyIn } from "./keys.ts";
 import { withMissingInvocations } from "./missing-invocations.ts";
 import { translateOldError, translateOldIncident } from "./old-errors.ts";
@@ -66,7 +67,8 @@ export class HistoryBuilder implements EntrySink {
       return new History(this.#plain.lines, { ...facts, setAside: this.#tally.all });
     }
     this.#leaveColumns();
-    const named = nameProcesses(this.#entries, this.file, this.#tally);
+    const ofClients = withoutHelperSteps(this.#entries, this.#tally);
+    const named = nameProcesses(ofClients, this.file, this.#tally);
     const { paired, hasRealTime: hasStarts } = withMissingInvocations(named, this.#tally);
     const hasRealTime = this.#hasRealTime && hasStarts;
     const keyed = findKeys(paired, this.file, this.#options.keyIn);
@@ -118,6 +120,8 @@ function opOf(entry: NamedEntry, index: number, time: TimeNs, invoked: Op | unde
     ...(node !== undefined && { node }),
     ...(error !== undefined && { error }),
     ...(observed !== undefined && { observed }),
+    ...(entry.result !== undefined && { result: entry.result }),
+    ...(entry.previous !== undefined && { previous: entry.previous }),
     ...(entry.final && { final: true }),
     ...(entry.seekToBeginning && { seekToBeginning: true }),
     ...(entry.rebalanceLog !== undefined && { rebalanceLog: entry.rebalanceLog }),

@@ -19,6 +19,17 @@ export const STARTS_MIDWAY = {
   mayHide: false,
 };
 
+export const STARTS_LATE = {
+  what: "start of the history",
+  why: "the first index is too high for a whole history, so the file is taken for an excerpt",
+  mayHide: false,
+};
+
+/** Whether operations before the first line are missing. */
+export function isExcerpt(setAside: readonly { readonly what: string }[]): boolean {
+  return setAside.some(({ what }) => what === STARTS_MIDWAY.what || what === STARTS_LATE.what);
+}
+
 /**
  * Adds an invocation for each completion that lacks one, right after the previous line of the same process. That is the
  * earliest possible start, so it cannot cause a false violation. This applies to histories with only completions, to

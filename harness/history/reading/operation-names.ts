@@ -6,7 +6,7 @@ import { isPair, type Json } from "../../core/values/json.ts";
 import type { Entry, EntrySink, SkipReason } from "./format.ts";
 import { isStep } from "./transaction-steps.ts";
 
-/** Applies `--op increment=add` to operations, and to the micro-operations of transactions. */
+/** Applies `--op increment=add` to operations, and to the micro-operations of transactions. `--op NAME=ignore` drops operations. */
 export class RenamingSink implements EntrySink {
   readonly file: string;
   readonly #sink: EntrySink;
@@ -22,6 +22,7 @@ export class RenamingSink implements EntrySink {
   entry(entry: Entry): void {
     const { f, process, value } = entry;
     if (process === NEMESIS) this.#sink.entry(entry);
+    else if (this.#renamed(f) === "ignore" && f !== "ignore") return;
     else this.#sink.entry({ ...entry, f: this.#renamed(f), value: value && this.#within(value) });
   }
 

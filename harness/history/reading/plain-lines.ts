@@ -57,6 +57,8 @@ export class PlainLines {
       entry.line === this.lines.length + 1 &&
       entry.arrayIndex === undefined &&
       (entry.final ?? entry.seekToBeginning ?? entry.rebalanceLog) === undefined &&
+      entry.result === undefined &&
+      entry.previous === undefined &&
       entry.value !== undefined &&
       Number.isSafeInteger(time) &&
       (time as number) >= this.#lastTime &&

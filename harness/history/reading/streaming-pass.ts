@@ -98,6 +98,8 @@ export class StreamingPass implements EntrySink {
       this.#visitor.visit(entry);
       return;
     }
+    // Only the whole history shows whether the results of writes are the values that they replaced.
+    if (entry.previous !== undefined || (entry.result ?? "") !== "") this.isStraight = false;
     if (hasFraction(time)) this.isStraight = false;
     else if (time !== undefined) this.#watch.take(entry, this.#sinceBegin(time));
     if (this.#keyIn === "field") {

@@ -1,10 +1,11 @@
 import type { History } from "../../../core/history/history.ts";
 import { NS_PER_MS, type TimeNs } from "../../../core/ids.ts";
-import type { JsonObject } from "../../../core/values/json.ts";
+import { canonicalJson, type JsonObject } from "../../../core/values/json.ts";
 import { plural } from "../../../core/values/plural.ts";
 import type { Checker } from "../../../core/verdicts/checker.ts";
 import type { ConsistencyModel } from "../../../core/verdicts/consistency.ts";
-import { type DraftFinding, renderFinding } from "../../../core/verdicts/render.ts";
+import { type DraftFinding, renderFinding, renderText } from "../../../core/verdicts/render.ts";
+import { opRef, text } from "../../../core/verdicts/text.ts";
 import type { Finding } from "../../../core/verdicts/verdict.ts";
 import {
   healedAtNs,
@@ -33,6 +34,8 @@ export const SET_FULL: NamedChecker = {
   uses: ["claims", "allowDuplicates"],
   create: ({ allowDuplicates, claimed }) => setFull({ allowDuplicates, claimed }),
 };
+
+const MOST_NAMED = 10;
 
 export interface SetFullOptions {
   /** The models that the system claims. Null means no-lost-writes and convergence. */
@@ -73,7 +76,7 @@ export function setFull({
         .filter(({ anomaly }) => !(allowDuplicates && anomaly === "duplicated-element"))
         .map((draft) => renderFinding(draft, history));
       const why = `${whyNotSettled(healedAtNs(history), settleMs)}.${finalReadHint(history)}`;
-      const unknownReason = whyInconclusive(analyses, requirements, why);
+      const unknownReason = whyInconclusive(analyses, requirements, why, history);
       const reason = `${namedReason(wrong)}${duplicatesHint(wrong, history)}`;
       const result = verdictOn(wrong, unknownReason, { details }, reason);
       const lost = wrong.filter(({ anomaly }) => anomaly === "lost-write").length;
@@ -182,6 +185,7 @@ function whyInconclusive(
   analyses: readonly Analysis[],
   { needsSettledReads }: Requirements,
   why: string,
+  history: History,
 ): string | null {
   const acknowledged = analyses.filter(({ outcomes }) => outcomes.some(isAcknowledged));
   if (acknowledged.length === 0) return "No add was acknowledged.";
@@ -189,7 +193,33 @@ function whyInconclusive(
     return "No read succeeded after an acknowledged add, so nothing was tested.";
   const open = acknowledged.filter(({ isConclusive }) => !isConclusive);
   if (!needsSettledReads || open.length === 0) return null;
-  return `Cannot check ${open.length} of ${plural(acknowledged.length, "set")} for lost elements: ${why}`;
+  return `Cannot check ${open.length} of ${plural(acknowledged.length, "set")} for lost elements: ${why}${missingElements(open, history)}`;
+}
+
+/** Names the acknowledged elements that the last read lacks, those that have been missing longest first. */
+function missingElements(analyses: readonly Analysis[], history: History): string {
+  const missing = analyses
+    .flatMap(({ outcomes, set: { key } }) =>
+      outcomes.flatMap((outcome) => {
+        const { adding, lastAbsent: read } = outcome;
+        const since = adding.acknowledged;
+        if (since === null || read === null || read.call.line < since.line || isStable(outcome))
+          return [];
+        const name = `${canonicalJson(adding.element)}${key === undefined ? "" : ` of key ${canonicalJson(key)}`}`;
+        return { name, since, read: read.call, ageNs: read.call.ns - since.ns };
+      }),
+    )
+    .sort((a, b) => b.ageNs - a.ageNs);
+  const [first, ...others] = missing;
+  if (first === undefined) return "";
+  const age = history.facts.hasTimes ? `${Math.round(first.ageNs / NS_PER_MS)} ms ` : "";
+  const names = others.slice(0, MOST_NAMED).map(({ name }) => name);
+  const more = others.length > MOST_NAMED ? ` and ${others.length - MOST_NAMED} more` : "";
+  const rest = others.length === 0 ? "" : ` Also missing: ${names.join(", ")}${more}.`;
+  return renderText(
+    text` Element ${first.name} was acknowledged (${opRef(first.since.line)}), but is missing from the last read (${opRef(first.read.line)}), ${age}later.${rest}`,
+    history,
+  );
 }
 
 function isReadAfterAnAdd({ addings, reads }: SetHistory): boolean {

@@ -13,6 +13,7 @@ import { pram } from "../pram/pram.ts";
 import { type ModelResult, undecided } from "../register-history/model-result.ts";
 import { checkOpenReads } from "../register-history/open-reads.ts";
 import type { RegisterHistory } from "../register-history/register-history.ts";
+import { checkVagueReads } from "../register-history/vague-reads.ts";
 import { regular, safe } from "../regular/regular.ts";
 import { sequential } from "../sequential/sequential.ts";
 import { monotonicReads } from "../sessions/monotonic-reads.ts";
@@ -20,6 +21,7 @@ import { monotonicWrites } from "../sessions/monotonic-writes.ts";
 import { readYourWrites } from "../sessions/read-your-writes.ts";
 import { writesFollowReads } from "../sessions/writes-follow-reads.ts";
 import { concluded, type Results } from "./conclude.ts";
+import { weakerThan } from "./lattice.ts";
 
 /** Some checkers decide several models. Expensive ones come last, so that earlier results may let them be skipped. */
 const CHECKS: readonly {
@@ -78,6 +80,47 @@ export function checkAllModels(
     else for (const model of models) own.set(model, undecided(model, results));
   }
   return own;
+}
+
+/**
+ * Checks the models that hold against the vague reads too, strongest first.
+ * @returns the new results, and the models for which that check gave up. They still count as satisfied.
+ */
+export function withVagueReadsChecked(
+  results: Results,
+  models: readonly ConsistencyModel[],
+  { byKey, deadline, initial, settled, source }: VagueReadOptions,
+): { readonly results: Results; readonly unconfirmed: readonly ConsistencyModel[] } {
+  const own = new Map(results);
+  const confirmed = new Set<ConsistencyModel>();
+  const unconfirmed: ConsistencyModel[] = [];
+  for (const model of CONSISTENCY_MODELS) {
+    const { check } = CHECKS.find((it) => it.models.includes(model)) ?? {};
+    if (!check || !models.includes(model) || own.get(model)?.holds !== true) continue;
+    if (confirmed.has(model)) continue;
+    const checker = (part: RegisterHistory) =>
+      check(part, settled).find((it) => it.model === model) as ModelResult;
+    const found = limited(source, deadline.leftMs / 2, () =>
+      checkVagueReads(source, initial, model, checker, byKey),
+    );
+    if (typeof found === "string" || found.holds === "unknown") unconfirmed.push(model);
+    else if (found.holds) for (const weaker of weakerThan(model)) confirmed.add(weaker);
+    else {
+      for (const [other, { holds }] of own)
+        if (holds === true && weakerThan(other).has(model)) own.delete(other);
+      own.set(model, found);
+    }
+  }
+  const known = concluded(own);
+  return { results: known, unconfirmed: unconfirmed.filter((it) => known.get(it)?.holds === true) };
+}
+
+interface VagueReadOptions {
+  readonly source: History;
+  readonly initial: Json;
+  readonly settled: SettledOptions;
+  readonly deadline: Deadline;
+  readonly byKey: boolean;
 }
 
 /** The result of some work, or the reason why it did not finish. */

@@ -1,7 +1,7 @@
 import type { History } from "../../../core/history/history.ts";
 import type { Json } from "../../../core/values/json.ts";
 import type { CheckBudget, Checker } from "../../../core/verdicts/checker.ts";
-import type { ConsistencyModel } from "../../../core/verdicts/consistency.ts";
+import { CONSISTENCY_MODELS, type ConsistencyModel } from "../../../core/verdicts/consistency.ts";
 import {
   LADDER_CHECKER,
   type Ladder,
@@ -12,6 +12,7 @@ import {
   type CheckerResult,
   type Finding,
   withDoubts,
+  withSkipped,
   worst,
 } from "../../../core/verdicts/verdict.ts";
 import { Deadline } from "../../limits.ts";
@@ -24,7 +25,14 @@ import { REGISTER_ANOMALIES } from "../register-history/anomalies.ts";
 import { isAmbiguous } from "../register-history/register-history.ts";
 import { registerHistoryOf } from "../register-history/register-history-of.ts";
 import { resolvedRows } from "../register-history/resolve.ts";
-import { allUnknown, checkAllModels, checkLinearizableModel, limited } from "./check-models.ts";
+import { uncheckedVagueReads } from "../register-history/vague-reads.ts";
+import {
+  allUnknown,
+  checkAllModels,
+  checkLinearizableModel,
+  limited,
+  withVagueReadsChecked,
+} from "./check-models.ts";
 import { concluded, contradictionsIn, ladderOf, type Results } from "./conclude.ts";
 import { finalStateModels } from "./final-state-models.ts";
 
@@ -36,6 +44,9 @@ export const LADDER: NamedChecker = {
   onlyMeasures: ({ claimed }) => claimed === null || claimed.length === 0,
   create: ({ claimed, initial }) => ladder({ claimed: claimed ?? [], initial }),
 };
+
+/** In operations. */
+const MOST_FOR_ALL_MODELS = 100;
 
 export interface LadderOptions {
   /** The models that must hold. If empty, all results are reported but none makes the history invalid. */
@@ -62,11 +73,27 @@ export function ladder(options: LadderOptions): Checker {
     anomalies: REGISTER_ANOMALIES,
     async check(recorded, budget) {
       const history = onSingleKeys(recorded, options.initial ?? null);
+      const { byKey = false, claimed, initial = null, settleMs = SETTLE_MS } = options;
+      const deadline = new Deadline(budget.timeoutMs);
       const own = ownResults(history, options, budget);
-      const results = concluded(own);
-      const { claimed } = options;
+      const settled = { healedNs: healedAtNs(history), settleMs };
+      // Linearizability has already used the vague reads. In a long history, only the claims are worth a second search.
+      const isShort = claimed.length === 0 || history.columns.count <= MOST_FOR_ALL_MODELS;
+      const models =
+        own.get("linearizable")?.holds === true ? [] : isShort ? CONSISTENCY_MODELS : claimed;
+      const { results, unconfirmed } = withVagueReadsChecked(concluded(own), models, {
+        source: history,
+        initial,
+        settled,
+        deadline,
+        byKey,
+      });
+      const unchecked = uncheckedVagueReads(history, initial, unconfirmed);
       const inconclusive = contradictionsIn(own)[0];
-      const verdict = { ...verdictOf(results, ladderOf(results, claimed)), ...limitsOf(own) };
+      const verdict = {
+        ...withSkipped(verdictOf(results, ladderOf(results, claimed)), unchecked),
+        ...limitsOf(own),
+      };
       if (whyUnread(history)) return { ...verdict, details: { ...verdict.details, isIdle: true } };
       if (inconclusive === undefined || verdict.valid === false) return verdict;
       return {

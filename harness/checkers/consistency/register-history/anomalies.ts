@@ -5,6 +5,8 @@ export const REGISTER_ANOMALIES: Anomalies = {
   nonlinearizable:
     "No order of these operations, each taking effect between its invocation and its completion, explains their results.",
   nonsequential: "No total order that preserves each session's program order explains the reads.",
+  "unexplained-presence":
+    "A refused create or cas, or a delete, found a value that it cannot have seen, whichever write it was.",
   "unexplained-absence":
     "A key was missing, which neither its initial state nor any of its deletes can explain.",
   CyclicCO: "Program order and reads-from form a cycle in causal order.",

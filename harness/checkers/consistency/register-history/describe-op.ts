@@ -9,9 +9,12 @@ export function describeOp(history: RegisterHistory, op: RegisterOp): Text {
 
 function actionOf(
   history: RegisterHistory,
-  { f, key, valueRead, valueWritten }: RegisterOp,
+  { f, isVague, key, valueNotRead, valueRead, valueWritten }: RegisterOp,
 ): string {
   const name = keyText(history, key);
+  if (valueNotRead !== undefined)
+    return `found ${valueNotRead === null ? "a value" : `another value than ${valueText(valueNotRead)}`} in ${name}${f === "delete" ? " and deleted it" : ""}`;
+  if (isVague) return `found nothing to delete in ${name}`;
   switch (f) {
     case "read":
       return `read ${valueText(valueRead)} from ${name}`;

@@ -1,7 +1,7 @@
 import type { Json } from "../../../core/values/json.ts";
 import type { Checker } from "../../../core/verdicts/checker.ts";
 import type { ConsistencyModel } from "../../../core/verdicts/consistency.ts";
-import type { CheckerResult } from "../../../core/verdicts/verdict.ts";
+import { type CheckerResult, withSkipped } from "../../../core/verdicts/verdict.ts";
 import { onSingleKeys } from "../../linearizability/scans.ts";
 import { unlessUnread } from "../../no-read-succeeded.ts";
 import { whyNothingIsProven } from "../../nothing-succeeded.ts";
@@ -14,6 +14,7 @@ import type { ModelResult } from "./model-result.ts";
 import { checkOpenReads } from "./open-reads.ts";
 import { isAmbiguous, type RegisterHistory } from "./register-history.ts";
 import { registerHistoryOf } from "./register-history-of.ts";
+import { checkVagueReads, uncheckedVagueReads } from "./vague-reads.ts";
 
 /** A model's check function. It also receives the time of the last heal. */
 export type WholeModelChecker = (history: RegisterHistory, settled: SettledOptions) => ModelResult;
@@ -32,7 +33,11 @@ export function modelChecker(
       const registers = registerHistoryOf(history, initial);
       const settled = { healedNs: healedAtNs(history), settleMs: SETTLE_MS };
       if (isAmbiguous(registers)) return { valid: "unknown", reason: registers.ambiguous };
-      const found = checkOpenReads(registers, model, (it) => checkModel(it, settled));
+      const check = (it: RegisterHistory) => checkModel(it, settled);
+      const plain = checkOpenReads(registers, model, check);
+      const vague = plain.holds === true ? checkVagueReads(history, initial, model, check) : plain;
+      const found = vague.holds === false ? vague : plain;
+      const unconfirmed = plain.holds === true && vague.holds === "unknown" ? [model] : [];
       if (found.holds === "unknown") {
         const strongest = checkLinearizableModel(history, initial, budget);
         const implied = concluded(new Map([[strongest.model, strongest]])).get(model);
@@ -40,7 +45,10 @@ export function modelChecker(
       }
       const inconclusive = found.holds === true ? whyNothingIsProven(history) : null;
       return inconclusive === null
-        ? unlessUnread(history, resultOf(found))
+        ? unlessUnread(
+            history,
+            withSkipped(resultOf(found), uncheckedVagueReads(history, initial, unconfirmed)),
+          )
         : { valid: "unknown", reason: inconclusive };
     },
   };

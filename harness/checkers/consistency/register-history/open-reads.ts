@@ -1,5 +1,5 @@
 import { groupBy } from "../../../core/history/history.ts";
-import { jsonEqual } from "../../../core/values/json.ts";
+import { type Json, jsonEqual } from "../../../core/values/json.ts";
 import type { ConsistencyModel } from "../../../core/verdicts/consistency.ts";
 import { describeOp } from "./describe-op.ts";
 import {
@@ -31,18 +31,21 @@ const TOO_OPEN =
   "Undecided: no violation was found, but reads of missing keys do not show which delete they saw, nor scans the order of their reads.";
 
 type Sources = ReadonlyMap<RegisterOp, WriterId>;
+type Work = { left: number };
 
 /**
  * Checks a model although the history leaves two things open: whether a missing key was not written yet or which delete
  * removed it, and the order in which a scan read its keys. The model holds if some choice satisfies it, and is violated
  * only if none does.
  * @param byKey whether a model of sessions holds if each key satisfies it, and no violation across keys is found.
+ * @param shared the work that all searches together may do. Default: each has its own limit.
  */
 export function checkOpenReads(
   history: RegisterHistory,
   model: ConsistencyModel,
   check: ModelChecker,
   byKey = false,
+  shared?: Work,
 ): ModelResult {
   const { ops, thinAir } = history;
   const isInScan = ({ callLine, id }: RegisterOp) =>
@@ -56,7 +59,8 @@ export function checkOpenReads(
     return check({ ...history, ops: resolved });
   }
   if (thinAir.length > 0) return resultFromFindings(model, thinAirFindings(history));
-  const search = (part: readonly RegisterOp[]) => searchSources(history, part, sourcesOf, check);
+  const search = (part: readonly RegisterOp[]) =>
+    searchSources(history, part, sourcesOf, check, shared ?? { left: MOST_WORK });
   // This takes the keys of each scan in ascending order, so it cannot refute the model.
   const whole = byKey ? null : search(ops);
   if (whole?.holds === true) return whole;
@@ -73,16 +77,26 @@ export function checkOpenReads(
 }
 
 /** The possible sources of an open read, the likeliest first. */
-function sourcesIn({ initial = null, ops }: RegisterHistory) {
-  const missing = ops.find((op) => op.isOpen)?.valueRead ?? null;
-  const deletes = ops.filter((op) => op.writes && jsonEqual(op.valueWritten, missing));
-  const ofKey = groupBy(deletes, ({ key }) => key);
+export function sourcesIn({ initial = null, ops }: RegisterHistory) {
+  const missing = ops.find((op) => op.isOpen && op.valueNotRead === undefined)?.valueRead ?? null;
+  const writers = groupBy(
+    ops.filter((op) => op.writes),
+    ({ key }) => key,
+  );
+  const deletes = groupBy(
+    ops.filter((op) => op.writes && jsonEqual(op.valueWritten, missing)),
+    ({ key }) => key,
+  );
   return (read: RegisterOp): readonly WriterId[] => {
+    const { valueNotRead } = read;
+    const fits = (value: Json) =>
+      valueNotRead === undefined ? jsonEqual(value, missing) : !jsonEqual(value, valueNotRead);
+    const candidates = (valueNotRead === undefined ? deletes : writers).get(read.key) ?? [];
     const [earlier, later]: [WriterId[], WriterId[]] = [[], []];
-    for (const { callLine, id, session } of ofKey.get(read.key) ?? [])
-      if (session !== read.session || id < read.id)
+    for (const { callLine, id, session, valueWritten } of candidates)
+      if (fits(valueWritten) && (session !== read.session || id < read.id))
         (callLine < read.returnLine ? earlier : later).push(id);
-    return earlier.reverse().concat(jsonEqual(initial, missing) ? INITIAL : [], later);
+    return earlier.reverse().concat(fits(initial) ? INITIAL : [], later);
   };
 }
 
@@ -103,19 +117,19 @@ function searchSources(
   ops: readonly RegisterOp[],
   sourcesOf: (read: RegisterOp) => readonly WriterId[],
   check: ModelChecker,
+  work: Work,
 ): ModelResult | null {
   const open = ops.filter((op) => op.isOpen);
-  let workLeft = MOST_WORK;
   const resultWith = (sources: Sources): ModelResult => {
     const result = check(partOf(history, ops, sources));
-    workLeft -= result.holds === "unknown" ? Infinity : ops.length;
+    work.left -= result.holds === "unknown" ? Infinity : ops.length;
     return result;
   };
   const extended = (sources: Sources, [read, ...rest]: readonly RegisterOp[]): Sources | null => {
     if (read === undefined) return sources;
     for (const source of sourcesOf(read)) {
       const next = new Map(sources).set(read, source);
-      const found = workLeft > 0 && resultWith(next).holds === true && extended(next, rest);
+      const found = work.left > 0 && resultWith(next).holds === true && extended(next, rest);
       if (found) return found;
     }
     return null;
@@ -124,7 +138,7 @@ function searchSources(
   if (likeliest.holds === true) return likeliest;
   const certain = resultWith(new Map());
   if (certain.holds === false) return certain;
-  if (open.length * ops.length > workLeft) return null;
+  if (open.length * ops.length > work.left) return null;
   const hard: RegisterOp[] = [];
   for (let sources: Sources | null = new Map(); sources !== null; ) {
     const chosen: Sources = sources;
@@ -135,13 +149,21 @@ function searchSources(
     hard.unshift(read);
     sources = extended(new Map(), hard);
   }
-  if (workLeft <= 0) return null;
+  if (work.left <= 0) return null;
+  const isVague = hard.some((op) => op.valueNotRead !== undefined);
   const steps = [
-    "neither the initial state nor any choice of deletes explains these missing keys",
+    isVague
+      ? "neither the initial state nor any choice of writes explains what these operations found"
+      : "neither the initial state nor any choice of deletes explains these missing keys",
     ...hard.sort((a, b) => a.id - b.id).map((it) => describeOp(history, it)),
-    `if each saw the latest delete before it: ${likeliest.reason}`,
+    `if each saw the latest ${isVague ? "such write" : "delete"} before it: ${likeliest.reason}`,
   ];
-  const finding = findingOf(history, "unexplained-absence", hard, steps);
+  const finding = findingOf(
+    history,
+    isVague ? "unexplained-presence" : "unexplained-absence",
+    hard,
+    steps,
+  );
   return resultFromFindings(certain.model, [finding]);
 }
 

@@ -58,7 +58,8 @@ function objectsOf(history: History, resolved: ResolvedRows): RegisterHistory {
   return { keys, sessions, ops, thinAir: thinAirOf(history, resolved, ops), positions: history };
 }
 
-function registerOp(
+/** @param reads see {@link RegisterOp.reads}. */
+export function registerOp(
   history: History,
   { hasRival, key, rows, session }: ResolvedRows,
   row: number,

@@ -23,6 +23,10 @@ export interface RegisterOp {
   readonly reads: WriterId | null;
   /** It found its key missing, which has several possible sources. `reads` is then void: see `checkOpenReads`. */
   readonly isOpen?: boolean;
+  /** It is a refused create or cas, or a delete that says whether it found its key: see `checkVagueReads`. */
+  readonly isVague?: true;
+  /** Set if an open read found any value but this one. */
+  readonly valueNotRead?: Json;
   readonly writes: boolean;
   /** Null when it does not read. */
   readonly valueRead: Json;

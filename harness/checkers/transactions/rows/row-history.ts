@@ -35,9 +35,9 @@ const preloadSchema = z.object({ rows: z.int().min(0).max(1_000_000), groups: z.
  */
 export function hasRows({ operations }: History, initial: Json): boolean {
   const first = operations.find(({ invoke: { f, value } }) =>
-    isJsonArray(value)
-      ? value.some(isRowOperation) && (f === "txn" || value.every(isStep))
-      : (f === "preload" || f === "init") && isJsonObject(value) && initial === null,
+    (f === "preload" && isJsonObject(value)) || isInit(f, value)
+      ? initial === null
+      : isJsonArray(value) && value.some(isRowOperation) && (f === "txn" || value.every(isStep)),
   );
   if (first === undefined || initial === null) return first !== undefined;
   throw wrongLine(
@@ -79,7 +79,7 @@ export class RowHistory {
     source.operations.forEach((operation, at) => {
       const { f, value } = operation.invoke;
       if (this.isPreloaded && (f === "preload" || f === "drop")) return;
-      if (f === "init" && isJsonObject(value)) this.#init(operation, source.operations[at + 1]);
+      if (isInit(f, value)) this.#init(operation, source.operations[at + 1]);
       else if (f === "txn" || (isJsonArray(value) && value.length > 0 && value.every(isStep)))
         this.#add(operation, stepsOf(operation.invoke), operation.completion?.value ?? null);
       else if (!ignored.includes(f)) noteOther(this.skipped, operation);
@@ -109,7 +109,7 @@ export class RowHistory {
       throw wrongLine(
         invoke,
         `${shown(invoke.value)} is not a valid init`,
-        "Give a map of keys and values.",
+        "Give a map of keys and values, or a list of [key, value].",
       );
     const nextAt = next && this.source.facts.hasRealTime ? next.invoke.index : Infinity;
     if (
@@ -225,11 +225,27 @@ function endOfTable([first, ...others]: readonly Operation[]): number {
   );
 }
 
-function stringKeysOf({ operations }: History): ReadonlySet<string> {
-  const keys = new Set<string>();
-  for (const { invoke } of operations)
-    for (const step of isJsonArray(invoke.value) ? invoke.value : [])
-      if (isJsonArray(step) && typeof step[1] === "string") keys.add(step[1]);
+/** An `init` with micro-operations is an ordinary transaction. */
+function isInit(f: string, value: Json): boolean {
+  if (f !== "init") return false;
+  if (!isJsonArray(value)) return isJsonObject(value);
+  return value.length > 0 && !value.every(isStep) && value.every(isPair);
+}
+
+/** The keys that are strings where JSON keeps their type: in micro-operations and in lists of pairs. */
+function stringKeysOf({ operations }: History): ReadonlySet<Json> {
+  const keys = new Set<Json>();
+  const addAll = (rows: Json) => {
+    for (const row of elementsOf(rows) ?? []) if (isPair(row)) keys.add(row[0]);
+  };
+  for (const { completion, invoke } of operations) {
+    if (isInit(invoke.f, invoke.value)) addAll(invoke.value);
+    else
+      for (const steps of [invoke.value, completion?.value ?? null].filter(isJsonArray))
+        for (const step of steps.filter(isJsonArray))
+          if (step[0] === "rp") addAll(step[2] ?? null);
+          else keys.add(step[1] ?? null);
+  }
   return keys;
 }
 

@@ -14,6 +14,7 @@ const SPELLINGS = {
   output: "result response ret retval returnvalue returned",
   expected: "expect old oldvalue expectedvalue",
   new: "newvalue",
+  previous: "previousvalue prevvalue",
   found: "exists existed",
   unknown: "",
   time: "timestamp ts t datetime",

@@ -31,11 +31,19 @@ export interface Layout {
 
 /** With Jepsen's names, a record needs none of these, and a field with such a name may be extra data of the test. */
 const OPTIONAL: readonly Field[] = [
-  ...(["status", "input", "output", "expected", "new", "found", "unknown"] as const),
+  ...(["status", "input", "output", "expected", "new", "previous", "found", "unknown"] as const),
   ...(["time", "start", "end", "duration", "error"] as const),
 ];
 
-const CONDITIONAL: readonly Field[] = ["expected", "new", "start", "end", "duration", "status"];
+const CONDITIONAL: readonly Field[] = [
+  "expected",
+  "new",
+  "previous",
+  "start",
+  "end",
+  "duration",
+  "status",
+];
 
 /** Works out the layouts of a file's records, and tracks which mappings were used. */
 export class Layouts {
@@ -114,6 +122,10 @@ export class Layouts {
       if (field === undefined) unrecognized.push(name);
       else if (mapping?.field === "key") keyParts.push([this.#mappings.indexOf(mapping), name]);
       else claims.set(field, [...(claims.get(field) ?? []), name]);
+      // After `--field previous=output`, reads still have their results in that field.
+      const usual = mapping?.field === "previous" ? this.#usualField(name) : undefined;
+      if (usual === "output" || usual === "value")
+        claims.set(usual, [...(claims.get(usual) ?? []), name]);
     }
     this.#settleByValue(claims, record);
     const ownName = (field: Field) => claims.get(field)?.find((it) => wordOf(it) === field);
@@ -226,5 +238,5 @@ function nestedField(name: string): Field | undefined {
 
 const NESTED: Readonly<Record<"input" | "output", readonly Field[]>> = {
   input: ["f", "key", "expected", "new"],
-  output: ["status", "error", "found", "unknown"],
+  output: ["status", "error", "previous", "found", "unknown"],
 };

@@ -59,6 +59,18 @@ export function isRead(f: string): boolean {
   return READS.has(f);
 }
 
+const OTHERS = new Set(
+  `delete create remove contains broadcast acquire release lock unlock try-acquire try-lock inc dec increment decrement
+   assign subscribe crash init preload drop submit receive ack nack list transaction echo watch poll-watches leader`.split(
+    /\s+/,
+  ),
+);
+
+/** Whether some built-in checker has an operation of this name. */
+export function isKnownOperation(f: string): boolean {
+  return READS.has(f) || WRITES.has(f) || OTHERS.has(f);
+}
+
 /** Operations that mean nothing without an argument. */
 export function isWrite(f: string): boolean {
   return WRITES.has(f);

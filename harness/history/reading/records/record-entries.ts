@@ -22,6 +22,9 @@ const USUAL =
 /** Operations for which a result of false means that nothing happened. */
 const CONDITIONAL = ["cas", "write", "put", "acquire", "release", "transfer"];
 const PLAIN_WRITES = ["write", "put", "append", "add", "delete", "enqueue", "push", "transfer"];
+const REPLACING = ["write", "put", "append", "delete"];
+/** The checkers decide what their results mean. */
+const WITH_RESULTS = [...REPLACING, "create", "add", "remove", "enqueue", "push"];
 
 /** Works out the operation, the outcome and the values of one record. */
 export class RecordEntries {
@@ -30,6 +33,8 @@ export class RecordEntries {
   readonly #ops: ReadonlyMap<string, string>;
   /** Whether some record had no `found`. A Go struct always has it, and it is false unless the program sets it. */
   omitsFound = false;
+  /** The deletes with `found: false` from before that was known, and their entries if it turns out to be so. */
+  readonly ifFoundIsSet = new Map<Entry, Entry>();
 
   /** @param ops the user's renamed operations. */
   constructor(
@@ -55,6 +60,36 @@ export class RecordEntries {
     isNested: boolean,
   ): Entry {
     const f = this.meant(base.f);
+    const entry = this.#outcome(record, base, stated, time, isNested);
+    if (entry.type !== "ok") return entry;
+    const found = record.flag("found");
+    this.omitsFound ||= found === undefined;
+    const whole = WITH_RESULTS.includes(f) ? this.#withResult(record, entry, f) : entry;
+    if (f !== "delete" || found === undefined) return whole;
+    const argument = this.value(record.argument(f) ?? undefined);
+    const asStated = { ...whole, value: argument, observed: found };
+    if (found || this.omitsFound) return asStated;
+    this.ifFoundIsSet.set(whole, asStated);
+    return whole;
+  }
+
+  #withResult(record: FileRecord, entry: Entry, f: string): Entry {
+    const [previous, old, output] = [record.get("previous"), record.oldValue, record.get("output")];
+    if (previous !== undefined && REPLACING.includes(f))
+      return { ...entry, previous: this.value(previous) };
+    const result = old !== undefined && REPLACING.includes(f) ? old : output;
+    const isEcho = REPLACING.includes(f) && acknowledges(result, record.argument(f));
+    return result === undefined || isEcho ? entry : { ...entry, result: this.value(result) };
+  }
+
+  #outcome(
+    record: FileRecord,
+    base: Base,
+    stated: Exclude<NonNullable<Stated>, "invoke">,
+    time: Entry["time"],
+    isNested: boolean,
+  ): Entry {
+    const f = this.meant(base.f);
     let type = stated === RETURNED ? record.impliedType(f) : stated;
     if (stated === RETURNED && type === "info" && errorMeaning(record.get("error")) === "unclear")
       this.#sink.skip(ERROR_WITHOUT_STATUS, base.line);
@@ -72,14 +107,10 @@ export class RecordEntries {
     const written = record.get("output");
     const found = type === "ok" ? record.flag("found") : undefined;
     if (type === "ok" && f === "delete") {
-      const isStated = found === true || (found === false && this.omitsFound);
       const result = found ?? (flagIn(written) === undefined ? undefined : written);
-      if (isStated)
-        return { ...this.#entry(record, base, type, argument ?? undefined, time), observed: found };
       if (result !== undefined && isEmpty(argument))
         return this.#entry(record, base, type, result, time);
-    } else if (found) this.#sink.skip(RESULT_OF_WRITE, base.line);
-    else if (type === "ok") this.omitsFound ||= found === undefined;
+    } else if (found) this.#sink.skip(FOUND_BY_WRITE, base.line);
     // A write that returns 0 or 1 counts rows, and a cas next to a type of its own may return the old value.
     const isFlag = CONDITIONAL.includes(f) && written !== argument;
     const allowsDigits = f === "cas" && !record.layout.hasOwnNames;
@@ -91,12 +122,7 @@ export class RecordEntries {
       const failed = this.#entry(record, base, "fail", argument ?? undefined, time);
       return f === "cas" ? { ...failed, error: "precondition-failed" } : failed;
     }
-    const isEcho =
-      isEmpty(output) ||
-      output === true ||
-      typeNamed(output) === "ok" ||
-      canonicalJson(output) === canonicalJson(argument ?? null);
-    if (!isEcho && type === "ok") {
+    if (type === "ok" && !isEmpty(output) && !acknowledges(output, argument)) {
       const named = typeNamed(output);
       if (named === "fail" || named === "info") type = named;
       else if (f === "cas")
@@ -106,7 +132,9 @@ export class RecordEntries {
           "output",
         );
       else if (isResultOf(f, output, record)) return this.#entry(record, base, type, output, time);
-      else this.#sink.skip(RESULT_OF_WRITE, base.line);
+      else if (f !== "add" || output !== false) this.#sink.skip(RESULT_OF_WRITE, base.line);
+      // A full queue may answer false, and so may a field that the program never set.
+      if (output === false && (f === "enqueue" || f === "push")) type = "info";
     }
     const absent = this.#syntax === "edn" ? null : undefined;
     const value = this.#syntax === "csv" ? (argument ?? undefined) : argument;
@@ -222,6 +250,12 @@ export class RecordEntries {
   }
 }
 
+/** Whether an output only confirms the operation. */
+function acknowledges(output: Json | undefined, argument: Json | undefined): boolean {
+  if (output === undefined || output === true || typeNamed(output) === "ok") return true;
+  return !isEmpty(output) && canonicalJson(output) === canonicalJson(argument ?? null);
+}
+
 /** Next to Faultline's own names, an output may be the server's whole response. A lock returns only a fencing token. */
 function isResultOf(f: string, output: Json, record: FileRecord): boolean {
   if (PLAIN_WRITES.includes(f)) return false;
@@ -247,7 +281,13 @@ const NOT_OK = {
   mayHide: true,
 };
 
-const RESULT_OF_WRITE = {
+const FOUND_BY_WRITE = {
+  what: "field found of a write",
+  why: "only reads and deletes are checked for whether they found their key",
+  mayHide: false,
+};
+
+export const RESULT_OF_WRITE = {
   what: "result of a write",
   why: "only the argument and the outcome of a write are checked",
   mayHide: false,

@@ -36,6 +36,7 @@ export class RecordReader {
   readonly #clock = new Clock();
   readonly #events: PorcupineEvents<Place>;
   readonly #spans: Span[] = [];
+  readonly #held: Entry[] = [];
   /** Decided by the first record of a client. */
   #shape: "events" | "spans" | null = null;
   #hasTimes: boolean | null = null;
@@ -53,7 +54,7 @@ export class RecordReader {
     this.#entries = new RecordEntries(sink, ops, syntax);
     this.#layouts = new Layouts(sink.file, mappings, extra);
     this.#unrecognized = new UnrecognizedFields(sink, extra, syntax);
-    this.#order = new IndexOrder(sink.file);
+    this.#order = new IndexOrder(sink);
     this.#events = new PorcupineEvents(sink.file);
   }
 
@@ -75,11 +76,11 @@ export class RecordReader {
     const arrayIndex = this.#count++;
     this.#unusualCount = 0;
     this.#line = line;
-    if (index !== -1) this.#order.follow(index, line);
+    if (index !== -1) this.#order.follow(index, entry, type === "invoke");
     if (process !== NEMESIS) this.#unrecognized.watch(entry);
     const isNull = value === undefined && (type === "invoke" || this.#syntax === "edn");
     const whole = isNull ? { ...entry, value: null } : entry;
-    this.#sink.entry(this.#sharesLines ? Object.assign(whole, { arrayIndex }) : whole);
+    this.#enter(this.#sharesLines ? Object.assign(whole, { arrayIndex }) : whole);
     return true;
   }
 
@@ -110,7 +111,12 @@ export class RecordReader {
     this.#layouts.refuseUnused();
     const ofSpans = this.#spans.some(({ end }) => end !== undefined) ? "complete" : "no-end";
     this.#unrecognized.refuseSuspects(this.#shape === "spans" ? ofSpans : "none");
-    enterSpans(this.#spans, this.#sink);
+    const spans = this.#spans.map((it) =>
+      it.completion === null ? it : { ...it, completion: this.#settled(it.completion) },
+    );
+    this.#release();
+    this.#order.end();
+    enterSpans(spans, this.#sink);
   }
 
   #read(fields: JsonObject, place: Place): void {
@@ -155,7 +161,7 @@ export class RecordReader {
     if (stated === undefined) throw record.wrongType("type");
     const index = record.get("index");
     const isIndex = !record.layout.hasOwnNames || record.nameOf("index") === "index";
-    if (typeof index === "number" && isIndex) this.#order.follow(index, base.line);
+    if (typeof index === "number" && isIndex) this.#order.follow(index, base, stated === "invoke");
     const side = stated === "invoke" || isEmpty(record.get("end")) ? "start" : "end";
     const time = this.#clock.read(record, record.get("time") === undefined ? side : "time");
     if (base.process !== NEMESIS) {
@@ -170,8 +176,26 @@ export class RecordReader {
       stated === "invoke"
         ? this.#entries.invocation(record, base, time)
         : this.#entries.completion(record, base, stated, time, isNested);
-    this.#sink.entry(entry);
+    this.#enter(entry);
     return entry;
+  }
+
+  /** Holds entries back for as long as the meaning of a delete's `found: false` is open. */
+  #enter(entry: Entry): void {
+    const { ifFoundIsSet, omitsFound } = this.#entries;
+    if (ifFoundIsSet.size === 0) this.#sink.entry(entry);
+    else this.#held.push(entry);
+    if (omitsFound && this.#held.length > 0) this.#release();
+  }
+
+  #release(): void {
+    for (const entry of this.#held.splice(0)) this.#sink.entry(this.#settled(entry));
+    this.#entries.ifFoundIsSet.clear();
+  }
+
+  #settled(entry: Entry): Entry {
+    const { ifFoundIsSet, omitsFound } = this.#entries;
+    return (omitsFound && ifFoundIsSet.get(entry)) || entry;
   }
 
   #span(record: FileRecord, base: Base, stated: Stated, isNested: boolean): Entry {
@@ -228,10 +252,12 @@ export class RecordReader {
   }
 
   /** Unrecognized fields, and recognized ones that this record has no use for. */
-  #unusedIn(record: FileRecord, { f, type }: Entry): readonly string[] {
+  #unusedIn(record: FileRecord, { f, previous, type }: Entry): readonly string[] {
     const { names, unrecognized } = record.layout;
     if (record.layout.isPlain) return unrecognized;
     const unused: Field[] = this.#entries.meant(f) === "cas" ? [] : [...OF_CAS];
+    const isShared = names.previous === names.output || names.previous === names.value;
+    if (previous === undefined && !isShared) unused.push("previous");
     if (this.#shape === "events" && names.time !== undefined) unused.push(...OF_SPANS);
     else if (this.#shape === "events" || names.end !== undefined) unused.push("duration");
     if (this.#shape === "spans" && names.start !== undefined) unused.push("time");

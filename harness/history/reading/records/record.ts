@@ -4,10 +4,12 @@ import { shellWord } from "../../../core/text/shell-word.ts";
 import { wordOf } from "../../../core/values/exact.ts";
 import { canonicalJson, type Json, type JsonObject } from "../../../core/values/json.ts";
 import { UnclearFields } from "../unclear-fields.ts";
-import type { Field } from "./field-names.ts";
+import { type Field, plainName } from "./field-names.ts";
 import type { Layout } from "./layout.ts";
 import { errorMeaning, flagIn, isRead, isWrite, RETURNED, typeNamed } from "./outcomes.ts";
 import { isEmpty } from "./unrecognized-fields.ts";
+
+const OLD = /(?:^|\.)(?:old|prev|previous|prior|replaced|before)(?:val|value)?$/;
 
 /** One record of a file, read through its layout. */
 export class FileRecord {
@@ -94,6 +96,14 @@ export class FileRecord {
     if (f !== "cas" || expected === undefined) return value;
     if (this.hasOwnValue && Array.isArray(value) && value.length > 1) return value;
     return [expected, this.get("new") ?? value ?? null];
+  }
+
+  /** What a write returned under a name such as `old`, which may mean the value that it replaced. */
+  get oldValue(): Json | undefined {
+    const { names, unrecognized } = this.layout;
+    if (names.expected === undefined && unrecognized.length === 0) return undefined;
+    const name = [names.expected ?? "", ...unrecognized].find((it) => OLD.test(plainName(it)));
+    return name === undefined ? undefined : this.fields[name];
   }
 
   /** What a read returned. Undefined if the record does not say. */

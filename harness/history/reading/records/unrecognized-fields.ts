@@ -17,6 +17,12 @@ const LIKE_A_KEY =
 const LIKE_A_TIME =
   /time|stamp|clock|date$|nanos|micros|millis|start|began|finish|^(?:at|when|t\d|tick|wall|epoch)$/;
 
+const LIKE_A_BOUND =
+  /limit|size|count|max|page|first|last|top|take|skip|after|before|from|until|token/;
+
+/** Completes the `what` of a field that may restrict a scan. */
+export const ON_SCANS = " of a scan";
+
 /** The number of distinct values that are kept for each field. */
 const MOST_VALUES = 1_000;
 /** A field with a new value in each of this many operations identifies the operation, so it is not a key. */
@@ -41,6 +47,9 @@ class Survey {
   isOnEmptyRead = false;
   isOnEmptyWrite = false;
   isOnWrite = false;
+  /** The first line on which a scan has a value in it, and whether another operation has one. */
+  scanLine: number | null = null;
+  isOnOthers = false;
   /** How many records hold a number in it, and whether it never decreases within a process. */
   numberCount = 0;
   isRising = true;
@@ -66,6 +75,10 @@ class Survey {
   take(value: Json, entry: Entry, isStart: boolean): void {
     const { f, key, line, process, type } = entry;
     this.example ??= [line, value];
+    if (value !== false && value !== 0) {
+      if (f === "scan" || f === "range") this.scanLine ??= line;
+      else this.isOnOthers = true;
+    }
     if (typeof value === "boolean" && !this.name.includes(".")) return;
     if (isWrite(f)) this.isOnWrite = true;
     if (isEmpty(entry.value)) {
@@ -165,7 +178,11 @@ export class UnrecognizedFields {
     const unclear: { readonly field: string; readonly name: string; readonly error: UsageError }[] =
       [];
     for (const survey of this.#surveys.values()) {
-      const { example, name } = survey;
+      const { example, isOnOthers, name, plain, scanLine } = survey;
+      if (scanLine !== null && (!isOnOthers || LIKE_A_BOUND.test(plain))) {
+        const why = "each scan is checked as a read of its whole prefix";
+        this.#sink.skip({ what: `field "${name}"${ON_SCANS}`, why, mayHide: false }, scanLine);
+      }
       const field = example && this.#couldBe(survey, example[1], timing);
       if (example === null || field === null) continue;
       const error = this.#refusal(name, example, field);
