@@ -41,8 +41,10 @@ export async function execute(
       return 1;
     }
     case "delete": {
-      const lines = statement.ids.map((_id) => ({ delete: { _id } }));
-      await bulk(node, table, lines);
+      const lines: object[] = [];
+      for (const _id of statement.ids)
+        if (await find(node, `${table}/_doc/${_id}?${FIELDS}`)) lines.push({ delete: { _id } });
+      if (lines.length > 0) await bulk(node, table, lines);
       // "not_found" counts too, because a resent delete gets that result after its first attempt has removed the row.
       return lines.length;
     }
