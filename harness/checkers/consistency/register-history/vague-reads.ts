@@ -1,4 +1,4 @@
-import { NEVER, REGISTER_KINDS } from "porcupine-ts";
+import { REGISTER_KINDS } from "porcupine-ts";
 import type { History } from "../../../core/history/history.ts";
 import type { SkippedItem } from "../../../core/history/skipped.ts";
 import type { Json } from "../../../core/values/json.ts";
@@ -20,7 +20,7 @@ import {
   THIN_AIR,
 } from "./register-history.ts";
 import { registerHistoryOf, registerOp } from "./register-history-of.ts";
-import { isWriter, resolvedRows } from "./resolve.ts";
+import { resolvedRows } from "./resolve.ts";
 
 /** These models concern only the final reads. */
 const OF_FINAL_STATE: readonly ConsistencyModel[] = ["no-lost-writes", "convergence"];
@@ -67,7 +67,7 @@ const withVagueReads = viewForInitial((source, initial): RegisterHistory | null 
   const resolved = resolvedRows(source, initial);
   const { isKept, key, rows, session } = resolved;
   const { columns, lines } = source;
-  // An indeterminate write that no read saw is not in the history, although it may explain a vague read.
+  // An indeterminate cas that no read saw may explain a vague read. It cannot join the history, which would assert its own read.
   const unseenSince = new Map<number, number>();
   // Some stores treat a write of an empty value as a delete.
   const mayBeEmpty = new Set(
@@ -76,11 +76,13 @@ const withVagueReads = viewForInitial((source, initial): RegisterHistory | null 
     ),
   );
   for (let row = rows.count - 1; row >= 0; row--)
-    if (isKept[row] === 0 && isWriter(rows, row) && rows.returnAt[row] === NEVER)
+    if (isKept[row] === 0 && rows.kind[row] === REGISTER_KINDS.cas)
       unseenSince.set(key[row] as number, rows.callAt[row] as number);
   const ops: RegisterOp[] = [];
   const ids: number[] = [];
   let sessionCount = base.sessions.length;
+  const sessionOf = (row: number) =>
+    session[row] === -1 ? sessionCount++ : (session[row] as number);
   for (let row = 0; row < rows.count; row++) {
     const isExplained =
       (unseenSince.get(key[row] as number) ?? Infinity) < (rows.returnAt[row] as number);
@@ -92,11 +94,13 @@ const withVagueReads = viewForInitial((source, initial): RegisterHistory | null 
       ids.push(ops.length);
       if (found === undefined || (found && isExplained)) ops.push({ ...op, id: ops.length });
       else ops.push({ ...op, ...vague, ...(found && { valueNotRead: null }) });
+    } else if (rows.kind[row] === REGISTER_KINDS.write) {
+      // Only a vague read can have seen this indeterminate write.
+      ops.push({ ...registerOp(source, resolved, row, ops.length, null), session: sessionOf(row) });
     } else if (rows.kind[row] === REGISTER_KINDS.differs && !isExplained) {
       const [valueNotRead = null] = lines.value(columns.invoke(row)) as readonly Json[];
-      const own = session[row] === -1 ? sessionCount++ : (session[row] as number);
       const op = registerOp(source, resolved, row, ops.length, null);
-      ops.push({ ...op, ...vague, session: own, valueNotRead });
+      ops.push({ ...op, ...vague, session: sessionOf(row), valueNotRead });
     }
   }
   if (!ops.some((op) => op.isVague)) return null;
