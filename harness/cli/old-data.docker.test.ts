@@ -39,3 +39,31 @@ test("0b58d5d: a hunt continues from the store, and keeps the earlier finds", as
   expect(Object.keys(store().behaviors)).toEqual(expect.arrayContaining(Object.keys(behaviors)));
   expect(stored("finds.jsonl").slice(0, finds.length)).toBe(finds);
 });
+
+test("e222b9a: the plan of a real hunt replays with its episodes", async () => {
+  const { cwd, faultline } = unpack("e222b9a");
+  const file = "etcd-hunt/latest/plan.json";
+  const { audit, groups, phases, settings } = JSON.parse(read(cwd, file));
+  const { exitCode, stderr } = await faultline("replay", file, "--on", "docker");
+  expect(VERDICT_CODES, stderr).toContain(exitCode);
+  const replayed = (name) => JSON.parse(read(cwd, "results/latest", name));
+  expect(replayed("plan.json")).toMatchObject({ audit, groups, phases, settings });
+  // The first episode isolates the leader.
+  expect(replayed("verdict.json").nemesis.partition.installed).toBeGreaterThan(0);
+});
+
+test("e222b9a: a hunt continues from the store, with its counts", async () => {
+  const { cwd, faultline } = unpack("e222b9a");
+  const store = () => JSON.parse(read(cwd, "etcd-hunt/hunts/etcd/store-5e9c694f.json"));
+  const before = store();
+  const hunt =
+    "hunt etcd --set reads=serializable --faults partition,kill --on docker --out etcd-hunt";
+  const short = "-w register --run-time 3 --seeds 1 --no-shrink";
+  const { exitCode, stderr } = await faultline(...`${hunt} ${short}`.split(" "));
+  expect(VERDICT_CODES, stderr).toContain(exitCode);
+  const after = store();
+  expect(after).toMatchObject({ runs: 2, nextSeed: 3 });
+  for (const part of ["choices", "behaviors"])
+    for (const [name, count] of Object.entries(before[part]))
+      expect(after[part][name], name).toBeGreaterThanOrEqual(count);
+});

@@ -34,6 +34,9 @@ const RUNS = [
   ["d6c5ec4", "shop-hunt", false],
   ["0b58d5d", "raft-hunt", false],
   ["0b58d5d", "etcd-hunt", false],
+  ["e222b9a", "raft-hunt", false],
+  ["e222b9a", "rows-run", true],
+  ["e222b9a", "etcd-hunt", true],
 ];
 
 test.each(RUNS)("%s %s can be indexed, served and checked", async (release, name, valid) => {
@@ -62,6 +65,7 @@ test.each([
   ["v0.1.0", "valid-local", "failing-sim"],
   ["2d5d99e", "etcd-run", "postgresql-run"],
   ["d6c5ec4", "commit-run", "shop-hunt"],
+  ["e222b9a", "rows-run", "raft-hunt"],
 ])("%s: diff compares %s with %s", async (release, ...names) => {
   const { cwd, json } = unpack(release);
   const { differences } = await json("diff", ...names.map((name) => newestRun(join(cwd, name))));
@@ -86,6 +90,7 @@ test.each([
   ["216e046", "service-hunt"],
   ["d6c5ec4", "raft-hunt"],
   ["0b58d5d", "raft-hunt"],
+  ["e222b9a", "raft-hunt"],
 ])("%s: replay reproduces the violation of %s", async (release, name) => {
   const replay = await unpack(release).json("replay", `${name}/latest`);
   expect(replay).toMatchObject({ exitCode: 1, sameFingerprint: true });
