@@ -1,0 +1,3 @@
+import { describeLoopback } from "./loopback.contract.ts";
+
+describeLoopback([{ system: "valkey-cluster" }]);
