@@ -3,13 +3,13 @@ import { defineConfig } from "vitest/config";
 import { WITHOUT_CERTIFICATES } from "./harness/node/without-certificates.ts";
 import { LongestFirst } from "./tools/testing/longest-first.ts";
 import { retriedTestsReporter } from "./tools/testing/retried-tests-reporter.ts";
+import { RETRY_CONDITION } from "./tools/testing/retry-condition.ts";
 import { skippedKindsReporter } from "./tools/testing/skipped-kinds-reporter.ts";
 import { slowestFilesReporter } from "./tools/testing/slowest-files-reporter.ts";
 import { filesOf, missingKinds, PROJECTS, TEST_KINDS } from "./tools/testing/test-kinds.ts";
 
 const ALL = "{harness,workloads,systems-under-test,bench,tools}/**/*.test.{ts,tsx}";
 const NEVER = ["**/node_modules/**", "**/dist/**"];
-const UNKNOWN_VERDICT = /^(?![\s\S]*INVALID)[\s\S]*(?:\bUNKNOWN\b|expected 'unknown' to )/;
 const CORES = availableParallelism();
 const SLOWEST = Number(process.env.FAULTLINE_SLOWEST ?? 0);
 
@@ -29,8 +29,8 @@ export default defineConfig(async () => {
     exclude: [...NEVER, ...[...missing.keys()].map(filesOf)],
     // These tests mostly wait, so they can share cores.
     maxWorkers: CORES + 2,
-    // A busy machine can make a live run UNKNOWN. Any other failure may be a false alarm or a crash, and is never retried.
-    retry: { count: process.env.CI ? 1 : 0, condition: UNKNOWN_VERDICT },
+    // A busy machine can leave a fault untested. Any other failure may be a false alarm or a stuck node, and is never retried.
+    retry: { count: process.env.CI ? 1 : 0, condition: RETRY_CONDITION },
     sequence: { groupOrder: 1 },
   }));
   return {

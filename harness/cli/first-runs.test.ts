@@ -14,7 +14,7 @@ test.concurrent.each(["sim", "local"])(
     const cwd = mkdtempSync(join(tmpdir(), "faultline-first-"));
     const args = ["run", "raft-kv", "--on", on, "--seed", "1", "--nemesis", "kill", "--json"];
     const times = ["--time-limit", "6", "--nemesis-interval", "1"];
-    const run = await retryOnUnknown(() =>
+    const run = await retryOnUnknown(join(cwd, "results"), () =>
       execa(process.execPath, [MAIN, ...args, ...times], { cwd, reject: false }),
     );
     expect(run.stdout, run.stderr).toContain('"valid"');

@@ -10,7 +10,9 @@ const HUNT = "hunt ledger --on local --key-count 1 --run-time 4 --seeds 1 --no-s
 // The server keeps its counter in memory. A chain starts only after some adds, so every kill loses them.
 test("a hunt on real nodes passes without faults, and the next one goes on to find a loss", async () => {
   const out = temporaryOut();
-  const quiet = await retryOnUnknown(() => inLedgerFolder(`${HUNT} --faults none --seed 1`, out));
+  const quiet = await retryOnUnknown(out, () =>
+    inLedgerFolder(`${HUNT} --faults none --seed 1`, out),
+  );
   expect(quiet.exitCode, quiet.all).toBe(0);
   expect(JSON.parse(quiet.stdout)).toMatchObject({ seeds: 1, finds: [], reached: { faults: 0 } });
 

@@ -20,7 +20,7 @@ const latest = (out, file) => readFileSync(join(out, "latest", file), "utf8");
 
 test("a correct store passes a hunt with several workloads, kills and an audit", async () => {
   const out = temporaryOut();
-  const { all, exitCode, stdout } = await retryOnUnknown(() =>
+  const { all, exitCode, stdout } = await retryOnUnknown(out, () =>
     hunt("--faults kill:duration=200ms --fault-interval 2 --seeds 2 --run-time 5", out),
   );
   expect(exitCode, all).toBe(0);

@@ -11,12 +11,16 @@ const STOP_TIMEOUT_MS = 250;
  * @param pid the first process, as the daemon reports it.
  * @returns null, with the container running, if it is on another machine, is off limits to this user, or did not stop.
  */
-export async function stopFromHost(containerId: string, pid: number): Promise<Verification | null> {
+export async function stopFromHost(
+  containerId: string,
+  pid: number,
+  timeoutMs = STOP_TIMEOUT_MS,
+): Promise<Verification | null> {
   let pids = processesOf(containerId, pid);
   // strace would take the signal for a crash point.
   if (pids.some((it) => /^TracerPid:\s*[1-9]/m.test(read(`/proc/${it}/status`)))) return null;
   let isAllowed = true;
-  const isDone = await waitUntil(STOP_TIMEOUT_MS, () => {
+  const isDone = await waitUntil(timeoutMs, () => {
     const stopped = pids.filter((it) => processState(it) === "T");
     // Listed after the states were read, so that no new child is missed.
     pids = processesOf(containerId, pid);

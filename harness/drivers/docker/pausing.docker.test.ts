@@ -6,7 +6,8 @@ import { NodeContainer } from "./node-container.ts";
 import { pauseContainer, resumeContainer } from "./pausing.ts";
 import { dockerForTests } from "./testing/docker-for-tests.ts";
 
-it("pauses a container's children too, and uses Docker if the pid is from another machine", async () => {
+/** Starts a node with two children, and another container. */
+async function start() {
   const { daemon, image } = await dockerForTests();
   const { docker } = daemon;
   const labels = labelsOf(`pausing-${process.pid}`);
@@ -18,7 +19,7 @@ it("pauses a container's children too, and uses Docker if the pid is from anothe
   await net.start();
   const node = await NodeContainer.start({
     ...{ docker, image, labels, program: null, logs: [], files: [], mounts: [], env: [] },
-    name: `faultline-pausing-${process.pid}`,
+    name: `faultline-pausing-${net.id.slice(0, 12)}`,
     command: ["sh", "-c", "sleep 60 & sleep 60 & wait"],
     netContainerId: net.id,
     stderrFile: `${mkdtempSync(`${tmpdir()}/faultline-pausing-`)}/stderr.log`,
@@ -27,14 +28,23 @@ it("pauses a container's children too, and uses Docker if the pid is from anothe
   const states = async (container = node.container) =>
     (await container.top({ ps_args: "-o pid,state" })).Processes.map(([, it]) => it).join("");
   await vi.waitUntil(async () => (await states()) === "SSS", { timeout: 30_000 });
+  return { daemon, net, node, states };
+}
 
-  if (daemon.isLocal && process.getuid() === 0) {
-    expect(await pauseContainer(node)).toMatchObject({ holds: true, evidence: { processes: 3 } });
-    expect(await states()).toBe("TTT");
-    expect((await resumeContainer(node)).holds).toBe(true);
-    expect(await states()).not.toContain("T");
-  }
+it("pauses a container's children too, with signals from the host", async ({ skip }) => {
+  const { daemon, node, states } = await start();
+  skip(!daemon.isLocal || process.getuid() !== 0, "needs root and a local Docker daemon");
+  expect(await pauseContainer(node, 60_000)).toMatchObject({
+    holds: true,
+    evidence: { processes: 3 },
+  });
+  expect(await states()).toBe("TTT");
+  expect((await resumeContainer(node)).holds).toBe(true);
+  expect(await states()).not.toContain("T");
+});
 
+it("uses Docker if the pid is from another machine", async () => {
+  const { net, node, states } = await start();
   node.hostPid = (await net.inspect()).State.Pid;
   expect(await pauseContainer(node)).toMatchObject({ holds: true, evidence: { paused: true } });
   expect(await states(net)).toBe("S");

@@ -10,9 +10,19 @@ const POLL_MS = 10;
 
 const stoppedFromHost = new WeakSet<NodeContainer>();
 
-/** Sends SIGSTOP. Docker can signal only the main process, so if that has children, it uses the freezer. */
-export async function pauseContainer(container: NodeContainer): Promise<Verification> {
-  const stopped = await stopFromHost(container.container.id, await container.hostPid);
+/**
+ * Sends SIGSTOP. Docker can signal only the main process, so if that has children, it uses the freezer.
+ * @param hostTimeoutMs how long the signals from the host may take before Docker is used.
+ */
+export async function pauseContainer(
+  container: NodeContainer,
+  hostTimeoutMs?: number,
+): Promise<Verification> {
+  const stopped = await stopFromHost(
+    container.container.id,
+    await container.hostPid,
+    hostTimeoutMs,
+  );
   if (stopped) {
     stoppedFromHost.add(container);
     return stopped;

@@ -21,7 +21,7 @@ const kubectl = (command: string) => sealed().kubectl(command.split(" "));
 
 async function expectValid(command: string, faults: readonly string[]) {
   const run = () => faultline(`${command} --faults ${faults} --json`);
-  const { exitCode, stderr, stdout } = await retryOnUnknown(run);
+  const { exitCode, stderr, stdout } = await retryOnUnknown(path.join(cwd, "results"), run);
   expect(exitCode, `${stderr}\n${stdout.slice(0, 1_000)}`).toBe(0);
   const { nemesis } = JSON.parse(stdout);
   for (const fault of faults) {
@@ -69,7 +69,9 @@ describe("--on kubernetes, with only the shipped ClusterRole", LONG, () => {
       path.join(cwd, "faultline.config.ts"),
       `export default ${JSON.stringify({ suites: { pods } })};`,
     );
-    const { exitCode, stderr, stdout } = await retryOnUnknown(() => faultline("suite run pods"));
+    const { exitCode, stderr, stdout } = await retryOnUnknown(path.join(cwd, "results"), () =>
+      faultline("suite run pods"),
+    );
     expect(exitCode, `${stderr}\n${stdout}`).toBe(0);
     expect(stderr + stdout).toContain("raft-kv/register/partition/kubernetes/3n");
   });

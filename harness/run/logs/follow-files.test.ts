@@ -1,7 +1,7 @@
 import { appendFileSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { followStderr } from "./follow-files.ts";
 
 test("tutorial: node stderr is printed line by line, including an incomplete last line", async () => {
@@ -11,7 +11,7 @@ test("tutorial: node stderr is printed line by line, including an incomplete las
   const stop = followStderr(folder, ["n0", "n1"], (line) => printed.push(line));
   mkdirSync(join(folder, "n1"));
   print("n1", "started\nwait");
-  await vi.waitFor(() => expect(printed).toEqual(["n1: started"]));
+  await expect.poll(() => printed).toEqual(["n1: started"]);
   print("n1", "ing\n  indented\n");
   mkdirSync(join(folder, "n0"));
   print("n0", "no line end");

@@ -22,7 +22,7 @@ export async function expectDurable(
   const run = (seed: number) =>
     own.faultline(...args, ...how, String(seed * seconds), "--seed", String(seed), "--json");
   // Each attempt uses a new seed and runs longer.
-  const { exitCode, stderr, stdout } = await retryOnUnknown(run, 4);
+  const { exitCode, stderr, stdout } = await retryOnUnknown(join(own.cwd, "results"), run, 4);
   expect(exitCode, stderr).toBe(0);
   const { incidents, nemesis } = JSON.parse(stdout);
   expect(incidents).toEqual([]);

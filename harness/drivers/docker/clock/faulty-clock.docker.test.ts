@@ -26,7 +26,11 @@ describe("clocks of containers", () => {
     program = await startProgram(
       docker,
       run,
-      `setInterval(() => console.log(JSON.stringify([Date.now(), performance.now()])), 20)`,
+      // A sample counts only if the process was not descheduled between its readings of the two clocks.
+      `setInterval(() => {
+        const [before, realtime, after] = [performance.now(), Date.now(), performance.now()];
+        if (after - before < 2) console.log(JSON.stringify([realtime, after]));
+      }, 20)`,
       { env: clock.env, mounts: [clock.mount] },
     );
   });
@@ -44,8 +48,8 @@ describe("clocks of containers", () => {
 
     expectHeld(await clock.skew({ offsetMs: 0, driftPpm: 200_000 }));
     const first = await times();
-    await new Promise((resolve) => setTimeout(resolve, 1000));
-    const second = await times();
+    let second = first;
+    while (second.monotonicMs - first.monotonicMs < 1_000) second = await times();
     const rate = (second.realtimeMs - first.realtimeMs) / (second.monotonicMs - first.monotonicMs);
     expect(rate).toBeCloseTo(1.2, 1);
 

@@ -1,0 +1,8 @@
+// For .ci/run: exits with 0 if the runs in a results folder only left something untested.
+import { verdictFilesIn, whyNoRetry } from "./retry-on-unknown.ts";
+
+const why = whyNoRetry(verdictFilesIn(process.argv[2] ?? ""));
+if (why !== null) {
+  console.error(`Not retried: ${why}`);
+  process.exitCode = 1;
+}
