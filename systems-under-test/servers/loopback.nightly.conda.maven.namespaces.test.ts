@@ -1,6 +1,6 @@
 import { beforeAll } from "vitest";
-import * as servers from "../../harness/api/servers.ts";
 import { installVersion } from "../../harness/software/software.ts";
+import { SYSTEMS } from "../registry.ts";
 import { describeLoopback } from "./loopback.contract.ts";
 
 const VERSIONS = Object.entries({
@@ -17,7 +17,7 @@ const INSTALL_TIMEOUT_MS = 1_800_000;
 beforeAll(async () => {
   const progress = { onProgress: () => {}, signal: new AbortController().signal };
   for (const [name, version] of VERSIONS)
-    await installVersion(name, servers[name].nodes, version, progress);
+    await installVersion(name, SYSTEMS.find((it) => it.name === name).nodes, version, progress);
 }, INSTALL_TIMEOUT_MS);
 
 describeLoopback(VERSIONS.map(([system, version]) => ({ system, settings: { version } })));
