@@ -37,7 +37,7 @@ const OPAQUE = "Any JSON value can be a context, and the client only sends it ba
 const REDELIVERY = "A broker may deliver an element twice.";
 const SPURIOUS = "An acquire may always be refused, so a lock that stays taken violates nothing.";
 const SESSION_LOST = {
-  "It looks like a session that has expired, or that nobody uses.": [
+  "It looks like a session that has expired, or that no client uses.": [
     "drop",
     "repeat",
     "value .session",
