@@ -22,7 +22,7 @@ export interface Driver {
   describe?(plan: Plan): readonly string[];
   /**
    * Sets up a cluster for one run.
-   * @param messageObserver observes messages. Only the local driver routes messages through this process.
+   * @param messageObserver observes messages. Only the local driver and simulated Maelstrom programs report them.
    */
   stage(run: StagedRun, folder: NodesFolder, messageObserver?: MessageObserver): ClusterSetup;
 }

@@ -8,6 +8,7 @@ import { FAULTS } from "../nemesis/faults/registry.ts";
 import { packageRoot } from "../node/compiled-entry.ts";
 import { SERVICE_FAULTS } from "../simulator/cluster/service-faults.ts";
 import { SIM_FAULTS } from "../simulator/cluster/sim-node-faults.ts";
+import { MAELSTROM_FAULTS } from "../simulator/maelstrom/maelstrom-faults.ts";
 import { DOCKER_FAULTS } from "./docker/docker-faults.ts";
 import { PROJECT_FAULTS } from "./docker/project/project-nodes.ts";
 import { OWNED_FAULTS, WORKLOAD_FAULTS } from "./kubernetes/kubernetes-faults.ts";
@@ -20,6 +21,7 @@ const GENERATED = /(?<=<!-- Generated\..*-->\n\n)(\|.*\n)+/;
 const COLUMNS = [
   { title: "`sim`: built-in", table: SIM_FAULTS },
   { title: "`sim`: Node.js", table: SERVICE_FAULTS },
+  { title: "`sim`: `--bin`", table: MAELSTROM_FAULTS, hasNoAdmin: true },
   { title: "`local`: built-in", table: PROGRAM_FAULTS },
   { title: "`local`: `--bin`", table: BINARY_FAULTS, hasNoAdmin: true },
   {

@@ -23,9 +23,9 @@ export function assertStartable({ config, name, nodes }: System, on: Plan["drive
   if (nodes.kind === "absent")
     throw new UsageError(`Cannot start ${name}: it is known only from a recorded run`);
   if (nodes.kind === "binary") {
-    if (on === "local") return;
+    if (on === "local" || on === "sim") return;
     throw new UsageError(`--on ${on} runs built-in systems only`, {
-      hint: `Run a --bin program with --on local${on === "sim" ? ": the simulator cannot control external programs" : ""}.`,
+      hint: "Run a --bin program with --on local or --on sim.",
     });
   }
   if (nodes.existing && on !== "sim") return;

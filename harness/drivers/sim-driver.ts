@@ -3,10 +3,10 @@
 import type { Driver, StagedRun } from "../cluster/driver.ts";
 import {
   loadSimulator,
+  type SimOutputs,
   type SimSetup,
   type SimSetupOptions,
   type SimulatedCase,
-  setUpSim,
   simCapabilities,
 } from "../simulator/simulator.ts";
 import type { Settings, System } from "../system/system.ts";
@@ -21,7 +21,8 @@ export async function openSimDriver(
   const setUp = await loadSimulator(system);
   return {
     capabilities: simCapabilities(system, settings),
-    stage: ({ plan }) => setUp({ plan, system }, options),
+    stage: ({ plan, workload }, { nodesPath }, messageObserver) =>
+      setUp({ plan, system, workload }, options, { messageObserver, nodesPath }),
   };
 }
 
@@ -29,9 +30,11 @@ export async function openSimDriver(
 export async function stageSim(
   testCase: SimulatedCase & StagedRun,
   options: SimSetupOptions = {},
+  outputs: SimOutputs = {},
 ): Promise<SimSetup> {
   const { system } = testCase;
-  if (system.nodes.kind !== "server") return setUpSim(testCase, options);
+  if (system.nodes.kind !== "server")
+    return (await loadSimulator(system))(testCase, options, outputs);
   const driver = await managedDriver(
     system,
     system.nodes,

@@ -103,8 +103,11 @@ export async function simulateAndSave(
   subject: Subject,
   findsSources = true,
 ): Promise<Pick<SavedRun, "fingerprint" | "hash"> & { data: RunData; folder: RunFolder }> {
-  const { fingerprint, hash, history, trace } = await simulate(plan, { subject, trace: true });
-  const folder = createRunFolder(out, plan);
+  // A Maelstrom program writes its logs during the run.
+  const early = plan.binary && createRunFolder(out, plan);
+  const options = { subject, trace: true, nodesPath: early?.nodesPath };
+  const { fingerprint, hash, history, trace } = await simulate(plan, options);
+  const folder = early ?? createRunFolder(out, plan);
   const writer = new HistoryWriter(folder.file("history.jsonl"));
   for (const op of history.ops) writer.append(op);
   writer.close();
@@ -112,7 +115,7 @@ export async function simulateAndSave(
   const recorded = {
     problems: unwritten,
     withSources: findsSources ? () => traceWithSources(plan, { subject }, hash) : undefined,
-    ...(trace?.isOfServices ? { messages: trace } : { trace }),
+    ...(trace?.isOfServices || plan.binary ? { messages: trace } : { trace }),
   };
   const testCase = await afterControlRun(caseFor(plan, subject), history, simulate);
   const rates = plantedBugDetection(folder, testCase);

@@ -9,7 +9,8 @@ import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 import { stageSim } from "../drivers/sim-driver.ts";
 import { analyze, uncheckedVerdict } from "../run/analyze.ts";
 import { runOnCluster } from "../run/execute.ts";
-import type { SimSetupOptions } from "../simulator/simulator.ts";
+import { MessageRecorder } from "../run/message-recorder.ts";
+import type { SimSetup, SimSetupOptions } from "../simulator/simulator.ts";
 import {
   bothObservers,
   createTraceRecorder,
@@ -17,6 +18,7 @@ import {
   type TraceRecorder,
   type World,
 } from "../simulator/tracing.ts";
+import { traitsOf } from "../system/node-traits.ts";
 import { fingerprintOf, groupOf } from "./fingerprint.ts";
 import { afterControlRun } from "./simulated/control-run.ts";
 import { caseFor, type Subject } from "./subject.ts";
@@ -50,6 +52,8 @@ export interface SimulateOptions extends SimSetupOptions {
   readonly trace?: boolean;
   /** The wall clock, for a history that starts with a note of the time, as that of `run` does. */
   readonly realtime?: () => number;
+  /** The folder in which the nodes of a Maelstrom program get their `stderr.log`. Default: none. */
+  readonly nodesPath?: string | undefined;
   /** Adds lines of code to the trace of Node.js programs. */
   readonly inspection?: Inspection;
   /** Records the socket writes and file changes of Node.js programs. */
@@ -78,8 +82,15 @@ export async function simulate(plan: Plan, options: SimulateOptions): Promise<Si
     recorders.push(recorder);
     return bothObservers(messageObserver, recorder.observer);
   };
-  const stage = await stageSim(testCase, { ...options, look });
-  const [ofProgram] = recorders;
+  const { binary, services } = traitsOf(testCase.system);
+  const clock = { now: (): number => stage.clock.now() };
+  const messageObserver =
+    options.trace && binary
+      ? new MessageRecorder({ clock, nodes: plan.nodes, services })
+      : undefined;
+  const outputs = { messageObserver, nodesPath: options.nodesPath };
+  const stage: SimSetup = await stageSim(testCase, { ...options, look }, outputs);
+  const ofProgram = messageObserver ?? recorders.at(0);
   const recorder = options.trace
     ? (ofProgram ?? stage.recordMessages?.(options.inspection))
     : undefined;

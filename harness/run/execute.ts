@@ -6,7 +6,7 @@ import type { History } from "../core/history/history.ts";
 import type { Op } from "../core/history/op.ts";
 import type { Trace } from "../core/history/trace.ts";
 import { deriveSeed } from "../core/random.ts";
-import { createRealClock } from "../core/time/real-clock.ts";
+import type { Clock } from "../core/time/clock.ts";
 import { HistoryWriter } from "../history/histories.ts";
 import { traitsOf } from "../system/node-traits.ts";
 import type { Telemetry } from "../telemetry/telemetry.ts";
@@ -92,14 +92,10 @@ function removed({ path }: RunFolder): HarnessError {
 }
 
 /** Returns null unless messages pass through this process. Servers talk to each other directly. */
-function recorderFor({ plan, system }: Case): MessageRecorder | null {
-  const { isOpaque, services } = traitsOf(system);
-  if (plan.driver !== "local" || isOpaque) return null;
-  return new MessageRecorder({
-    clock: createRealClock(),
-    nodes: plan.nodes,
-    services,
-  });
+function recorderFor({ plan, system }: Case, now: Clock["now"]): MessageRecorder | null {
+  const { binary, isOpaque, services } = traitsOf(system);
+  if ((plan.driver !== "local" && binary === null) || isOpaque) return null;
+  return new MessageRecorder({ clock: { now }, nodes: plan.nodes, services });
 }
 
 async function record(
@@ -107,9 +103,9 @@ async function record(
   writer: HistoryWriter,
 ): Promise<Pick<Execution, "history" | "messages">> {
   const { driver, folder, interrupt, messageObserver, onPhase, log, telemetry, testCase } = options;
-  const local = recorderFor(testCase);
+  const local = recorderFor(testCase, () => stage.clock.now());
   const observer = messageObserver && local ? bothMessageObservers(messageObserver, local) : local;
-  const stage = driver.stage(testCase, folder, observer ?? messageObserver);
+  const stage: ClusterSetup = driver.stage(testCase, folder, observer ?? messageObserver);
   const recorder = local ?? stage.recordMessages?.();
   const memory = guardMemory(testCase);
   const clientErrors = new ClientErrorWatch(log);

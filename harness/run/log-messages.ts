@@ -52,9 +52,9 @@ export function logMessages(
 }
 
 /** @throws UsageError if messages are to be logged on a driver that cannot see them. */
-export function assertCanLogMessages({ logNetRecv, logNetSend, on }: RunFlags): void {
-  if (on === "local" || !(logNetSend || logNetRecv)) return;
+export function assertCanLogMessages({ bin, logNetRecv, logNetSend, on }: RunFlags): void {
+  if (on === "local" || (on === "sim" && bin !== undefined) || !(logNetSend || logNetRecv)) return;
   throw new UsageError(`--log-net-${logNetSend ? "send" : "recv"} does not work with --on ${on}`, {
-    hint: "Faultline can log messages with --on local only.",
+    hint: "Faultline can log messages with --on local, and those of a --bin program also with --on sim.",
   });
 }

@@ -10,7 +10,7 @@ import type { Clock } from "../core/time/clock.ts";
 import type { Message } from "../node/message.ts";
 
 export interface MessageRecorderOptions {
-  readonly clock: Clock;
+  readonly clock: Pick<Clock, "now">;
   readonly nodes: readonly NodeId[];
   readonly services: readonly string[];
   /** The maximum number of messages recorded in each window of {@link WINDOW_MS}. */
@@ -35,9 +35,9 @@ const UNRECORDED = -1;
 const ENDING: readonly string[] = ["kill", "terminate", "power-loss", "corruption"];
 const HALTING: readonly string[] = ["pause"];
 
-/** Records the messages of real nodes, along with operations and faults, for the message diagram. */
+/** Records the messages of real nodes and of simulated Maelstrom programs, along with operations and faults, for the message diagram. */
 export class MessageRecorder implements MessageObserver {
-  readonly #clock: Clock;
+  readonly #clock: Pick<Clock, "now">;
   readonly #maxPerWindow: number;
   readonly #log: TraceLog;
   /** The endpoints that have their own lane: all nodes, and the services that received a request. */

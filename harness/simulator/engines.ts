@@ -15,7 +15,13 @@ import { defaultVersionOf, isPackaged, versionNotInstalled } from "../software/s
 import type { Settings, System } from "../system/system.ts";
 import type { RoleEngine } from "./cluster/service-processes.ts";
 import { SERVER_ENGINES } from "./servers/registry.ts";
-import { plannedStepper, type SteppedSystem, steppedRoles } from "./stepper/stepped-roles.ts";
+import { maelstromCommand } from "./stepper/placement.ts";
+import {
+  plannedStepper,
+  type SteppedSystem,
+  steppedRoles,
+  stepperFacts,
+} from "./stepper/stepped-roles.ts";
 
 export { whyNoLockstep } from "./servers/lockstep/native-libraries.ts";
 export { sharedWorkVariable } from "./servers/shared-work.ts";
@@ -35,6 +41,8 @@ export function plannedEngines(
   settings: Settings,
   recorded: NonNullable<Plan["engines"]> | null = null,
 ): Pick<Plan, "engines" | "stepper"> {
+  if (nodes.kind === "binary")
+    return { stepper: { roles: [name], ...stepperFacts([maelstromCommand(nodes)]) } };
   if (nodes.kind !== "server") return {};
   const stepper = plannedStepper(steppedSystem(name, nodes, settings));
   const chosen = [...enginesOf(nodes, { system: name, settings }, recorded)];

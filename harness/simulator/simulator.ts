@@ -7,18 +7,26 @@ import { UsageError } from "../core/errors.ts";
 import { assertPackages } from "../core/optional-packages.ts";
 import type { Settings, System } from "../system/system.ts";
 import { SERVICE_CAPABILITIES, STEPPED_CAPABILITIES } from "./cluster/service-faults.ts";
-import { setUpSim } from "./cluster/set-up-programs.ts";
+import {
+  type SimOutputs,
+  type SimSetup,
+  type SimSetupOptions,
+  type SimulatedCase,
+  setUpSim,
+} from "./cluster/set-up-programs.ts";
 import { SIM_CAPABILITIES } from "./cluster/sim-node-faults.ts";
 import { World } from "./engine/world.ts";
 import { hasSteppedRoles } from "./engines.ts";
+import { MAELSTROM_CAPABILITIES } from "./maelstrom/maelstrom-faults.ts";
 
 export { type Activity, watchActivity } from "./activity.ts";
-export type { SimSetup, SimSetupOptions, SimulatedCase } from "./cluster/set-up-programs.ts";
 export { outside } from "./nodejs/sim-process.ts";
+export type { SimOutputs, SimSetup, SimSetupOptions, SimulatedCase };
 export { setUpSim };
 
 /** The faults that the simulator supports for this system, which are the same on every machine. */
 export function simCapabilities(system: System, settings: Settings = {}): Capabilities {
+  if (system.nodes.kind === "binary") return MAELSTROM_CAPABILITIES;
   if (system.nodes.kind !== "server") return SIM_CAPABILITIES;
   return hasSteppedRoles(system, settings) ? STEPPED_CAPABILITIES : SERVICE_CAPABILITIES;
 }
@@ -32,8 +40,14 @@ export async function keepPatches(system: System | undefined): Promise<() => voi
   return (await import("./nodejs/event-loop.ts")).installPatches();
 }
 
+type SetUp = (testCase: SimulatedCase, options?: SimSetupOptions, outputs?: SimOutputs) => SimSetup;
+
 /** Returns the function that sets up simulated clusters of a system. The runtime for Node.js programs is loaded on demand. */
-export async function loadSimulator({ name, nodes }: System): Promise<typeof setUpSim> {
+export async function loadSimulator({ name, nodes }: System): Promise<SetUp> {
+  if (nodes.kind === "binary") {
+    const { setUpMaelstrom } = await import("./maelstrom/set-up-maelstrom.ts");
+    return (testCase, options, outputs) => setUpMaelstrom(nodes, testCase, options, outputs);
+  }
   if (nodes.kind !== "server") return setUpSim;
   if (process.platform === "win32")
     throw new UsageError("The simulator cannot run Node.js programs on Windows", {

@@ -47,6 +47,13 @@ export const replayCommand: Command = {
 function defaultDriver(run: string): Plan["driver"] {
   const plan = readPlanFile(planFileOf(run));
   const { binary, phases, driver, service, system } = plan;
+  if (binary !== null && driver !== "sim")
+    throw new UsageError(
+      `To replay ${run}, pass --on: it ran the program ${binary.path} as real processes`,
+      {
+        hint: "Pass --on local to run them again, or --on sim to simulate the same operations and faults.",
+      },
+    );
   if (binary !== null || service !== undefined || driver === "kubernetes") return "sim";
   const { server } = traitsOf(recordedSystem(plan, SYSTEMS));
   // Of the shipped systems, only the Node.js services have a folder.
@@ -89,14 +96,6 @@ async function replayInSimulator(
   subject: Subject,
   flags: ReplayFlags,
 ): Promise<ExitCode> {
-  if (recording.plan.binary !== null) {
-    throw new UsageError(
-      `Cannot simulate ${recording.planFile}: it runs the program ${recording.plan.binary.path}`,
-      {
-        hint: "The simulator cannot control Maelstrom programs. Pass --on local.",
-      },
-    );
-  }
   const { system } = subject;
   assertStartable(system, "sim");
   const { plan, remarks } = replayable(recording, "sim", simCapabilities(system), system);

@@ -1,9 +1,13 @@
 import type { ProcessState, Verification } from "../../cluster/cluster.ts";
 import { DOWN_ALREADY, NOT_RUNNING } from "../../cluster/common/process-faults.ts";
+import {
+  NodeStartError,
+  restartAndVerify,
+  SerialQueue,
+} from "../../cluster/common/serial-queue.ts";
 import { messageOf } from "../../core/errors.ts";
 import type { FaultName } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
-import { NodeStartError, restartAndVerify, SerialQueue } from "../common/serial-queue.ts";
 import { within } from "../common/within.ts";
 import type { ClientLink } from "./client-link.ts";
 import type { ServerLink } from "./server-link.ts";

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import http from "node:http";
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
-import { SerialQueue } from "../common/serial-queue.ts";
+import { SerialQueue } from "../../cluster/common/serial-queue.ts";
 import { within } from "../common/within.ts";
 
 /** The SSH address of a daemon. Unset fields come from the user's SSH configuration. */

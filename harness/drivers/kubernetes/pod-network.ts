@@ -6,10 +6,10 @@ import {
   type Verification,
 } from "../../cluster/cluster.ts";
 import { withDroppedTraffic } from "../../cluster/common/dropped-traffic.ts";
+import { SerialQueue } from "../../cluster/common/serial-queue.ts";
 import type { InjectionOf } from "../../core/faults/fault-types.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Json } from "../../core/values/json.ts";
-import { SerialQueue } from "../common/serial-queue.ts";
 import { within } from "../common/within.ts";
 import type { AgentClient } from "../network/agent/agent-client.ts";
 import { type Partitionable, partitionLinks } from "../network/partition.ts";

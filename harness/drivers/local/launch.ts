@@ -2,9 +2,9 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import path from "node:path";
 import type { Readable, Writable } from "node:stream";
-import { HarnessError, UsageError } from "../../core/errors.ts";
+import { programNotExecutable, programNotFound } from "../../cluster/maelstrom/program-errors.ts";
+import { HarnessError, type UsageError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
-import { shellWord } from "../../core/text/shell-word.ts";
 
 export interface Command {
   /** A program on the PATH, or a path. A relative path is resolved from Faultline's working directory. */
@@ -57,21 +57,14 @@ export async function launch(spec: ProcessSpec, stderrFd: number): Promise<Child
 
 function cannotStart(spec: ProcessSpec, failure: NodeJS.ErrnoException): UsageError | HarnessError {
   const { file } = spec.command;
-  const facts = { cause: failure };
   switch (failure.code) {
     case "ENOENT":
-      return new UsageError(`The node program '${file}' does not exist.`, {
-        ...facts,
-        hint: file.includes("/")
-          ? "Check the path. If the file exists, the interpreter in its first line (#!) is missing."
-          : `It is not on the PATH. For a program in the current folder, write './${file}'.`,
-      });
+      return programNotFound(file, failure);
     case "EACCES":
-      return new UsageError(`The node program '${file}' is not executable.`, {
-        ...facts,
-        hint: `Check that it is a file and not a folder, then run \`chmod +x ${shellWord(file)}\`.`,
-      });
+      return programNotExecutable(file, failure);
     default:
-      return new HarnessError(`${spec.node} could not be started: ${failure.message}.`, facts);
+      return new HarnessError(`${spec.node} could not be started: ${failure.message}.`, {
+        cause: failure,
+      });
   }
 }

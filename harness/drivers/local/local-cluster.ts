@@ -3,6 +3,15 @@ import type { Cluster } from "../../cluster/cluster.ts";
 import { PERFECT_LINKS, type Verification } from "../../cluster/cluster.ts";
 import { askToStallDisk } from "../../cluster/common/node-requests.ts";
 import { type FaultControls, type FaultTargets, faultControls } from "../../cluster/fault-table.ts";
+import {
+  Dispatch,
+  type Inlet,
+  type RoutedMessageCounts,
+} from "../../cluster/maelstrom/dispatch.ts";
+import { HEAD_START_MS, INIT_TIMEOUT_MS, initOf } from "../../cluster/maelstrom/init.ts";
+import { introduce } from "../../cluster/maelstrom/introduce.ts";
+import { OutputDiagnosis } from "../../cluster/maelstrom/output-diagnosis.ts";
+import { serviceInlets } from "../../cluster/maelstrom/service-inlet.ts";
 import { type PortReservation, reservePorts } from "../../cluster/server/reserve-ports.ts";
 import { assert } from "../../core/assert.ts";
 import type { NodeId } from "../../core/ids.ts";
@@ -10,25 +19,15 @@ import { sleep } from "../../core/time/waiting.ts";
 import type { Message } from "../../node/message.ts";
 import type { NodeView } from "../../node/program.ts";
 import { RealCluster } from "../common/real-cluster.ts";
-import { Dispatch, type LocalMessageCounts } from "./dispatch.ts";
 import { HostFaults } from "./host-faults.ts";
-import { introduce } from "./introduce.ts";
 import { BINARY_FAULTS, type LocalMember, PROGRAM_FAULTS, SERVER_FAULTS } from "./local-faults.ts";
 import { LocalNode } from "./local-node.ts";
 import { openPortsOf } from "./open-ports.ts";
 import { dataFolderOf, type LocalClusterOptions, processSpec } from "./options.ts";
-import { OutputDiagnosis } from "./output-diagnosis.ts";
 import { OwnNetworks } from "./own-networks.ts";
 import { type Reaper, startReaper } from "./reaper.ts";
 import { type RoutedLinks, routedLinks } from "./routed-links.ts";
-import { type Inlet, Router } from "./router.ts";
-import { serviceInlets } from "./service-inlet.ts";
-
-const INIT_TIMEOUT_MS = 10_000;
-/** Starts at 1 as in Maelstrom, because many programs treat 0 as no id. */
-const INIT_ID = 1;
-/** Some programs query a service after `init` before they are ready. Maelstrom's clients start about this late. */
-const HEAD_START_MS = 200;
+import { Router } from "./router.ts";
 
 /** Creates a cluster of child processes that use Maelstrom's protocol on stdio. This process is their network. */
 export function createLocalCluster(options: LocalClusterOptions): Cluster {
@@ -124,7 +123,7 @@ class LocalCluster extends RealCluster<LocalMember, LocalClusterOptions> {
     return super.inspect(node, part);
   }
 
-  override messageCounts(): LocalMessageCounts {
+  override messageCounts(): RoutedMessageCounts {
     return this.#dispatch.counts();
   }
 
@@ -201,16 +200,14 @@ class LocalCluster extends RealCluster<LocalMember, LocalClusterOptions> {
 
   #createNode(id: NodeId): LocalNode {
     const { initTimeoutMs = INIT_TIMEOUT_MS, isForeign = false, isServer = false } = this.options;
-    const init = { type: "init", msg_id: INIT_ID, node_id: id, node_ids: this.nodes };
-    const initLine = JSON.stringify({ src: this.#initSession.id, dest: id, body: init });
+    const { initLine, isInitReply } = initOf(this.#initSession.id, id, this.nodes);
     return new LocalNode({
       id,
       initTimeoutMs,
       holdsUntilReady: isForeign,
       isServer,
       initLine,
-      isInitReply: ({ dest, body }) =>
-        dest === this.#initSession.id && body.in_reply_to === INIT_ID,
+      isInitReply,
       processSpec: (incarnation) => {
         const { host, isUpgraded } = this.member(id);
         const ports = this.#reservation?.ports ?? [];

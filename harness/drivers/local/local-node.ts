@@ -1,18 +1,24 @@
 import { TEMPORARILY_UNAVAILABLE } from "../../client/outcomes.ts";
 import type { ProcessState, Verification } from "../../cluster/cluster.ts";
 import { DOWN_ALREADY, NOT_RUNNING } from "../../cluster/common/process-faults.ts";
+import {
+  NodeStartError,
+  restartAndVerify,
+  SerialQueue,
+} from "../../cluster/common/serial-queue.ts";
+import type { Inlet } from "../../cluster/maelstrom/dispatch.ts";
+import type { Init } from "../../cluster/maelstrom/init.ts";
+import { unterminatedMessageIn } from "../../cluster/maelstrom/output-diagnosis.ts";
+import { serverStartHint, startHint } from "../../cluster/maelstrom/start-hint.ts";
 import { messageOf } from "../../core/errors.ts";
 import type { FaultName } from "../../core/faults/faults.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Message } from "../../node/message.ts";
-import { NOT_JSON, parseMessage, WITHOUT_NEWLINE } from "../../node/parse-message.ts";
+import { NOT_JSON, parseMessage } from "../../node/parse-message.ts";
 import { processExists, processState, waitUntil } from "../common/process-state.ts";
-import { NodeStartError, restartAndVerify, SerialQueue } from "../common/serial-queue.ts";
 import { within } from "../common/within.ts";
 import type { ProcessSpec } from "./launch.ts";
 import { NodeProcess } from "./node-process.ts";
-import type { Inlet } from "./router.ts";
-import { serverStartHint, startHint } from "./start-hint.ts";
 
 const SIGNAL_TIMEOUT_MS = 2_000;
 
@@ -32,18 +38,15 @@ interface NodeEvents {
   onGone(pid: number): void;
 }
 
-export interface LocalNodeOptions {
+export interface LocalNodeOptions extends Init {
   readonly id: NodeId;
   readonly initTimeoutMs: number;
   /** Whether to hold back messages to the node until it has responded to `init`. */
   readonly holdsUntilReady: boolean;
   /** Whether the process wraps a third-party server, whose author knows nothing of `init`. Default: false. */
   readonly isServer?: boolean;
-  /** The first line that the node receives. */
-  readonly initLine: string;
   /** The process to start for incarnation 1, 2, and so on. */
   readonly processSpec: (incarnation: number) => ProcessSpec;
-  readonly isInitReply: (message: Message) => boolean;
   readonly events: NodeEvents;
 }
 
@@ -96,10 +99,9 @@ export class LocalNode implements Inlet {
 
   /** Output that contains complete messages but has no trailing newline. Null if there is none. */
   get unterminatedMessage(): string | null {
-    const line = this.state === "running" ? (this.#process?.unfinishedLine ?? "") : "";
-    if (line === "") return null;
-    const parsed = parseMessage(line);
-    return parsed.kind === "message" || parsed.problem === WITHOUT_NEWLINE ? line : null;
+    return this.state === "running"
+      ? unterminatedMessageIn(this.#process?.unfinishedLine ?? "")
+      : null;
   }
 
   /**

@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
+import { FLUSH_TIMEOUT_MS } from "../../cluster/maelstrom/output-diagnosis.ts";
 import { LineSplitter } from "../../node/line-splitter.ts";
 import { LastOutput } from "../common/last-output.ts";
 import { signalGroup, waitUntil } from "../common/process-state.ts";
@@ -11,8 +12,6 @@ const STDIN_LIMIT_BYTES = 64 * 1024 * 1024;
 /** How long to wait for remaining output after an exit. A surviving child can hold the pipe open. */
 const DRAIN_MS = 200;
 const KILL_TIMEOUT_MS = 5_000;
-/** How long to wait for a node to flush its buffered output. */
-const FLUSH_TIMEOUT_MS = 1_000;
 /** How long a node has to exit after SIGTERM, by default. */
 const GRACE_MS = 2_000;
 

@@ -1,10 +1,11 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Latency, type LinkConditions, PERFECT_LINKS } from "../../cluster/cluster.ts";
+import type { Inlet } from "../../cluster/maelstrom/dispatch.ts";
 import type { MessageObserver } from "../../cluster/message-observer.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
-import { type Inlet, Router } from "./router.ts";
+import { Router } from "./router.ts";
 
 const NODES = ["n1", "n2", "n3"];
 const MS_100: Latency = { kind: "constant", meanMs: 100 };

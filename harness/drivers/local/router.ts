@@ -7,6 +7,7 @@ import {
 } from "../../cluster/cluster.ts";
 import { type Cloggable, Clogs } from "../../cluster/common/clogs.ts";
 import { isPerfect, messageOutcomeOf } from "../../cluster/common/message-outcome.ts";
+import type { Carrier, Inlet } from "../../cluster/maelstrom/dispatch.ts";
 import type { MessageObserver } from "../../cluster/message-observer.ts";
 import { assert } from "../../core/assert.ts";
 import { type NodeId, NS_PER_MS } from "../../core/ids.ts";
@@ -14,17 +15,6 @@ import type { Seed } from "../../core/random.ts";
 import { deriveSeed } from "../../core/random.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { Flights } from "./flights.ts";
-
-/** The input of a node or service. */
-export interface Inlet {
-  /**
-   * Delivers a line. Returns false if the node is down or its queue is full.
-   * @param isAnswer whether the line is a response, which the node may need before it can become ready.
-   */
-  accept(line: string, isResponse: boolean): boolean;
-  /** Whether this is a Maelstrom service. Its messages are subject to latency but to no other fault. */
-  readonly isService?: boolean;
-}
 
 /** Called once with the outcome of a probe. */
 export type ProbeEnd = (arrived: boolean) => void;
@@ -67,7 +57,7 @@ const AT_ONCE = { baseUs: 0, tailPpm: 0, tailUs: 0 };
  * The network between nodes: one directed link for each ordered pair, FIFO unless a message is reordered. As in
  * Maelstrom, partitions are checked on arrival, so they also drop messages that were already in flight.
  */
-export class Router {
+export class Router implements Carrier {
   readonly #clock: Clock;
   readonly #inlets: ReadonlyMap<NodeId, Inlet>;
   readonly #links: ReadonlyMap<NodeId, ReadonlyMap<NodeId, Link>>;

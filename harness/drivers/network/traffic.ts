@@ -1,7 +1,7 @@
 import { type LinkConditions, PERFECT_LINKS } from "../../cluster/cluster.ts";
 import { isPerfect, meanMsOf } from "../../cluster/common/message-outcome.ts";
+import { SerialQueue } from "../../cluster/common/serial-queue.ts";
 import type { Json } from "../../core/values/json.ts";
-import { SerialQueue } from "../common/serial-queue.ts";
 import type { AgentClient } from "./agent/agent-client.ts";
 import type { Applied, DesiredState } from "./agent/protocol.ts";
 

@@ -22,6 +22,7 @@ export interface RealHunt extends HuntFlags {
   readonly command: string;
 }
 
+const NO_BINARY_HUNT = "A hunt cannot simulate a --bin program";
 const REAL_ONLY = ["context", "registry", "shrinkBudget"] as const;
 
 /**
@@ -38,6 +39,10 @@ export async function realHuntOf(
   const { system } = subject;
   const on = values.on ?? (await defaultDriver(system, values, printStatus));
   assertOptionsApply(values, on);
+  if (on === "sim" && traitsOf(system).binary)
+    throw new UsageError(NO_BINARY_HUNT, {
+      hint: "Hunt it with --on local, or simulate one seed with faultline run --on sim.",
+    });
   if (on === "sim") return null;
   const { budget, feedback, jobs = 1, seeds, shrinkBudget = SHRINK_BUDGET_S } = values;
   if (traitsOf(system).server?.existing && (jobs > 1 || values.redis !== undefined))
@@ -101,6 +106,7 @@ function realNodesHint(system: System): string {
 }
 
 function whyNotSimulated(system: System): string | null {
+  if (traitsOf(system).binary) return `${NO_BINARY_HUNT}.`;
   try {
     assertStartable(system, "sim");
     return null;

@@ -1,4 +1,5 @@
-import type { Breach, ClusterSetup, Watch } from "../../cluster/driver.ts";
+import type { Breach, ClusterSetup, StagedRun, Watch } from "../../cluster/driver.ts";
+import type { MessageObserver } from "../../cluster/message-observer.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { deriveSeed } from "../../core/random.ts";
@@ -12,7 +13,16 @@ import type { SimNode } from "../programs/sim-node.ts";
 import { EmittingFeed } from "./emitting-feed.ts";
 import { createSimCluster } from "./sim-cluster.ts";
 
-export type SimulatedCase = { readonly plan: Plan; readonly system: System };
+export interface SimulatedCase extends Partial<StagedRun> {
+  readonly plan: Plan;
+  readonly system: System;
+}
+
+/** Where the messages and the stderr of a Maelstrom program go. Default: nowhere. */
+export interface SimOutputs {
+  readonly messageObserver?: MessageObserver | undefined;
+  readonly nodesPath?: string | undefined;
+}
 
 export interface SimSetup extends ClusterSetup {
   readonly world: World;
@@ -24,7 +34,7 @@ export interface SimSetup extends ClusterSetup {
 export interface SimSetupOptions {
   /** Creates an observer of all simulator events. */
   readonly look?: (world: World) => SimObserver;
-  /** The same for a system whose nodes are Node.js programs. */
+  /** The same for a system whose nodes are Node.js programs or binaries. */
   readonly lookAtServices?: (world: World) => ServiceObserver;
 }
 

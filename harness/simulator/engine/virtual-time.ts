@@ -16,9 +16,14 @@ const { nextTick } = process;
  * awaits is enough for every promise chain. Node runs its next-tick queue, then all microtasks, and only then the
  * next-tick queue again. A tick requested *from inside a microtask* therefore runs when no microtask is left, whereas a
  * tick requested from another tick would run before them.
+ * @param afterEvent can return real work, during which virtual time stands still.
  * @throws whatever `work` or an event throws, and an error if `work` is still pending when no events remain.
  */
-export function runInVirtualTime<T>(world: World, work: Promise<T>): Promise<T> {
+export function runInVirtualTime<T>(
+  world: World,
+  work: Promise<T>,
+  afterEvent?: () => Promise<void> | null,
+): Promise<T> {
   return new Promise<T>((resolve, reject) => {
     let isOver = false;
     let stops = 0;
@@ -38,8 +43,10 @@ export function runInVirtualTime<T>(world: World, work: Promise<T>): Promise<T> 
             throw new Error(
               "deadlock: the simulation is still waiting, but no events are scheduled",
             );
-          if (!world.takeWoke()) continue;
-          drainThenResume();
+          const wait = afterEvent?.();
+          if (!world.takeWoke() && !wait) continue;
+          if (wait) wait.then(drainThenResume, reject);
+          else drainThenResume();
           return;
         }
         resolve(work);

@@ -3,6 +3,7 @@
 import { accessSync, constants, readdirSync, realpathSync, statSync } from "node:fs";
 import { basename, delimiter, dirname, isAbsolute, join, resolve } from "node:path";
 import { UsageError } from "../../core/errors.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import type { Installation } from "../../software/software.ts";
 import { HOME } from "./machine-files.ts";
 import { isHidden, type View } from "./view.ts";
@@ -27,6 +28,11 @@ export interface PlacedCommand {
   readonly command: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly folder: string;
+}
+
+/** As in Maelstrom, a program runs in the current folder, because its arguments may be relative paths. */
+export function maelstromCommand({ args, path }: NonNullable<Plan["binary"]>): HostCommand {
+  return { command: [path, ...args], env: {}, project: process.cwd() };
 }
 
 /** @throws UsageError if the program does not exist. */

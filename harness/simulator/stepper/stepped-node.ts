@@ -26,13 +26,19 @@ import { STEPPER_FOLDER } from "./view.ts";
 /** The time until a process runs. Its own start then takes as long as its calls and waits do. */
 const START_US = { least: 1_000, spread: 20_000 } as const;
 
+/** The address of a machine without a network. */
+const LONE_ADDRESS = "10.0.0.1";
+
 export interface SteppedLaunch extends HostCommand {
   readonly files: Readonly<Record<string, string>>;
 }
 
 export interface SteppedNodeOptions {
   readonly simulation: Simulation;
-  readonly tcp: Tcp;
+  /** Default: the programs reach no other host. */
+  readonly tcp?: Tcp;
+  /** Whether stdin gets the bytes of {@link SteppedNode.write}. Default: it is empty. */
+  readonly hasInput?: boolean;
   readonly name: NodeId;
   readonly seed: Seed;
   readonly dataFolder: string;
@@ -85,6 +91,7 @@ export class SteppedNode {
     const {
       dataFolder,
       diskMegabytes = LIMITS.diskMegabytes,
+      hasInput = false,
       logs,
       simulation,
       tcp,
@@ -96,10 +103,11 @@ export class SteppedNode {
       world: simulation.world,
       suspendFor: (work, then) => simulation.suspendFor(work, then),
       machine: this.machine,
-      tcp,
+      ...(tcp && { tcp }),
+      hasInput,
       view: {
         ...placedFiles(launch),
-        hosts: tcp.hostsSeenBy(this.name),
+        hosts: tcp?.hostsSeenBy(this.name) ?? new Map([[this.name, LONE_ADDRESS]]),
         dataFolder,
         diskMegabytes,
         files: Object.fromEntries(files),
@@ -121,7 +129,7 @@ export class SteppedNode {
     const delayUs = START_US.least + drawBelow(this.machine.seed, incarnation, START_US.spread);
     this.output.clear();
     this.#decoders.clear();
-    this.#options.tcp.powerOn(this.name);
+    this.#options.tcp?.powerOn(this.name);
     this.#stepper?.start(
       outside(() => this.#command()),
       delayUs,
@@ -130,8 +138,13 @@ export class SteppedNode {
   }
 
   end(ending: Ending): void {
-    if (ending.by === "power") this.#options.tcp.powerOff(this.name);
+    if (ending.by === "power") this.#options.tcp?.powerOff(this.name);
     this.#stepper?.kill(ending);
+  }
+
+  /** Adds to stdin. Null ends it. */
+  write(data: Buffer | null): void {
+    this.#stepper?.write(data);
   }
 
   signal(name: NodeJS.Signals): void {

@@ -1,10 +1,10 @@
 import type Dockerode from "dockerode";
 import type { Verification } from "../../../cluster/cluster.ts";
 import { NOT_RUNNING } from "../../../cluster/common/process-faults.ts";
+import { SerialQueue } from "../../../cluster/common/serial-queue.ts";
 import { AFTER_HEAL_MS } from "../../../core/faults/excuses.ts";
 import type { InjectionOf } from "../../../core/faults/fault-types.ts";
 import { waitUntil } from "../../common/process-state.ts";
-import { SerialQueue } from "../../common/serial-queue.ts";
 import type { DockerNode } from "../docker-node.ts";
 import { type Limits, limitsOf } from "./limits.ts";
 

@@ -2,8 +2,8 @@ import { finished } from "node:stream/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import type Dockerode from "dockerode";
 import type { ProcessState, Verification } from "../../../cluster/cluster.ts";
+import { SerialQueue } from "../../../cluster/common/serial-queue.ts";
 import type { NodeId } from "../../../core/ids.ts";
-import { SerialQueue } from "../../common/serial-queue.ts";
 import { TERMINATE_GRACE_MS } from "../../containers/container-node.ts";
 import { dockerRequest, statusOf } from "../docker-request.ts";
 

@@ -6,8 +6,8 @@ import {
   type Verification,
 } from "../../../cluster/cluster.ts";
 import { withDroppedTraffic } from "../../../cluster/common/dropped-traffic.ts";
+import { SerialQueue } from "../../../cluster/common/serial-queue.ts";
 import type { NodeId } from "../../../core/ids.ts";
-import { SerialQueue } from "../../common/serial-queue.ts";
 import { openTunnelPort, type TunnelPort } from "../../network/agent/tunnel.ts";
 import { isListening } from "../../network/link-probes.ts";
 import { type Partitionable, partitionLinks } from "../../network/partition.ts";

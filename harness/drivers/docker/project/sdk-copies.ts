@@ -6,8 +6,8 @@ import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import type Dockerode from "dockerode";
 import { newOutputFolder, SDK_FILE } from "../../../cluster/common/sdk-output.ts";
+import { SerialQueue } from "../../../cluster/common/serial-queue.ts";
 import { messageOf } from "../../../core/errors.ts";
-import { SerialQueue } from "../../common/serial-queue.ts";
 import { dockerRequest, statusOf } from "../docker-request.ts";
 import { markVoidstar } from "../voidstar.ts";
 

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Verification } from "../../../cluster/cluster.ts";
+import { SerialQueue } from "../../../cluster/common/serial-queue.ts";
 import { HarnessError } from "../../../core/errors.ts";
 import type { CrashPoint, InjectionOf, NodeFault } from "../../../core/faults/fault-types.ts";
 import type { Seed } from "../../../core/random.ts";
 import type { JsonObject } from "../../../core/values/json.ts";
-import { SerialQueue } from "../../common/serial-queue.ts";
 import type { DockerNode } from "../docker-node.ts";
 import type { NodeDisk } from "../storage/node-disk.ts";
 import type { IoWatch } from "./io-watch.ts";

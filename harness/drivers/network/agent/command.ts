@@ -1,5 +1,5 @@
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
-import { SerialQueue } from "../../common/serial-queue.ts";
+import { SerialQueue } from "../../../cluster/common/serial-queue.ts";
 
 /**
  * Runs a program and resolves to its stdout. Programs run one at a time, in call order.

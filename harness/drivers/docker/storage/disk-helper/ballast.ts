@@ -8,8 +8,8 @@ import {
   writeSync,
 } from "node:fs";
 import path from "node:path";
+import { SerialQueue } from "../../../../cluster/common/serial-queue.ts";
 import { errorCodeOf } from "../../../../core/errors.ts";
-import { SerialQueue } from "../../../common/serial-queue.ts";
 import { run } from "./commands.ts";
 import type { Space } from "./protocol.ts";
 

@@ -1,6 +1,6 @@
-import type { Verification } from "../../cluster/cluster.ts";
 import { HarnessError } from "../../core/errors.ts";
 import type { JsonObject } from "../../core/values/json.ts";
+import type { Verification } from "../cluster.ts";
 
 /** Runs asynchronous actions one at a time, in request order. A failed action does not block later ones. */
 export class SerialQueue {

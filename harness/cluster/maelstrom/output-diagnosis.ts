@@ -1,5 +1,6 @@
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
+import { parseMessage, WITHOUT_NEWLINE } from "../../node/parse-message.ts";
 import { FLUSH } from "./start-hint.ts";
 
 /** The parts of a node's output that the diagnosis inspects. */
@@ -17,9 +18,18 @@ export interface OutputDiagnosisOptions {
   readonly tell: (node: NodeId, message: string) => void;
 }
 
+/** How long to wait for a node to flush its buffered output. */
+export const FLUSH_TIMEOUT_MS = 1_000;
 const EXCERPT_CHARS = 200;
 /** How long to wait for a missing newline. Some programs write it separately, and a busy machine can delay it. */
 const NEWLINE_NS = 3_000 * NS_PER_MS;
+
+/** Returns the output after the last newline if it contains complete messages, and otherwise null. */
+export function unterminatedMessageIn(rest: string): string | null {
+  if (rest === "") return null;
+  const parsed = parseMessage(rest);
+  return parsed.kind === "message" || parsed.problem === WITHOUT_NEWLINE ? rest : null;
+}
 
 /**
  * Diagnoses why clients get no responses from a user's program. The program may be responding without a newline, or

@@ -1,9 +1,9 @@
 import { deriveSeed, type Seed } from "../../core/random.ts";
 import { hideLongIntegers, showLongIntegers } from "../../core/values/long-integers.ts";
 import { type Message, SERVICE_NAMES } from "../../node/message.ts";
-import type { Service } from "../services/service.ts";
-import { createServices } from "../services/services.ts";
-import type { Inlet } from "./router.ts";
+import type { Inlet } from "./dispatch.ts";
+import type { Service } from "./services/service.ts";
+import { createServices } from "./services/services.ts";
 
 /** Maelstrom's services as network endpoints, by name. `reply` sends a service's response. */
 export function serviceInlets(

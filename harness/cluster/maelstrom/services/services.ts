@@ -1,5 +1,5 @@
-import type { Seed } from "../../core/random.ts";
-import type { ServiceName } from "../../node/message.ts";
+import type { Seed } from "../../../core/random.ts";
+import type { ServiceName } from "../../../node/message.ts";
 import { lastWriteWinsKeyValue } from "./last-write-wins.ts";
 import { linearizableKeyValue, timestampOracle } from "./linearizable.ts";
 import { sequentialKeyValue } from "./sequential.ts";

@@ -1,5 +1,5 @@
-import { canonicalJson, type Json, jsonEqual } from "../../core/values/json.ts";
-import type { Body } from "../../node/message.ts";
+import { canonicalJson, type Json, jsonEqual } from "../../../core/values/json.ts";
+import type { Body } from "../../../node/message.ts";
 import { notSupported } from "./service.ts";
 
 export interface KeyValueResponse {

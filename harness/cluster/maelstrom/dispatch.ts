@@ -1,13 +1,34 @@
-import type { MessageCounts } from "../../cluster/cluster.ts";
-import type { IncidentLog } from "../../cluster/common/incident-log.ts";
-import type { Sessions } from "../../cluster/common/sessions.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Message } from "../../node/message.ts";
-import type { LocalClusterOptions } from "./options.ts";
+import type { MessageCounts } from "../cluster.ts";
+import type { IncidentLog } from "../common/incident-log.ts";
+import type { Sessions } from "../common/sessions.ts";
+import type { MessageObserver } from "../message-observer.ts";
 import type { OutputDiagnosis } from "./output-diagnosis.ts";
-import type { Inlet, Router } from "./router.ts";
 
-export interface LocalMessageCounts extends MessageCounts {
+/** The input of a node or service. */
+export interface Inlet {
+  /**
+   * Delivers a line. Returns false if the node is down or its queue is full.
+   * @param isResponse whether the line is a response, which the node may need before it can become ready.
+   */
+  accept(line: string, isResponse: boolean): boolean;
+  /** Whether this is a Maelstrom service. Its messages are subject to latency but to no other fault. */
+  readonly isService?: boolean;
+}
+
+/** The network between the nodes and the services. */
+export interface Carrier {
+  carry(from: string, to: string, line: string, isResponse: boolean): void;
+  readonly counts: Readonly<
+    Record<
+      "sent" | "delivered" | "droppedByPartition" | "lost" | "refused" | "betweenServers",
+      number
+    >
+  >;
+}
+
+export interface RoutedMessageCounts extends MessageCounts {
   readonly droppedByCut: number;
   readonly droppedByLoss: number;
   /** The receiver was down or its input buffer was full. */
@@ -20,11 +41,11 @@ export interface LocalMessageCounts extends MessageCounts {
 interface Receivers {
   /** The inputs of nodes and services. Messages to them go through the router. */
   readonly inlets: ReadonlyMap<string, Inlet>;
-  readonly router: Router;
+  readonly router: Carrier;
   readonly sessions: Sessions;
   readonly hearing: OutputDiagnosis | null;
   readonly incidents: IncidentLog;
-  readonly observer: LocalClusterOptions["observer"];
+  readonly observer: MessageObserver | undefined;
 }
 
 /** Routes each message that a node prints to the network or to a client, and counts the outcomes. */
@@ -58,7 +79,7 @@ export class Dispatch {
     observer?.onReceived(observer.onSent(from, to, line), from, to, line);
   }
 
-  counts(): LocalMessageCounts {
+  counts(): RoutedMessageCounts {
     const { router, sessions } = this.#receivers;
     const { betweenServers, sent, delivered, droppedByPartition, lost, refused } = router.counts;
     return {

@@ -1,4 +1,4 @@
-import type { Body } from "../../node/message.ts";
+import type { Body } from "../../../node/message.ts";
 
 /** A Maelstrom service, which any node can send requests to. */
 export interface Service {

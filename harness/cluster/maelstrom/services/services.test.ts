@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { sequential } from "../../checkers/consistency/sequential/sequential.ts";
-import { interleaved } from "../../checkers/testing/interleaved.ts";
-import { registersOf } from "../../checkers/testing/random-registers.ts";
-import { random } from "../../core/random.ts";
+import { sequential } from "../../../checkers/consistency/sequential/sequential.ts";
+import { interleaved } from "../../../checkers/testing/interleaved.ts";
+import { registersOf } from "../../../checkers/testing/random-registers.ts";
+import { random } from "../../../core/random.ts";
 import { createServices } from "./services.ts";
 
 /** `npm run test:nightly` tries 10,000. */

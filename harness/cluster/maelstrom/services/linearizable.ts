@@ -1,4 +1,4 @@
-import type { Json } from "../../core/values/json.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { handleKeyValue, keyOf } from "./key-value.ts";
 import { notSupported, type Service } from "./service.ts";
 

@@ -1,8 +1,8 @@
 import type { Session } from "../../client/client.ts";
-import type { ProcessState } from "../../cluster/cluster.ts";
 import { HarnessError, messageOf } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Body } from "../../node/message.ts";
+import type { ProcessState } from "../cluster.ts";
 
 /** Sends a node its setup message, then closes the session. @throws HarnessError if the node does not accept it. */
 export async function introduce(

@@ -1,5 +1,5 @@
-import { random, type Seed } from "../../core/random.ts";
-import type { Json } from "../../core/values/json.ts";
+import { random, type Seed } from "../../../core/random.ts";
+import type { Json } from "../../../core/values/json.ts";
 import { handleKeyValue, keyOf } from "./key-value.ts";
 import type { Service } from "./service.ts";
 
