@@ -132,7 +132,7 @@ module.exports = {
       "^systems-under-test/",
       [
         harness("core", "node"),
-        "^harness/cluster/server/(endpoint|server|server-client)\\.ts$",
+        "^harness/cluster/server/(client-host|endpoint|server|server-client)\\.ts$",
         "^harness/system/(define-system|definition|registry|settings)\\.ts$",
         systemInterface,
       ],

@@ -18,6 +18,8 @@ import type { PlacedEndpoint } from "./server/endpoint.ts";
  */
 export interface Cluster {
   readonly driver: "sim" | "local" | "docker" | "kubernetes";
+  /** Whether the simulator runs nodes as real processes, under a stepper. */
+  readonly isStepped?: boolean;
   readonly nodes: readonly NodeId[];
   readonly network: Network;
   readonly processes: Processes;
@@ -242,3 +244,8 @@ export type Injected<Fault> = Fault extends { kind: "corruption" }
 
 /** For each fault: null if the driver can inject it on this machine, otherwise the reason why it cannot. */
 export type Capabilities = Readonly<Record<FaultName, string | null>>;
+
+/** Stepped nodes take as long as real ones to elect a leader or to change members. */
+export function runsRealPrograms({ driver, isStepped }: Pick<Cluster, "driver" | "isStepped">): boolean {
+  return driver !== "sim" || isStepped === true;
+}

@@ -10,6 +10,7 @@ import type { Capabilities, Cluster } from "./cluster.ts";
 import type { MessageObserver } from "./message-observer.ts";
 import type { ProgramHost } from "./program-host.ts";
 import type { Mocks } from "./server/mocks.ts";
+import type { ProgramHost as ClientProgramHost } from "./server/program-host.ts";
 import type { ServerCluster } from "./server/server.ts";
 
 /** A driver that is ready to create clusters on this machine. */
@@ -72,6 +73,8 @@ export interface ClusterSetup {
   readonly isSetUp?: (role: string) => boolean;
   /** Undefined unless the nodes are servers. */
   readonly mocks?: Mocks;
+  /** Runs the client programs. Default: they are processes of this machine. */
+  readonly clientProgramHost?: ClientProgramHost;
   /** Set `onProblem` to learn that a client program does not work. Undefined if the system has none. */
   readonly clientPrograms?: { onProblem: (problem: string) => void } | undefined;
   /** Adapts the run's connections to the real world, if the run has its own timers and I/O. */

@@ -10,6 +10,7 @@ import {
   simCapabilities,
 } from "../simulator/simulator.ts";
 import type { Settings, System } from "../system/system.ts";
+import { withClientPrograms } from "./client-programs/with-client-programs.ts";
 import { managedDriver } from "./managed-driver.ts";
 
 /** Opens the driver that runs all nodes in this process, in virtual time. */
@@ -39,7 +40,7 @@ export async function stageSim(
     system,
     system.nodes,
     () => {},
-    (it) => openSimDriver(it, options, testCase.plan.settings),
+    (managed) => withClientPrograms(managed, () => {}, (it) => openSimDriver(it, options, testCase.plan.settings)),
   );
   // The simulator uses no run folder, and the managed driver keeps the properties of its setup.
   return driver.stage(testCase, { nodesPath: "" }) as SimSetup;

@@ -1,6 +1,6 @@
 import { CallTimeout, NodeUnreachable, type Session } from "../client/client.ts";
 import { errorMeaning } from "../client/outcomes.ts";
-import type { Cluster } from "../cluster/cluster.ts";
+import { type Cluster, runsRealPrograms } from "../cluster/cluster.ts";
 import { UsageError } from "../core/errors.ts";
 import type {
   Administration,
@@ -43,12 +43,12 @@ export function administeredFor(
  * @returns what it saw last.
  */
 export async function awaitEffect<T>(
-  { driver }: Cluster,
+  cluster: Cluster,
   clock: Clock,
   look: () => Promise<T>,
   isSettled: (seen: T) => boolean,
 ): Promise<T> {
-  const endNs = clock.now() + (driver === "sim" ? 0 : EFFECT_MS * NS_PER_MS);
+  const endNs = clock.now() + (runsRealPrograms(cluster) ? EFFECT_MS * NS_PER_MS : 0);
   for (;;) {
     const seen = await look();
     if (isSettled(seen) || clock.now() >= endNs) return seen;

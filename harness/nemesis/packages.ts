@@ -1,4 +1,4 @@
-import type { Cluster } from "../cluster/cluster.ts";
+import { type Cluster, runsRealPrograms } from "../cluster/cluster.ts";
 import { UsageError } from "../core/errors.ts";
 import type { Phase } from "../core/faults/episodes.ts";
 import type { FaultAim, FaultName } from "../core/faults/faults.ts";
@@ -241,10 +241,10 @@ function boundedBy(fault: Fault, { unboundedDamage }: FaultSetting): Fault {
 /** The fault with the targets that this run chooses from. It still accepts all of its own. */
 function withTargets(fault: Fault<string>, options: NemesisOptions): Fault<string> {
   const { name, otherTargets = [], targets: usual } = fault;
-  const { driver, nodes } = options.cluster;
+  const { nodes } = options.cluster;
   // A single node has no followers. The simulator keeps that target, so that its seeds keep their runs.
   const possible =
-    nodes.length === 1 && driver !== "sim" && usual.length > 1
+    nodes.length === 1 && runsRealPrograms(options.cluster) && usual.length > 1
       ? usual.filter((it) => it !== "followers")
       : usual;
   const targets = options.targets?.[name] ?? possible;

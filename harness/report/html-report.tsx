@@ -1,3 +1,4 @@
+import { hasRealPrograms } from "../core/plans/plan.ts";
 import { renderToString } from "preact-render-to-string";
 import { faultBands } from "../core/faults/fault-bands.ts";
 import { displayFaultName } from "../core/faults/fault-types.ts";
@@ -115,7 +116,7 @@ function Report({ data, findings, isFirst, stories, windows }: ReportProps) {
 }
 
 function storiesOf(data: RunData): ReturnType<typeof serverStories> {
-  if (data.plan ? data.plan.driver !== "sim" : data.logLines?.length) return serverStories(data);
+  if (data.plan ? hasRealPrograms(data.plan) : data.logLines?.length) return serverStories(data);
   const story = data.plan && storyOf(data, STORY_ROWS);
   return story ? [["", story]] : [];
 }

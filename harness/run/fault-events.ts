@@ -1,5 +1,6 @@
 // What a run watches so that its faults can wait for it.
 
+import { hasRealPrograms } from "../core/plans/plan.ts";
 import type { ClusterSetup } from "../cluster/driver.ts";
 import type { LogFeed } from "../core/history/log-lines.ts";
 import { LeaderWatch } from "../nemesis/scheduler/leader-watch.ts";
@@ -27,7 +28,7 @@ export function faultEventsOf(
     ...steps.flatMap(({ awaits, until }) => [awaits, until].filter((it) => typeof it === "string")),
     ...(usesRareLogs(testCase) ? ["rare-log"] : []),
   ];
-  const isReal = cluster.driver !== "sim";
+  const isReal = hasRealPrograms(plan);
   const mayFailOver =
     system.hasLeaders !== false && plan.nodes.length > 1 && plan.faults.length > 0;
   return {
@@ -49,5 +50,5 @@ export function faultEventsOf(
  */
 export function usesRareLogs({ plan, system }: Case): boolean {
   const hasDefaultFaults = plan.optionalFaults !== undefined && plan.phases === undefined;
-  return plan.driver !== "sim" && traitsOf(system).isOpaque && hasDefaultFaults;
+  return hasRealPrograms(plan) && traitsOf(system).isOpaque && hasDefaultFaults;
 }

@@ -9,7 +9,7 @@ import { UsageError } from "../core/errors.ts";
 import type { Op } from "../core/history/op.ts";
 import { NEMESIS, type NodeId, type Process, type ProcessId } from "../core/ids.ts";
 import { historyOfGroups, recoveringWorkloads } from "../core/plans/client-groups.ts";
-import { burstSizeOf, DEFAULT_TRANSACTION_SHAPE, type Plan } from "../core/plans/plan.ts";
+import { burstSizeOf, DEFAULT_TRANSACTION_SHAPE, type Plan, hasRealPrograms } from "../core/plans/plan.ts";
 import { deriveSeed } from "../core/random.ts";
 import { traitsOf } from "../system/node-traits.ts";
 import { isBuiltIn } from "../system/registry.ts";
@@ -75,7 +75,7 @@ export function clientsOf(
     groups?.partOf(process) ?? { plan, workload, options: workloadOptions };
   const late = new LateResponses((note) => journal().note(note));
   // The shipped clients choose their nodes themselves, and a saved simulation must keep its requests.
-  const followsLeader = traits.isOpaque && !isBuiltIn(system) && plan.driver !== "sim";
+  const followsLeader = traits.isOpaque && !isBuiltIn(system) && hasRealPrograms(plan);
   const runOptions = {
     ...(groups &&
       !plan.schedule?.operations.length && {

@@ -6,7 +6,7 @@ import { isFaultRecord } from "../core/faults/faults.ts";
 import type { Schedule } from "../core/faults/schedule.ts";
 import { RECOVERY_WAIT_MS } from "../core/history/recovery-status.ts";
 import { NS_PER_MS } from "../core/ids.ts";
-import { mayHaveGaps, type Plan } from "../core/plans/plan.ts";
+import { mayHaveGaps, type Plan, hasRealPrograms } from "../core/plans/plan.ts";
 import { deriveSeed } from "../core/random.ts";
 import type { Clock } from "../core/time/clock.ts";
 import type { Generator } from "../generator/generator.ts";
@@ -114,7 +114,7 @@ export function activityOf(
   // A fixed schedule has its own requests after the last heal, unless it says otherwise.
   const hasOwnEnd = schedule !== null && !schedule.generatesOperations && !schedule.generatesEnd;
   const recovery =
-    cluster.driver === "sim" && !hasOwnEnd ? recoveryOf(testCase, options) : undefined;
+    !hasRealPrograms(plan) && !hasOwnEnd ? recoveryOf(testCase, options) : undefined;
   return { ...activity, overload: plan.overload, recovery };
 }
 
@@ -211,7 +211,7 @@ function generated(
         isSharded: system.servesWhenWhole === "all" && workload.requests.includes("txn"),
       });
   // A simulated hunt has its own wait (`recoveryOf`).
-  const isSimulatedHunt = plan.isOneOfMany && plan.driver === "sim";
+  const isSimulatedHunt = plan.isOneOfMany && !hasRealPrograms(plan);
   const awaitsRecovery = !isSimulatedHunt && livenessMs === 0 && recoveryMs > 0 && plan.rate > 0;
   const { lookInstead } = workload;
   const operations = workload.generator(options);

@@ -1,4 +1,4 @@
-import type { Plan } from "../core/plans/plan.ts";
+import { type Plan, hasRealPrograms } from "../core/plans/plan.ts";
 import type { NemesisOptions } from "../nemesis/packages.ts";
 import { traitsOf } from "../system/node-traits.ts";
 import type { System } from "../system/system.ts";
@@ -20,7 +20,7 @@ const USUAL_FAULT_MS = 1_000;
 /** What the definition of a system says about the episodes that suit it. */
 export function shapeOf({ plan, system }: Case): Shape {
   const { server, startMs } = traitsOf(system);
-  const { driver, isOneOfMany, nodes, optionalFaults, roles = {} } = plan;
+  const { isOneOfMany, nodes, optionalFaults, roles = {} } = plan;
   const defined = Object.entries(server?.roles ?? {});
   const hasRoles = Object.keys(roles).length > 1;
   const canFailOver = hasRoles
@@ -36,22 +36,22 @@ export function shapeOf({ plan, system }: Case): Shape {
   return {
     startMs,
     detectionMs,
-    limitsRestarts: server !== null && driver !== "sim",
+    limitsRestarts: server !== null && hasRealPrograms(plan),
     replicas: replicasOf(plan, system),
     // A server that restarts slowly has time for few episodes.
     laggingAfter: isOneOfMany ? 0 : server ? 2 : undefined,
     outageTargets: startsWithFailover || detectionMs > 0 ? outageTargets : [],
     // A simulated process starts at once.
-    workerRoles: hasRoles && driver !== "sim" ? workers.map(([name]) => name) : [],
+    workerRoles: hasRoles && hasRealPrograms(plan) ? workers.map(([name]) => name) : [],
   };
 }
 
 /** The `failoverTime` of real nodes. 0 if usual faults outlast it, or if no node has a peer that could replace it. */
 export function detectionMsOf(
-  plan: Pick<Plan, "driver" | "nodes" | "roles">,
+  plan: Pick<Plan, "driver" | "nodes" | "roles" | "stepper">,
   { failoverMs = 0 }: System,
 ): number {
-  const isSlow = plan.driver !== "sim" && failoverMs > USUAL_FAULT_MS;
+  const isSlow = hasRealPrograms(plan) && failoverMs > USUAL_FAULT_MS;
   return isSlow && replicaTargets(plan).length > 0 ? failoverMs : 0;
 }
 

@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { messageOf } from "../../harness/core/errors.ts";
@@ -110,6 +111,11 @@ export const TEST_KINDS: Readonly<Record<string, TestKind>> = {
     needs: "a Redis server and a C compiler",
     programs: { "redis-server": "redis-server", gcc: "gcc libc6-dev" },
   },
+  stepper: {
+    needs: "Linux on x86-64, user namespaces and a C compiler",
+    programs: { gcc: "gcc libc6-dev", addr2line: "binutils" },
+    whyNot: () => programMissing("gcc", "addr2line") ?? whyNoUserNamespaces(),
+  },
   disks: { needs: "small in-memory disks that tests can fill", programs: {}, whyNot: whyNoDisks },
   programs: {
     needs: "small Maelstrom programs with typical beginner habits",
@@ -145,6 +151,12 @@ async function whyNoContainers(): Promise<string | null> {
   } catch (thrown) {
     return messageOf(thrown);
   }
+}
+
+function whyNoUserNamespaces(): string | null {
+  if (process.platform !== "linux" || process.arch !== "x64") return "another platform";
+  const { status } = spawnSync("unshare", ["--map-root-user", "--mount", "true"]);
+  return status === 0 ? null : "no user namespaces";
 }
 
 /** Names the first of these programs that is missing, or returns null. */

@@ -1,5 +1,6 @@
 // Everything that changes the checkers' results before they become the verdict of a run, in order.
 
+import { hasRealPrograms } from "../../core/plans/plan.ts";
 import type { History } from "../../core/history/history.ts";
 import { harnessNotes } from "../../core/history/notes.ts";
 import type { CheckBudget, Checker } from "../../core/verdicts/checker.ts";
@@ -38,10 +39,8 @@ export async function amended(
 
   // 1. Withdraw what Faultline itself may have caused: INVALID becomes UNKNOWN. This comes first, so that the later
   //    passes neither explain nor accept a failure that is not the system's.
-  results =
-    plan.driver === "sim"
-      ? withDeparture(results, history)
-      : await withOwnFailures(results, checkers, history, budget);
+  if (plan.driver === "sim") results = withDeparture(results, history);
+  if (hasRealPrograms(plan)) results = await withOwnFailures(results, checkers, history, budget);
 
   // 2. Describe the violations that remain. No validity changes.
 

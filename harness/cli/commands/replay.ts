@@ -21,7 +21,7 @@ import { shellWord } from "../../options/command-line.ts";
 import { storyDocument, storyLines } from "../../report/stories.ts";
 import { recordedSystem } from "../../run/case.ts";
 import { readPlanFile } from "../../run/folder/plan-file.ts";
-import { SIMULATED_SERVERS } from "../../simulator/engines.ts";
+import { hasSteppedRoles, SIMULATED_SERVERS } from "../../simulator/engines.ts";
 import { keepPatches, simCapabilities } from "../../simulator/simulator.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import type { Command } from "../command.ts";
@@ -39,7 +39,7 @@ import { printSkippedFaults, runOnce } from "../run-once.ts";
 export const replayCommand: Command = {
   builder: (yargs) => declareReplayFlags(yargs),
   handler: async (argv) => {
-    process.exitCode = await replay(parseReplayFlags(argv, defaultDriver));
+    process.exitCode = await replay(parseReplayFlags(argv, defaultDriver), argv.on !== undefined);
   },
 };
 
@@ -61,11 +61,20 @@ function defaultDriver(run: string): Plan["driver"] {
   return phases || (isServer && !SIMULATED_SERVERS.includes(system)) ? driver : "sim";
 }
 
-async function replay(flags: ReplayFlags): Promise<ExitCode> {
+/** A simulation of a binary is no replay of its real run, so the user must choose. */
+function assertNeedsNoDriver({ driver, settings }: Plan, { system }: Subject): void {
+  if (driver === "sim" || !hasSteppedRoles(system, settings)) return;
+  throw new UsageError(`This run of ${system.name} had real nodes, so its replay needs --on`, {
+    hint: `Pass --on ${driver} to repeat it there, or --on sim to simulate the same faults and operations.`,
+  });
+}
+
+async function replay(flags: ReplayFlags, isDriverGiven: boolean): Promise<ExitCode> {
   const recording = readRecording(flags.run);
   assertWritable(flags.out);
   assertCanSaveTest(recording, flags);
   const subject = await subjectOf(recording.plan, SYSTEMS);
+  if (!isDriverGiven && flags.on === "sim") assertNeedsNoDriver(recording.plan, subject);
   if (flags.on === "sim") return replayInSimulator(recording, subject, flags);
   if (flags.shrink) assertShrinkable(recording);
   const { plan: recorded } = recording;
@@ -98,7 +107,7 @@ async function replayInSimulator(
 ): Promise<ExitCode> {
   const { system } = subject;
   assertStartable(system, "sim");
-  const { plan, remarks } = replayable(recording, "sim", simCapabilities(system), system);
+  const { plan, remarks } = replayable(recording, "sim", simCapabilities(system, recording.plan.settings), system);
   for (const remark of remarks) printStatus(remark);
   printSkippedFaults(plan, printStatus);
   if (flags.trace) return printTrace(plan, subject, flags);

@@ -2,7 +2,7 @@ import { messageOf } from "../../core/errors.ts";
 import type { Injection } from "../../core/faults/fault-types.ts";
 import type { Incident } from "../../core/history/notes.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
-import type { Plan } from "../../core/plans/plan.ts";
+import { type Plan, hasRealPrograms } from "../../core/plans/plan.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { sleep } from "../../core/time/waiting.ts";
 import type { Cluster, NodeFaults, Processes, Verification } from "../cluster.ts";
@@ -107,7 +107,7 @@ export class Supervisor {
       else this.#crashedBy.delete(node);
       const { restartOnExit } = roleOf(server, node);
       if (cause || !restartOnExit) this.#report(incident);
-      else if (plan.driver === "sim")
+      else if (!hasRealPrograms(plan))
         for (const listener of this.#listeners) listener({ ...incident, kind: "restarted" });
       if (!restartOnExit || (cause && (isOldPlan || inner.isCorrupted(node)))) return;
       if (this.#countExit(incident) === 1)

@@ -28,7 +28,7 @@ export async function withClientPrograms(
       const stage = driver.stage(run, folder, observer);
       const project = nodes.folder ?? process.cwd();
       const clientPrograms = new ClientPrograms({
-        host: localProgramHost(project, folder.nodesPath),
+        host: stage.clientProgramHost ?? localProgramHost(project, folder.nodesPath),
         folder: project,
         firstResponseMs: START_MS + run.plan.callTimeoutMs,
         printStatus,

@@ -24,7 +24,7 @@ export function replayable(
   capabilities: Capabilities,
   system?: System,
 ): Replayable {
-  const { engines = {}, ...others } = recorded;
+  const { engines = {}, stepper: _, ...others } = recorded;
   const isExact = driver === "sim" && recorded.driver === "sim";
   const hasServers = driver === "sim" && system !== undefined;
   const now = hasServers ? plannedEngines(system, recorded.settings, isExact ? engines : null) : {};
@@ -33,10 +33,10 @@ export function replayable(
     system && now.engines && expectedVersions(system, recorded.settings, driver, now.engines);
   const plan = versions
     ? withVersions({ ...others, ...now }, planVersionsOf(system, versions))
-    : others;
+    : { ...others, ...now };
   // The faults that the recorded run skipped say nothing about its replay.
   if (isExact)
-    return { plan: { ...plan, leftOutFaults: [] }, remarks: versionChanges(recorded, plan) };
+    return { plan: { ...plan, leftOutFaults: [] }, remarks: [...versionChanges(recorded, plan), ...stepperChanges(recorded, plan)] };
   // Episodes aim at roles and follow the system's pace, so they repeat a failure more often than recorded nodes and times.
   const isPossible = driver !== "sim" && plan.faults.every((it) => capabilities[it] === null);
   if (plan.phases && plan.schedule === null && isPossible) {
@@ -81,4 +81,14 @@ function versionChanges({ engines = {} }: Plan, now: Plan): readonly string[] {
     if (installed === version) return [];
     return `The plan ran ${role} on ${name} ${version}, which is not installed. This replay uses ${installed}, so it may differ.`;
   });
+}
+
+function stepperChanges({ stepper: before }: Plan, { stepper: now }: Plan): readonly string[] {
+  if (!before || !now) return [];
+  const programs = Object.keys(before.programs).filter((it) => (now.programs[it] ?? before.programs[it]) !== before.programs[it]);
+  const parts = (["kernel", "processor"] as const).filter((it) => before[it] !== now[it]);
+  return [
+    ...programs.map((it) => `${it} has changed since the run. The replay may take another course, so a pass does not prove a fix.`),
+    ...parts.map((it) => `The run had the ${it} ${before[it]}, and this machine has ${now[it]}, so the replay may differ.`),
+  ];
 }

@@ -27,6 +27,8 @@ interface Observation {
   readonly label: EventLabel;
   /** Null if this is not a message. */
   readonly content: string | null;
+  /** Set if the content is a system call of a stepped program. */
+  readonly node?: string;
 }
 
 const NS_PER_US = 1_000;
@@ -35,6 +37,10 @@ const USUAL_CAUSES =
   "Common causes: module-level state that outlives a node; an object shared between nodes; Date, Math.random or " +
   "another source outside Env; the order of integer-like keys in a plain object; Math.log, exp, pow or sin; " +
   "locale-dependent string comparison; a promise inside a node.";
+
+const STEPPED_CAUSES =
+  "A call's hash covers its time, its result and the bytes that it sends. Common causes: an instruction that the simulator " +
+  "cannot trap, such as rdrand or rdpid; a file of the host that changes; a variable in the definition that keeps its value between runs.";
 
 const SERVICE_CAUSES =
   "Common causes: a variable outside the client or the workload that keeps its value between runs, such as a counter; " +
@@ -72,7 +78,7 @@ export async function checkDeterminism(
   if (difference !== null) {
     const isService = traitsOf(subject.system).isOpaque;
     throw new HarnessError(difference, {
-      hint: nondeterminismHint(plan, isService ? SERVICE_CAUSES : USUAL_CAUSES),
+      hint: nondeterminismHint(plan, plan.stepper ? STEPPED_CAUSES : isService ? SERVICE_CAUSES : USUAL_CAUSES),
     });
   }
   return { eventCount: second.eventCount, hash: second.hash };
@@ -114,6 +120,9 @@ function listening(onObservation: (observation: Observation) => void): Observers
       const observe = (content: string) =>
         onObservation({ atUs: world.nowUs, label: SENT, content });
       return {
+        onCalls(node, calls) {
+          for (const content of calls) onObservation({ atUs: world.nowUs, label: CALL, content, node });
+        },
         onSent: ({ data, from, to }) =>
           observe(`${from} -> ${to} ${JSON.stringify(data.toString("latin1"))}`),
       };
@@ -133,6 +142,7 @@ function listen(world: World, onObservation: (observation: Observation) => void)
   };
 }
 
+const CALL = eventLabel("deliver", "stepper", "call");
 const SENT = eventLabel("deliver", "network", "sent");
 
 function areEqual(left: Observation | undefined, right: Observation): boolean {
@@ -153,7 +163,8 @@ function describe(
 
 function textOf(observation: Observation | undefined): string {
   if (!observation) return "no more events";
-  const { atUs, content, label } = observation;
+  const { atUs, content, label, node } = observation;
+  if (node !== undefined) return `the call ${content} of ${node} after ${momentText(atUs * NS_PER_US)}`;
   if (content !== null) return `the message ${content} after ${momentText(atUs * NS_PER_US)}`;
   const detail = label.detail === "" ? "" : ` (${label.detail})`;
   return `'${label.kind}' at ${label.where}${detail} after ${momentText(atUs * NS_PER_US)}`;

@@ -1,3 +1,4 @@
+import { hasRealPrograms } from "../../core/plans/plan.ts";
 import { episodesIn } from "../../core/faults/episodes.ts";
 import { causeIn, outputIn } from "../../core/history/crash-cause.ts";
 import { countText } from "../../core/text/numbers.ts";
@@ -44,11 +45,11 @@ export function renderTerminalSummary(data: RunData, options: TerminalOptions): 
 
 /** A counterexample of operations explains itself. A story is for what programs, mocks and faults did in between. */
 function storyLinesOf(data: RunData, [finding]: readonly ReportFinding[]): readonly Line[] {
-  if (data.plan && data.plan.driver !== "sim" && data.verdict.valid === "unknown")
+  if (data.plan && hasRealPrograms(data.plan) && data.verdict.valid === "unknown")
     return laidOut(headlineStory(data)).map((it) => ({ ...it, spare: true }));
   const isOfOperations = finding?.nemesisOps.length === 0 && finding.operations.length > 1;
   if (data.plan === null || finding?.graph || (isOfOperations && !data.messages?.frames)) return [];
-  const hasEpisodes = data.plan.driver !== "sim" && episodesIn(data.history).length > 0;
+  const hasEpisodes = hasRealPrograms(data.plan) && episodesIn(data.history).length > 0;
   const told = hasEpisodes && data.verdict.valid === false ? headlineStory(data) : null;
   return laidOut(told ?? storyOf(data, STORY_ROWS));
 }

@@ -1,3 +1,4 @@
+import { runsRealPrograms } from "../../cluster/cluster.ts";
 import { messageOf } from "../../core/errors.ts";
 import { type AuditedWrite, type AuditRange, auditedWrites } from "../../core/history/audit.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
@@ -43,7 +44,7 @@ export async function auditReplicas(options: Options, journal: Journal): Promise
   };
   // The simulator has its own probes, and a short wait says nothing about recovery.
   const mustRecover =
-    cluster.driver !== "sim" &&
+    runsRealPrograms(cluster) &&
     audit.restarts &&
     audit.timeoutMs >= RECOVERY_WAIT_MS &&
     (await acceptsWrites());

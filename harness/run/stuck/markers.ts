@@ -1,3 +1,4 @@
+import { hasRealPrograms } from "../../core/plans/plan.ts";
 import { register } from "../../../workloads/registry.ts";
 import type { AuditedOperation } from "../../core/history/audit.ts";
 import type { NodeId, TimeNs } from "../../core/ids.ts";
@@ -25,7 +26,7 @@ export class Markers {
   #count = 0;
 
   constructor({ plan, system, workload }: Case) {
-    const isPlainRun = plan.driver !== "sim" && !plan.isOneOfMany && workload === register;
+    const isPlainRun = hasRealPrograms(plan) && !plan.isOneOfMany && workload === register;
     const mayRead =
       traitsOf(system).clientMethods?.includes("readReplica") &&
       system.canAudit?.(plan.settings) !== false;

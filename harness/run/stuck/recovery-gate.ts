@@ -4,7 +4,7 @@ import type { Op } from "../../core/history/op.ts";
 import { mayBeByDesign } from "../../core/history/served.ts";
 import { type NodeId, NS_PER_MS, NS_PER_S, type Process, type TimeNs } from "../../core/ids.ts";
 import { groupOfProcess } from "../../core/plans/client-groups.ts";
-import { mayHaveGaps } from "../../core/plans/plan.ts";
+import { mayHaveGaps, hasRealPrograms } from "../../core/plans/plan.ts";
 import { membersOf } from "../../core/values/json.ts";
 import { hasTrait } from "../../nemesis/faults/registry.ts";
 import { traitsOf } from "../../system/node-traits.ts";
@@ -57,7 +57,7 @@ export class RecoveryGate {
     const isExempt = system.needsOperator || workload.template || plan.overload || plan.livenessMs;
     const canShow = plan.faults.length > 0 && plan.rate > 0 && plan.recoveryMs > 0;
     this.isStrict = canShow && !isExempt && !isExact && !mayHaveGaps(plan);
-    this.#hasOwnCheck = plan.driver === "sim" && traitsOf(system).isOpaque;
+    this.#hasOwnCheck = !hasRealPrograms(plan) && traitsOf(system).isOpaque;
     this.awaited = new AwaitedOperations(
       workloadsIn(testCase).flatMap((it) => it.awaitedOperations ?? []),
     );

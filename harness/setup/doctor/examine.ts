@@ -16,6 +16,7 @@ import type { Finding } from "./finding.ts";
 import { installServers, withDaemonBuilds } from "./install-servers.ts";
 import { examineMachine } from "./machine.ts";
 import { defaultServers, examineServers, serversInVersions } from "./servers.ts";
+import { examineStepper } from "./stepper.ts";
 
 export interface DoctorRequest extends Progress {
   /** The systems that the user wants to run. Empty for all. */
@@ -62,6 +63,7 @@ export async function examine(
     ...(await examineMachine(out, registry)),
     examineServers(servers),
     ...examineClockLibrary(wanted),
+    ...(wanted.some(({ nodes }) => nodes.kind === "server") ? [examineStepper()] : []),
     ...examineClientPackages(clients),
     localFaults(),
     ...(await examineDocker()),

@@ -1,3 +1,5 @@
+import { resolve } from "node:path";
+import { SteppedClients } from "../stepper/client-programs.ts";
 import type { Session } from "../../client/client.ts";
 import type { IoListener, MessageCounts } from "../../cluster/cluster.ts";
 import { BaseCluster } from "../../cluster/common/base-cluster.ts";
@@ -45,6 +47,8 @@ export interface PlayOptions {
 /** Runs the roles of a system as simulated Node.js processes or under steppers. The clients run in one more process, which no fault affects. */
 export class ServiceCluster extends BaseCluster<ServiceMember> {
   readonly driver = "sim";
+  readonly isStepped: boolean;
+  readonly clientPrograms: SteppedClients;
   /** The nodes, and the processes of the roles that run once. */
   readonly hosts: readonly NodeId[];
   protected readonly control = this.sessions.open();
@@ -69,6 +73,7 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
     const { linkConditions: conditions, nodes, observer, server, world } = options;
     super(nodes, world.clock);
     this.#options = options;
+    this.isStepped = Boolean(options.stepped?.size);
     this.#loop = new EventLoop(world, options.refusesAddons);
     this.hosts = [...nodes, ...Object.keys(server.onceRoles ?? {}).map(onceNodeOf)];
     const hosts = new Map(this.hosts.map((name) => [name, Object.values(portsOf(server, name))]));
@@ -85,6 +90,16 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
     this.#client = clientProcessOf(options, this.#loop);
     this.#clientFaults = options.hasClientProxy ? new ClientFaults(this, options.seed) : null;
     const { incidentLog, sessions } = this;
+    this.clientPrograms = new SteppedClients({
+      client: this.#client,
+      tcp: this.#tcp,
+      project: resolve(options.folder),
+      onProblem: (node, problem) =>
+        void this.#client.schedule(0, "refusal", () => {
+          if (problem.kind === "limit") incidentLog.departure(node, problem.message);
+          else if (problem.error.kind !== "optional") incidentLog.refusal(node, `${problem.error.message}. ${problem.error.hint}`);
+        }),
+    });
     const hooks = {
       simulation: this.#loop,
       io: this.#io,
@@ -94,7 +109,7 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
     const shared = { ...options, hooks, client: this.#client, incidentLog, sessions };
     for (const name of this.hosts) this.members.set(name, new ServiceMember(name, shared));
     const links = verifiedLinks(nodes, this.#tcp.links, () => this.#tcp.links.heldPackets);
-    this.controls = faultControls(options.stepped?.size ? STEPPED_FAULTS : SERVICE_FAULTS, {
+    this.controls = faultControls(this.isStepped ? STEPPED_FAULTS : SERVICE_FAULTS, {
       links: () => links,
       node: (name) => this.#targetOf(name),
       restart: (name) => restart(this.#targetOf(name)),
@@ -125,6 +140,7 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
       });
     } finally {
       for (const node of nodes) await node.dispose();
+      await this.clientPrograms.close();
     }
   }
 

@@ -59,6 +59,7 @@ export function setUpServices(
     isSetUp: (role) => realSetup?.data[role] !== undefined,
     clock: world.clock,
     cluster,
+    clientProgramHost: cluster.clientPrograms,
     logs,
     onSdkOutput: (listener) =>
       addObserver(all, { onSdkOutput: (node, text) => outside(() => listener(node, text)) }),

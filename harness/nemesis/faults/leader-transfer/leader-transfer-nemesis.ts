@@ -1,4 +1,4 @@
-import type { Cluster } from "../../../cluster/cluster.ts";
+import { type Cluster, runsRealPrograms } from "../../../cluster/cluster.ts";
 import {
   type ExplicitLeaderTransfer,
   explicitLeaderTransferSchema,
@@ -88,7 +88,7 @@ export class LeaderTransferNemesis extends FaultNemesis<
       return this.skipped(target, `cannot request a leadership transfer from ${ask} to ${to}`);
     this.#pending = { target, handOver };
     // A real server may hold an election before it has a new leader.
-    const timeoutMs = (this.cluster.driver === "sim" ? 1 : 3) * TIMEOUT_MS;
+    const timeoutMs = (runsRealPrograms(this.cluster) ? 3 : 1) * TIMEOUT_MS;
     const answer = await this.#requests.ask(ask, request, timeoutMs);
     const hasMoved = (leaders: readonly string[]) => leaders.length > 0 && !leaders.includes(ask);
     const leaders = await awaitEffect(

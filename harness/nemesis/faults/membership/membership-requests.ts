@@ -1,4 +1,4 @@
-import type { Cluster } from "../../../cluster/cluster.ts";
+import { type Cluster, runsRealPrograms } from "../../../cluster/cluster.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import { sleep } from "../../../core/time/waiting.ts";
 import type { NodeView } from "../../../node/program.ts";
@@ -62,7 +62,7 @@ export class MembershipRequests {
     const before = this.membersBy(await this.#cluster.inspect(ask)) ?? [];
     const request = administration.changeRequest?.({ add, remove });
     // A real server under load needs longer, and only a confirmed change counts.
-    const timeoutMs = (this.#cluster.driver === "sim" ? 1 : 12) * CHANGE_TIMEOUT_MS;
+    const timeoutMs = (runsRealPrograms(this.#cluster) ? 12 : 1) * CHANGE_TIMEOUT_MS;
     const answer = await this.#requests.ask(ask, request, timeoutMs);
     await transferring;
     const wanted = answer.chosenMembers ?? changed(before, change);

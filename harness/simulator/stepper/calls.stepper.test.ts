@@ -1,0 +1,22 @@
+import { execFileSync } from "node:child_process";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { runAlone } from "./probe.ts";
+import { CHECKED_FLAGS, compileScenarios, newFolder } from "./testing/scenarios.ts";
+
+beforeAll(() => vi.stubEnv("FAULTLINE_STEPPER_CFLAGS", CHECKED_FLAGS));
+afterAll(() => vi.unstubAllEnvs());
+
+describe.each([["sockets"], ["processes"], ["signals", "-static"], ["files"]])("%s", (name, ...flags) => {
+  const project = compileScenarios(name, ...flags);
+  const real = (...args) => execFileSync("./program", args, { cwd: project, encoding: "utf8" });
+
+  test.each(real().trim().split("\n"))("%s behaves as on the real kernel", (scenario) => {
+    const expected = real(scenario, newFolder());
+    expect(expected).not.toBe("");
+    for (const seed of [1, 2, 3]) {
+      const run = runAlone({ command: ["./program", scenario, "/data"], env: {}, project }, seed);
+      expect(run.output).toBe(expected);
+      expect([run.ending?.how, run.problems]).toEqual(["exited with status 0", []]);
+    }
+  });
+});

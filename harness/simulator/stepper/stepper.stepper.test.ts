@@ -1,0 +1,87 @@
+import { once } from "node:events";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
+import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { runAlone } from "./probe.ts";
+import { CHECKED_FLAGS, compileScenarios, newFolder } from "./testing/scenarios.ts";
+
+const project = compileScenarios("unusual");
+const run = (scenario, { env = {}, folder = project, seed = 1 } = {}) =>
+  runAlone({ command: [join(folder, "program"), scenario, "."], env, project: folder }, seed);
+
+beforeEach(() => vi.stubEnv("FAULTLINE_STEPPER_CFLAGS", CHECKED_FLAGS));
+afterEach(() => vi.unstubAllEnvs());
+
+test("a program sees the same machine in another copy of its project, and another seed changes the run", () => {
+  const copy = join(newFolder(), "a-longer-name");
+  cpSync(project, copy, { recursive: true });
+  vi.stubEnv("NOT_INHERITED", "1");
+  const [first, second] = [run("identity"), run("identity", { folder: copy })];
+  expect(first.output).toContain("n1 2 1000 1767225600 4294967296 1\n/faultline/project\n");
+  expect(first.output).not.toContain("NOT_INHERITED");
+  expect([second.output, second.hash]).toEqual([first.output, first.hash]);
+  const [own, other] = [first, run("identity", { seed: 2 })].map((it) => it.output.split("\n"));
+  // The random numbers, and the order of the threads' writes.
+  expect(other[1]).not.toBe(own[1]);
+  expect(other.at(-1)).not.toBe(own.at(-1));
+});
+
+test("a node's name resolves, and an IPv6 listener accepts IPv4", () => {
+  expect(run("dual_stack").output).toMatch(/: 0\n.*: 1\n::ffff:10\.0\.0\.1\n$/);
+});
+
+test("a node can neither change a file of the host nor reach its sockets", async () => {
+  const folder = join(newFolder(), "project");
+  cpSync(project, folder, { recursive: true });
+  writeFileSync(join(folder, "file"), "kept");
+  const onConnection = vi.fn();
+  const servers = [createServer(onConnection).listen(join(folder, "socket")), createServer(onConnection).listen(0, "127.0.0.1")];
+  await Promise.all(servers.map((it) => once(it, "listening")));
+  const { output } = run("containment", { folder, env: { PORT: `${servers[1].address().port}` } });
+  await setImmediate();
+  for (const server of servers) server.close();
+  expect(output.match(/(?<=\): ).*/g)).toEqual([
+    "Read-only file system",
+    "Read-only file system",
+    "Connection refused",
+    "Connection refused",
+  ]);
+  expect(onConnection).not.toHaveBeenCalled();
+  expect(readFileSync(join(folder, "file"), "utf8")).toBe("kept");
+});
+
+test("an unknown call fails, and is reported with its program and place", () => {
+  const { output, problems } = run("unknown_call");
+  expect(output).toContain("Function not implemented");
+  expect(problems).toMatchObject([{ kind: "refusal", error: { kind: "unsupported" } }]);
+  expect(problems[0].error.message).toMatch(/^program on n1 used the system call number 999 in thread 2 \(program\), at libc/);
+  expect(problems[0].error.hint).toContain("--on docker");
+});
+
+test("a thread that spins ends the run with its function", () => {
+  vi.stubEnv("FAULTLINE_WATCHDOG_SECONDS", "0.3");
+  const { problems } = run("spin");
+  expect(problems).toMatchObject([{ kind: "fatal" }]);
+  expect(problems[0].error.message).toMatch(/^program on n1 spins: .*program\+0x\w+ \(spin, unusual\.c:\d+/);
+  expect(problems[0].error.hint).toContain("--on docker");
+});
+
+test("the limits on threads, output and disk are enforced", () => {
+  expect(run("many_threads").problems).toMatchObject([{ kind: "limit", message: expect.stringContaining("2048 threads") }]);
+  expect(run("full_disk").output).toBe("64 MB: No space left on device\n");
+  const flood = runAlone({ command: ["dd", "if=/dev/zero", "bs=64k", "count=5000"], env: {}, project });
+  expect(flood.problems).toMatchObject([{ kind: "limit", message: expect.stringContaining("256 MB of output") }]);
+});
+
+test("a start script has pipes, traps, background jobs and its own scratch folders", () => {
+  const script = `
+    trap 'echo trapped >/dev/stderr' USR1
+    (sleep 3600; kill -USR1 $$; sleep 1) &
+    wait; wait
+    echo one two | tr ' ' '\\n' | sort -r >/tmp/words; cat /tmp/words
+    date -u +%FT%R; exec id -un`;
+  const { output } = runAlone({ command: ["sh", "-c", script], env: {}, project });
+  expect(output).toBe("trapped\ntwo\none\n2026-01-01T01:00\nfaultline\n");
+});
