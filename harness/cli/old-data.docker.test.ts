@@ -63,8 +63,8 @@ test("e222b9a: a hunt continues from the store, with its counts", async () => {
   expect(VERDICT_CODES, stderr).toContain(exitCode);
   const after = store();
   expect(after).toMatchObject({ runs: 2, nextSeed: 3 });
+  // A fault without effect lowers its count of tries.
   for (const part of ["choices", "behaviors"])
-    // A fault without effect lowers its count of tries.
     for (const [name, count] of Object.entries(before[part]))
       expect(after[part][name], name).toBeGreaterThanOrEqual(
         name.startsWith("tried") ? -Infinity : count,

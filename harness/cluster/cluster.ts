@@ -246,6 +246,9 @@ export type Injected<Fault> = Fault extends { kind: "corruption" }
 export type Capabilities = Readonly<Record<FaultName, string | null>>;
 
 /** Stepped nodes take as long as real ones to elect a leader or to change members. */
-export function runsRealPrograms({ driver, isStepped }: Pick<Cluster, "driver" | "isStepped">): boolean {
+export function runsRealPrograms({
+  driver,
+  isStepped,
+}: Pick<Cluster, "driver" | "isStepped">): boolean {
   return driver !== "sim" || isStepped === true;
 }

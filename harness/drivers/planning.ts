@@ -29,7 +29,10 @@ export function assertStartable({ config, name, nodes }: System, on: Plan["drive
     });
   }
   if (nodes.existing && on !== "sim") return;
-  if (on === "sim") return assertSimulatable(name, nodes);
+  if (on === "sim") {
+    assertSimulatable(name, nodes);
+    return;
+  }
   // In a container, a role without an image runs its command from the project's folder.
   if (on !== "local" || rolesOf(nodes).every(({ command }) => command !== undefined)) return;
   const role = Object.entries(nodes.roles ?? {}).find(([, { command }]) => !command)?.[0];

@@ -40,7 +40,12 @@ export async function stageSim(
     system,
     system.nodes,
     () => {},
-    (managed) => withClientPrograms(managed, () => {}, (it) => openSimDriver(it, options, testCase.plan.settings)),
+    (managed) =>
+      withClientPrograms(
+        managed,
+        () => {},
+        (it) => openSimDriver(it, options, testCase.plan.settings),
+      ),
   );
   // The simulator uses no run folder, and the managed driver keeps the properties of its setup.
   return driver.stage(testCase, { nodesPath: "" }) as SimSetup;

@@ -1,9 +1,9 @@
-import { hasRealPrograms } from "../core/plans/plan.ts";
 import { renderToString } from "preact-render-to-string";
 import { faultBands } from "../core/faults/fault-bands.ts";
 import { displayFaultName } from "../core/faults/fault-types.ts";
 import { type FaultWindow, faultWindows } from "../core/faults/faults.ts";
 import { overloadIn } from "../core/history/notes.ts";
+import { hasRealPrograms } from "../core/plans/plan.ts";
 import { oneLine, showHidden } from "../core/text/visible.ts";
 import { CausesSection } from "./causal/causes-section.tsx";
 import { MessagesSection } from "./causal/messages-section.tsx";

@@ -1,8 +1,8 @@
 // What a run watches so that its faults can wait for it.
 
-import { hasRealPrograms } from "../core/plans/plan.ts";
 import type { ClusterSetup } from "../cluster/driver.ts";
 import type { LogFeed } from "../core/history/log-lines.ts";
+import { hasRealPrograms } from "../core/plans/plan.ts";
 import { LeaderWatch } from "../nemesis/scheduler/leader-watch.ts";
 import { RecentWrites } from "../nemesis/scheduler/recent-writes.ts";
 import { Triggers } from "../nemesis/triggers/triggers.ts";

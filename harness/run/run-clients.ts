@@ -9,7 +9,12 @@ import { UsageError } from "../core/errors.ts";
 import type { Op } from "../core/history/op.ts";
 import { NEMESIS, type NodeId, type Process, type ProcessId } from "../core/ids.ts";
 import { historyOfGroups, recoveringWorkloads } from "../core/plans/client-groups.ts";
-import { burstSizeOf, DEFAULT_TRANSACTION_SHAPE, type Plan, hasRealPrograms } from "../core/plans/plan.ts";
+import {
+  burstSizeOf,
+  DEFAULT_TRANSACTION_SHAPE,
+  hasRealPrograms,
+  type Plan,
+} from "../core/plans/plan.ts";
 import { deriveSeed } from "../core/random.ts";
 import { traitsOf } from "../system/node-traits.ts";
 import { isBuiltIn } from "../system/registry.ts";

@@ -6,7 +6,7 @@ import { isFaultRecord } from "../core/faults/faults.ts";
 import type { Schedule } from "../core/faults/schedule.ts";
 import { RECOVERY_WAIT_MS } from "../core/history/recovery-status.ts";
 import { NS_PER_MS } from "../core/ids.ts";
-import { mayHaveGaps, type Plan, hasRealPrograms } from "../core/plans/plan.ts";
+import { hasRealPrograms, mayHaveGaps, type Plan } from "../core/plans/plan.ts";
 import { deriveSeed } from "../core/random.ts";
 import type { Clock } from "../core/time/clock.ts";
 import type { Generator } from "../generator/generator.ts";
@@ -113,8 +113,7 @@ export function activityOf(
       : scheduled(testCase, schedule, setting, options);
   // A fixed schedule has its own requests after the last heal, unless it says otherwise.
   const hasOwnEnd = schedule !== null && !schedule.generatesOperations && !schedule.generatesEnd;
-  const recovery =
-    !hasRealPrograms(plan) && !hasOwnEnd ? recoveryOf(testCase, options) : undefined;
+  const recovery = !hasRealPrograms(plan) && !hasOwnEnd ? recoveryOf(testCase, options) : undefined;
   return { ...activity, overload: plan.overload, recovery };
 }
 

@@ -1,4 +1,4 @@
-import { type Plan, hasRealPrograms } from "../core/plans/plan.ts";
+import { hasRealPrograms, type Plan } from "../core/plans/plan.ts";
 import type { NemesisOptions } from "../nemesis/packages.ts";
 import { traitsOf } from "../system/node-traits.ts";
 import type { System } from "../system/system.ts";

@@ -24,8 +24,8 @@ import {
 } from "./stepper/stepped-roles.ts";
 
 export { whyNoLockstep } from "./servers/lockstep/native-libraries.ts";
-export { assertStepperWorks } from "./stepper/probe.ts";
 export { sharedWorkVariable } from "./servers/shared-work.ts";
+export { assertStepperWorks } from "./stepper/probe.ts";
 
 export const SIMULATED_SERVERS: readonly string[] = Object.keys(SERVER_ENGINES);
 

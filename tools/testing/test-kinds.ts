@@ -113,8 +113,8 @@ export const TEST_KINDS: Readonly<Record<string, TestKind>> = {
   },
   stepper: {
     needs: "Linux on x86-64, user namespaces and a C compiler",
-    programs: { gcc: "gcc libc6-dev", addr2line: "binutils" },
-    whyNot: () => programMissing("gcc", "addr2line") ?? whyNoUserNamespaces(),
+    programs: { gcc: "gcc libc6-dev", addr2line: "binutils", "/usr/bin/python3": "python3" },
+    whyNot: () => programMissing("gcc", "addr2line", "/usr/bin/python3") ?? whyNoUserNamespaces(),
   },
   disks: { needs: "small in-memory disks that tests can fill", programs: {}, whyNot: whyNoDisks },
   programs: {

@@ -1,8 +1,8 @@
 // Everything that changes the checkers' results before they become the verdict of a run, in order.
 
-import { hasRealPrograms } from "../../core/plans/plan.ts";
 import type { History } from "../../core/history/history.ts";
 import { harnessNotes } from "../../core/history/notes.ts";
+import { hasRealPrograms } from "../../core/plans/plan.ts";
 import type { CheckBudget, Checker } from "../../core/verdicts/checker.ts";
 import type { CheckerResult } from "../../core/verdicts/verdict.ts";
 import { overall } from "../compose.ts";

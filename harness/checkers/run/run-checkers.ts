@@ -1,5 +1,5 @@
 import { historyOfGroups, recoveringWorkloads } from "../../core/plans/client-groups.ts";
-import { mayHaveGaps, type Plan, hasRealPrograms } from "../../core/plans/plan.ts";
+import { hasRealPrograms, mayHaveGaps, type Plan } from "../../core/plans/plan.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
 import type { ClaimedModel } from "../../core/verdicts/consistency.ts";
 import type { NotTested } from "../../core/verdicts/not-tested.ts";

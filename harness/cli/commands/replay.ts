@@ -107,7 +107,12 @@ async function replayInSimulator(
 ): Promise<ExitCode> {
   const { system } = subject;
   assertStartable(system, "sim");
-  const { plan, remarks } = replayable(recording, "sim", simCapabilities(system, recording.plan.settings), system);
+  const { plan, remarks } = replayable(
+    recording,
+    "sim",
+    simCapabilities(system, recording.plan.settings),
+    system,
+  );
   for (const remark of remarks) printStatus(remark);
   printSkippedFaults(plan, printStatus);
   if (flags.trace) return printTrace(plan, subject, flags);

@@ -61,7 +61,12 @@ test("a client program says when its node is ready, and whether it leads", async
 }, 120_000);
 
 test("a program that cannot start ends the run without waiting for readiness", async () => {
-  const { exitCode, stderr } = await projectWith("./absent").faultline("run", "store", "--on", "local");
+  const { exitCode, stderr } = await projectWith("./absent").faultline(
+    "run",
+    "store",
+    "--on",
+    "local",
+  );
   expect(stderr).toContain("ENOENT");
   expect(exitCode).toBe(255);
 }, 150_000);

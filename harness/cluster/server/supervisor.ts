@@ -2,7 +2,7 @@ import { messageOf } from "../../core/errors.ts";
 import type { Injection } from "../../core/faults/fault-types.ts";
 import type { Incident } from "../../core/history/notes.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../core/ids.ts";
-import { type Plan, hasRealPrograms } from "../../core/plans/plan.ts";
+import { hasRealPrograms, type Plan } from "../../core/plans/plan.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { sleep } from "../../core/time/waiting.ts";
 import type { Cluster, NodeFaults, Processes, Verification } from "../cluster.ts";

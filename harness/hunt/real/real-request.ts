@@ -6,8 +6,8 @@ import { HUNT_FLAGS, REAL_BUDGET_S, SHRINK_BUDGET_S } from "../../options/hunt-o
 import { mapOptions } from "../../options/option.ts";
 import { RUN_FLAGS } from "../../options/run-options.ts";
 import { runFlagsOf } from "../../run/plan/run-request.ts";
-import { traitsOf } from "../../system/node-traits.ts";
 import { hasSteppedRoles } from "../../simulator/engines.ts";
+import { traitsOf } from "../../system/node-traits.ts";
 import { isBuiltIn } from "../../system/registry.ts";
 import type { System } from "../../system/system.ts";
 import { type HuntFlags, type HuntValues, huntFlagsOf } from "../hunt-request.ts";
@@ -82,7 +82,8 @@ async function defaultDriver(
   const { server } = traitsOf(system);
   const isShipped = isBuiltIn(system) && server !== null && server.folder === undefined;
   const refusal = whyNotSimulated(system);
-  const prefersReal = isShipped && (settings.version !== undefined || hasSteppedRoles(system, settings));
+  const prefersReal =
+    isShipped && (settings.version !== undefined || hasSteppedRoles(system, settings));
   if (refusal === null && !prefersReal) return "sim";
   if (!isShipped)
     throw new UsageError(`To hunt ${system.name} on real nodes, pass --on. ${refusal}`, {

@@ -36,7 +36,10 @@ export function replayable(
     : { ...others, ...now };
   // The faults that the recorded run skipped say nothing about its replay.
   if (isExact)
-    return { plan: { ...plan, leftOutFaults: [] }, remarks: [...versionChanges(recorded, plan), ...stepperChanges(recorded, plan)] };
+    return {
+      plan: { ...plan, leftOutFaults: [] },
+      remarks: [...versionChanges(recorded, plan), ...stepperChanges(recorded, plan)],
+    };
   // Episodes aim at roles and follow the system's pace, so they repeat a failure more often than recorded nodes and times.
   const isPossible = driver !== "sim" && plan.faults.every((it) => capabilities[it] === null);
   if (plan.phases && plan.schedule === null && isPossible) {
@@ -85,10 +88,18 @@ function versionChanges({ engines = {} }: Plan, now: Plan): readonly string[] {
 
 function stepperChanges({ stepper: before }: Plan, { stepper: now }: Plan): readonly string[] {
   if (!before || !now) return [];
-  const programs = Object.keys(before.programs).filter((it) => (now.programs[it] ?? before.programs[it]) !== before.programs[it]);
+  const programs = Object.keys(before.programs).filter(
+    (it) => (now.programs[it] ?? before.programs[it]) !== before.programs[it],
+  );
   const parts = (["kernel", "processor"] as const).filter((it) => before[it] !== now[it]);
   return [
-    ...programs.map((it) => `${it} has changed since the run. The replay may take another course, so a pass does not prove a fix.`),
-    ...parts.map((it) => `The run had the ${it} ${before[it]}, and this machine has ${now[it]}, so the replay may differ.`),
+    ...programs.map(
+      (it) =>
+        `${it} has changed since the run. The replay may take another course, so a pass does not prove a fix.`,
+    ),
+    ...parts.map(
+      (it) =>
+        `The run had the ${it} ${before[it]}, and this machine has ${now[it]}, so the replay may differ.`,
+    ),
   ];
 }

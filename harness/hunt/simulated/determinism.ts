@@ -78,7 +78,10 @@ export async function checkDeterminism(
   if (difference !== null) {
     const isService = traitsOf(subject.system).isOpaque;
     throw new HarnessError(difference, {
-      hint: nondeterminismHint(plan, plan.stepper ? STEPPED_CAUSES : isService ? SERVICE_CAUSES : USUAL_CAUSES),
+      hint: nondeterminismHint(
+        plan,
+        plan.stepper ? STEPPED_CAUSES : isService ? SERVICE_CAUSES : USUAL_CAUSES,
+      ),
     });
   }
   return { eventCount: second.eventCount, hash: second.hash };
@@ -121,7 +124,8 @@ function listening(onObservation: (observation: Observation) => void): Observers
         onObservation({ atUs: world.nowUs, label: SENT, content });
       return {
         onCalls(node, calls) {
-          for (const content of calls) onObservation({ atUs: world.nowUs, label: CALL, content, node });
+          for (const content of calls)
+            onObservation({ atUs: world.nowUs, label: CALL, content, node });
         },
         onSent: ({ data, from, to }) =>
           observe(`${from} -> ${to} ${JSON.stringify(data.toString("latin1"))}`),
@@ -164,7 +168,8 @@ function describe(
 function textOf(observation: Observation | undefined): string {
   if (!observation) return "no more events";
   const { atUs, content, label, node } = observation;
-  if (node !== undefined) return `the call ${content} of ${node} after ${momentText(atUs * NS_PER_US)}`;
+  if (node !== undefined)
+    return `the call ${content} of ${node} after ${momentText(atUs * NS_PER_US)}`;
   if (content !== null) return `the message ${content} after ${momentText(atUs * NS_PER_US)}`;
   const detail = label.detail === "" ? "" : ` (${label.detail})`;
   return `'${label.kind}' at ${label.where}${detail} after ${momentText(atUs * NS_PER_US)}`;

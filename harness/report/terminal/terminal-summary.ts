@@ -1,6 +1,6 @@
-import { hasRealPrograms } from "../../core/plans/plan.ts";
 import { episodesIn } from "../../core/faults/episodes.ts";
 import { causeIn, outputIn } from "../../core/history/crash-cause.ts";
+import { hasRealPrograms } from "../../core/plans/plan.ts";
 import { countText } from "../../core/text/numbers.ts";
 import { commandsOf } from "../facts/commands.ts";
 import { type ReportFinding, reportFindingsOf } from "../facts/report-findings.ts";

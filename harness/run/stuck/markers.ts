@@ -1,7 +1,7 @@
-import { hasRealPrograms } from "../../core/plans/plan.ts";
 import { register } from "../../../workloads/registry.ts";
 import type { AuditedOperation } from "../../core/history/audit.ts";
 import type { NodeId, TimeNs } from "../../core/ids.ts";
+import { hasRealPrograms } from "../../core/plans/plan.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import type { Case } from "../case.ts";
 import { invokeUnrecorded } from "../runner/audit.ts";

@@ -4,7 +4,7 @@ import type { Op } from "../../core/history/op.ts";
 import { mayBeByDesign } from "../../core/history/served.ts";
 import { type NodeId, NS_PER_MS, NS_PER_S, type Process, type TimeNs } from "../../core/ids.ts";
 import { groupOfProcess } from "../../core/plans/client-groups.ts";
-import { mayHaveGaps, hasRealPrograms } from "../../core/plans/plan.ts";
+import { hasRealPrograms, mayHaveGaps } from "../../core/plans/plan.ts";
 import { membersOf } from "../../core/values/json.ts";
 import { hasTrait } from "../../nemesis/faults/registry.ts";
 import { traitsOf } from "../../system/node-traits.ts";

@@ -19,7 +19,12 @@ export function examineStepper(): Finding {
     return { name: NAME, state: "ok", message: "works, so the simulator can run binaries" };
   } catch (thrown) {
     const message = messageOf(thrown);
-    return { name: NAME, state: "limited", message, fix: `${fixOf(message)} Binaries also run with --on docker.` };
+    return {
+      name: NAME,
+      state: "limited",
+      message,
+      fix: `${fixOf(message)} Binaries also run with --on docker.`,
+    };
   }
 }
 
@@ -27,7 +32,8 @@ function fixOf(problem: string): string {
   if (/compile/.test(problem)) return "Install gcc and libc6-dev.";
   const forbidding = Object.entries(SETTINGS).filter(([name, value]) => settingOf(name) === value);
   const names = forbidding.map((it) => it.join("=")).join(" and ");
-  if (names !== "") return `This machine has ${names}. Run Faultline as root, or have that setting changed.`;
+  if (names !== "")
+    return `This machine has ${names}. Run Faultline as root, or have that setting changed.`;
   return "The stepper needs Linux 5.12 or later on x86-64, user namespaces and ptrace. A container must allow those, and mounts.";
 }
 

@@ -1,5 +1,4 @@
 import { resolve } from "node:path";
-import { SteppedClients } from "../stepper/client-programs.ts";
 import type { Session } from "../../client/client.ts";
 import type { IoListener, MessageCounts } from "../../cluster/cluster.ts";
 import { BaseCluster } from "../../cluster/common/base-cluster.ts";
@@ -18,6 +17,7 @@ import { CLIENT, type SimProcess } from "../nodejs/sim-process.ts";
 import { destroySockets } from "../nodejs/sockets/socket-patches.ts";
 import { untilWriting } from "../programs/until-writing.ts";
 import { hasDatabases, SQLITE_LIMIT } from "../servers/sqlite/database-files.ts";
+import { SteppedClients } from "../stepper/client-programs.ts";
 import { Tcp } from "../tcp/tcp.ts";
 import { IoEvents } from "../traffic/io-events.ts";
 import {
@@ -97,7 +97,8 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
       onProblem: (node, problem) =>
         void this.#client.schedule(0, "refusal", () => {
           if (problem.kind === "limit") incidentLog.departure(node, problem.message);
-          else if (problem.error.kind !== "optional") incidentLog.refusal(node, `${problem.error.message}. ${problem.error.hint}`);
+          else if (problem.error.kind !== "optional")
+            incidentLog.refusal(node, `${problem.error.message}. ${problem.error.hint}`);
         }),
     });
     const hooks = {

@@ -6,17 +6,20 @@ import { CHECKED_FLAGS, compileScenarios, newFolder } from "./testing/scenarios.
 beforeAll(() => vi.stubEnv("FAULTLINE_STEPPER_CFLAGS", CHECKED_FLAGS));
 afterAll(() => vi.unstubAllEnvs());
 
-describe.each([["sockets"], ["processes"], ["signals", "-static"], ["files"]])("%s", (name, ...flags) => {
-  const project = compileScenarios(name, ...flags);
-  const real = (...args) => execFileSync("./program", args, { cwd: project, encoding: "utf8" });
+describe.each([["sockets"], ["processes"], ["signals", "-static"], ["files"]])(
+  "%s",
+  (name, ...flags) => {
+    const project = compileScenarios(name, ...flags);
+    const real = (...args) => execFileSync("./program", args, { cwd: project, encoding: "utf8" });
 
-  test.each(real().trim().split("\n"))("%s behaves as on the real kernel", (scenario) => {
-    const expected = real(scenario, newFolder());
-    expect(expected).not.toBe("");
-    for (const seed of [1, 2, 3]) {
-      const run = runAlone({ command: ["./program", scenario, "/data"], env: {}, project }, seed);
-      expect(run.output).toBe(expected);
-      expect([run.ending?.how, run.problems]).toEqual(["exited with status 0", []]);
-    }
-  });
-});
+    test.each(real().trim().split("\n"))("%s behaves as on the real kernel", (scenario) => {
+      const expected = real(scenario, newFolder());
+      expect(expected).not.toBe("");
+      for (const seed of [1, 2, 3]) {
+        const run = runAlone({ command: ["./program", scenario, "/data"], env: {}, project }, seed);
+        expect(run.output).toBe(expected);
+        expect([run.ending?.how, run.problems]).toEqual(["exited with status 0", []]);
+      }
+    });
+  },
+);

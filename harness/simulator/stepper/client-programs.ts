@@ -1,5 +1,9 @@
 import { StringDecoder } from "node:string_decoder";
-import type { ProgramHost, ProgramLaunch, StartedProgram } from "../../cluster/server/program-host.ts";
+import type {
+  ProgramHost,
+  ProgramLaunch,
+  StartedProgram,
+} from "../../cluster/server/program-host.ts";
 import { deriveSeed } from "../../core/random.ts";
 import { outside, type SimProcess } from "../nodejs/sim-process.ts";
 import type { Tcp } from "../tcp/tcp.ts";

@@ -37,7 +37,10 @@ test("a node can neither change a file of the host nor reach its sockets", async
   cpSync(project, folder, { recursive: true });
   writeFileSync(join(folder, "file"), "kept");
   const onConnection = vi.fn();
-  const servers = [createServer(onConnection).listen(join(folder, "socket")), createServer(onConnection).listen(0, "127.0.0.1")];
+  const servers = [
+    createServer(onConnection).listen(join(folder, "socket")),
+    createServer(onConnection).listen(0, "127.0.0.1"),
+  ];
   await Promise.all(servers.map((it) => once(it, "listening")));
   const { output } = run("containment", { folder, env: { PORT: `${servers[1].address().port}` } });
   await setImmediate();
@@ -56,7 +59,9 @@ test("an unknown call fails, and is reported with its program and place", () => 
   const { output, problems } = run("unknown_call");
   expect(output).toContain("Function not implemented");
   expect(problems).toMatchObject([{ kind: "refusal", error: { kind: "unsupported" } }]);
-  expect(problems[0].error.message).toMatch(/^program on n1 used the system call number 999 in thread 2 \(program\), at libc/);
+  expect(problems[0].error.message).toMatch(
+    /^program on n1 used the system call number 999 in thread 2 \(program\), at libc/,
+  );
   expect(problems[0].error.hint).toContain("--on docker");
 });
 
@@ -64,15 +69,25 @@ test("a thread that spins ends the run with its function", () => {
   vi.stubEnv("FAULTLINE_WATCHDOG_SECONDS", "0.3");
   const { problems } = run("spin");
   expect(problems).toMatchObject([{ kind: "fatal" }]);
-  expect(problems[0].error.message).toMatch(/^program on n1 spins: .*program\+0x\w+ \(spin, unusual\.c:\d+/);
+  expect(problems[0].error.message).toMatch(
+    /^program on n1 spins: .*program\+0x\w+ \(spin, unusual\.c:\d+/,
+  );
   expect(problems[0].error.hint).toContain("--on docker");
 });
 
 test("the limits on threads, output and disk are enforced", () => {
-  expect(run("many_threads").problems).toMatchObject([{ kind: "limit", message: expect.stringContaining("2048 threads") }]);
+  expect(run("many_threads").problems).toMatchObject([
+    { kind: "limit", message: expect.stringContaining("2048 threads") },
+  ]);
   expect(run("full_disk").output).toBe("64 MB: No space left on device\n");
-  const flood = runAlone({ command: ["dd", "if=/dev/zero", "bs=64k", "count=5000"], env: {}, project });
-  expect(flood.problems).toMatchObject([{ kind: "limit", message: expect.stringContaining("256 MB of output") }]);
+  const flood = runAlone({
+    command: ["dd", "if=/dev/zero", "bs=64k", "count=5000"],
+    env: {},
+    project,
+  });
+  expect(flood.problems).toMatchObject([
+    { kind: "limit", message: expect.stringContaining("256 MB of output") },
+  ]);
 });
 
 test("a start script has pipes, traps, background jobs and its own scratch folders", () => {
