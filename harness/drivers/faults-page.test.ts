@@ -6,7 +6,7 @@ import { displayFaultName } from "../core/faults/fault-types.ts";
 import { ADMINISTRATIVE_FAULTS } from "../core/faults/faults.ts";
 import { FAULTS } from "../nemesis/faults/registry.ts";
 import { packageRoot } from "../node/compiled-entry.ts";
-import { SERVICE_FAULTS } from "../simulator/cluster/service-faults.ts";
+import { SERVICE_FAULTS, STEPPED_FAULTS } from "../simulator/cluster/service-faults.ts";
 import { SIM_FAULTS } from "../simulator/cluster/sim-node-faults.ts";
 import { MAELSTROM_FAULTS } from "../simulator/maelstrom/maelstrom-faults.ts";
 import { DOCKER_FAULTS } from "./docker/docker-faults.ts";
@@ -21,6 +21,7 @@ const GENERATED = /(?<=<!-- Generated\..*-->\n\n)(\|.*\n)+/;
 const COLUMNS = [
   { title: "`sim`: built-in", table: SIM_FAULTS },
   { title: "`sim`: Node.js", table: SERVICE_FAULTS },
+  { title: "`sim`: binaries", table: STEPPED_FAULTS },
   { title: "`sim`: `--bin`", table: MAELSTROM_FAULTS, hasNoAdmin: true },
   { title: "`local`: built-in", table: PROGRAM_FAULTS },
   { title: "`local`: `--bin`", table: BINARY_FAULTS, hasNoAdmin: true },

@@ -33,10 +33,10 @@ test("unsupported faults, names and drivers are rejected with a reason", async (
   expect(partitioned).toMatchObject({ exitCode: 254 });
   expect(partitioned.stderr).toMatch(/containers|docker/);
   expect((await faultline("run", "my-kw")).stderr).toContain("my-kv");
-  const inPython = storeProject((config) => config.replace('"node"', '"python3"'));
-  const simulated = await inPython.faultline("run", "my-kv", "--on", "sim");
+  const unbuilt = storeProject((config) => config.replace('"node"', '"./bin/server"'));
+  const simulated = await unbuilt.faultline("run", "my-kv", "--on", "sim");
   expect(simulated).toMatchObject({ exitCode: 254 });
-  expect(simulated.stderr).toContain("'python3' is not Node.js");
+  expect(simulated.stderr).toContain("there is no program './bin/server'");
 });
 
 test("an invalid configuration is reported with field and value, and built-in systems are still listed", async () => {

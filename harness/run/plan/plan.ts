@@ -59,9 +59,8 @@ export function planOf(
 ): Plan {
   const { settings } = flags;
   system.checkSettings(settings, serverVersionOf(system, settings, flags.on));
-  const { engines, stepper } = flags.on === "sim" ? plannedEngines(system, settings) : {};
-  assertVersionApplies(system, settings, flags.on, engines);
-  const versions = planVersionsOf(system, expectedVersions(system, settings, flags.on, engines));
+  const simulated = flags.on === "sim" ? plannedEngines(system, settings) : {};
+  const versions = versionsOf(system, flags, simulated);
   const { nodes, roles } = layoutOf(flags, system, settings);
   const faults = faultsOf(flags, system, {
     capabilities,
@@ -81,8 +80,7 @@ export function planOf(
     bugs: checkedBugs(flags.bugs, system),
     settings,
     ...versions,
-    ...(engines && { engines }),
-    ...(stepper && { stepper }),
+    ...simulated,
     ...(flags.on === "sim" && traitsOf(system).isOpaque && SIMULATED_GRACE_PERIOD),
     strictRecovery: true,
     workload,
@@ -131,6 +129,12 @@ export function planOf(
     reproduce: faultlineCommand(runArguments(flags, seed, system)),
     versions: { faultline: packageVersion(), node: process.version },
   };
+}
+
+/** @throws UsageError if `--set version` would have no effect. */
+function versionsOf(system: System, { on, settings }: RunFlags, { engines }: Pick<Plan, "engines">) {
+  assertVersionApplies(system, settings, on, engines);
+  return planVersionsOf(system, expectedVersions(system, settings, on, engines));
 }
 
 function logPatternsOf(flags: RunFlags, system: System): Pick<Plan, "failOnLog" | "ignoreLog"> {

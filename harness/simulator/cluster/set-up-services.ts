@@ -34,24 +34,7 @@ export function setUpServices(
       if (event.kind === "started" && isStarting) outside(() => reportActivity(`starting ${node}`));
     },
   });
-  const { bugs, duplicatePpm, latency, lossPpm, nodes, reorderPpm, settings } = plan;
-  const cluster = new ServiceCluster({
-    world,
-    server,
-    nodes,
-    settings,
-    bugs,
-    engines: enginesOf(server, plan, plan.engines ?? {}),
-    stepped: new Set(
-      plan.stepper?.roles.map((it) => server.roles?.[it] ?? server.onceRoles?.[it] ?? server),
-    ),
-    hasClientProxy: plan.faults.some(isClientFault),
-    observer: all,
-    folder: server.folder ?? process.cwd(),
-    seed: deriveSeed(plan.noiseSeed, "cluster"),
-    linkConditions: { latency, lossPpm, duplicatePpm, reorderPpm },
-    diskLatencyMs: plan.diskLatencyMs,
-  });
+  const cluster = clusterOf(world, plan, server, all);
   const stops: (() => void)[] = [];
   let realSetup: RealSetup | null = null;
   return {
@@ -111,6 +94,27 @@ export function setUpServices(
       };
     },
   };
+}
+
+function clusterOf(world: World, plan: Plan, server: Server, observer: ServiceObserver): ServiceCluster {
+  const { bugs, duplicatePpm, latency, lossPpm, nodes, reorderPpm, settings } = plan;
+  return new ServiceCluster({
+    world,
+    server,
+    nodes,
+    settings,
+    bugs,
+    engines: enginesOf(server, plan, plan.engines ?? {}),
+    stepped: new Set(
+      plan.stepper?.roles.map((it) => server.roles?.[it] ?? server.onceRoles?.[it] ?? server),
+    ),
+    hasClientProxy: plan.faults.some(isClientFault),
+    observer,
+    folder: server.folder ?? process.cwd(),
+    seed: deriveSeed(plan.noiseSeed, "cluster"),
+    linkConditions: { latency, lossPpm, duplicatePpm, reorderPpm },
+    diskLatencyMs: plan.diskLatencyMs,
+  });
 }
 
 /** Makes `all` call `added` too. An event that nothing observes has no method, and so costs nothing. */

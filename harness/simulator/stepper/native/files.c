@@ -15,7 +15,8 @@ static bool starts_with(const char *text, const char *start) { return strncmp(te
 // The stepper has the same root as the programs, but not the same /proc/self.
 static bool place(const struct thread *thread, long folder, const char *given, char path[PATH_MAX]) {
   int size;
-  if (starts_with(given, "/proc/self/")) size = snprintf(path, PATH_MAX, "/proc/%d/%s", thread->process->id, given + 11);
+  if (starts_with(given, "/proc/self/"))
+    size = snprintf(path, PATH_MAX, "/proc/%d/%s", thread->process->id, given + 11);
   else if (starts_with(given, "/dev/fd/")) size = snprintf(path, PATH_MAX, "/proc/%d/fd/%s", thread->id, given + 8);
   else if (given[0] == '/') size = snprintf(path, PATH_MAX, "%s", given);
   else if ((int)folder == AT_FDCWD) size = snprintf(path, PATH_MAX, "/proc/%d/cwd/%s", thread->id, given);
@@ -82,7 +83,8 @@ long on_open(struct thread *thread) {
     // A read-only mount does not protect a named pipe of the host.
     return statfs(path, &system) == 0 && system.f_type == PIPEFS_MAGIC ? PASS : -EACCES;
   }
-  return thread->args[2] & (O_CREAT | O_TRUNC | O_DIRECT) ? open_to_change(thread, path, exists ? &status : NULL) : PASS;
+  return thread->args[2] & (O_CREAT | O_TRUNC | O_DIRECT) ? open_to_change(thread, path, exists ? &status : NULL)
+                                                          : PASS;
 }
 
 // Returns 0 or an error. The arguments are those of fstatat.

@@ -38,7 +38,8 @@ static void wake_waiter(struct thread *thread) {
 
 static long wake_some(const struct thread *waker, long address, int limit, uint32_t bits) {
   long count = 0;
-  for (struct thread *it; count < MAX(limit, 1) && (it = next_waiter(waker, address, bits, 0)); count++) wake_waiter(it);
+  for (struct thread *it; count < MAX(limit, 1) && (it = next_waiter(waker, address, bits, 0)); count++)
+    wake_waiter(it);
   return count;
 }
 

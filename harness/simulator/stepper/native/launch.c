@@ -45,7 +45,7 @@ static void set_limits(void) {
     int resource;
     rlim_t soft, hard;
   } limits[] = {
-      {RLIMIT_NOFILE, 16384, 16384}, {RLIMIT_STACK, 8 << 20, 64 << 20},   {RLIMIT_CORE, 0, 0},
+      {RLIMIT_NOFILE, 16384, 16384},  {RLIMIT_STACK, 8 << 20, 64 << 20}, {RLIMIT_CORE, 0, 0},
       {RLIMIT_MEMLOCK, 65536, 65536}, {RLIMIT_SIGPENDING, 4096, 4096},
   };
   for (size_t at = 0; at < COUNT(limits); at++) {

@@ -34,8 +34,8 @@ long open_proxy(struct thread *thread, long flags, const struct proxy_type *type
   if (!descriptor) return MIN(number, -1);
   struct proxy *proxy = allocate(sizeof *proxy);
   // One reference belongs to the descriptor, and one to our end.
-  *proxy = (struct proxy){proxies, type, object, descriptor->inode, connect_to_outlet(descriptor->file), 2,
-                          .is_writable = true};
+  *proxy = (struct proxy){
+      proxies, type, object, descriptor->inode, connect_to_outlet(descriptor->file), 2, .is_writable = true};
   must(epoll_ctl(hangups, EPOLL_CTL_ADD, proxy->own_end, &(struct epoll_event){0, {.ptr = proxy}}), "watch a socket");
   descriptor->kind = PROXY;
   *opened = proxies = descriptor->proxy = proxy;

@@ -56,7 +56,10 @@ void wake(struct thread *thread) {
   thread->state = CALLING;
 }
 
-void wake_waiters(const void *awaited) { EACH_THREAD(it) if (it->attempt.awaited == awaited) wake(it); }
+void wake_waiters(const void *awaited) {
+  EACH_THREAD(it)
+    if (it->attempt.awaited == awaited) wake(it);
+}
 
 void end_attempt(struct thread *thread) {
   stop_watching(thread);
@@ -125,7 +128,8 @@ static void set_clocks(const struct turn *turn) {
   NOW = MAX(NOW, turn->monotonic_ns);
   clock_page->wall_offset_ns = turn->wall_offset_ns;
   if (jump == 0) return;
-  EACH_THREAD(it) if (it->attempt.is_wall_deadline) it->attempt.deadline -= jump;
+  EACH_THREAD(it)
+    if (it->attempt.is_wall_deadline) it->attempt.deadline -= jump;
   shift_wall_timers(jump);
 }
 

@@ -35,7 +35,8 @@ void note_thread_signal(pid_t id) {
   update_signal_files();
 }
 
-// Whichever thread resumes first takes a signal for its process. Linux prefers the first thread, and programs rely on it.
+// Whichever thread resumes first takes a signal for its process. Linux prefers the first thread, and programs rely on
+// it.
 void note_signals(void) {
   reap_killed();
   EACH_PROCESS(process) {

@@ -48,7 +48,8 @@ void report_keep_alive(const struct socket *socket) {
   uint32_t values[] = {int_option(socket, SOL_SOCKET, SO_KEEPALIVE) ? int_option(socket, IPPROTO_TCP, TCP_KEEPIDLE) : 0,
                        int_option(socket, IPPROTO_TCP, TCP_KEEPINTVL), int_option(socket, IPPROTO_TCP, TCP_KEEPCNT),
                        int_option(socket, IPPROTO_TCP, TCP_USER_TIMEOUT)};
-  if (socket->state == CONNECTING || socket->state == ESTABLISHED) report(KEEP_ALIVE, socket->id, values, sizeof values);
+  if (socket->state == CONNECTING || socket->state == ESTABLISHED)
+    report(KEEP_ALIVE, socket->id, values, sizeof values);
 }
 
 static bool is_about_keep_alive(int level, int name) {

@@ -151,7 +151,8 @@ long on_listen(struct thread *thread) {
   if (is_address_in_use(socket)) return -EADDRINUSE;
   socket->state = LISTENING;
   clear_writable(held_descriptor(thread));
-  struct route route = {covers(socket, false) ? socket->local.address : htonl(INADDR_LOOPBACK), socket->local.port, 0, 0, 0};
+  struct route route = {covers(socket, false) ? socket->local.address : htonl(INADDR_LOOPBACK), socket->local.port, 0,
+                        0, 0};
   report(LISTEN, socket->id, &route, sizeof route);
   return 0;
 }

@@ -27,7 +27,7 @@
 #define NOW (clock_page->monotonic_ns)
 #define WALL_NOW (NOW + clock_page->wall_offset_ns)
 #define USER_ID 1000
-#define SIGNAL_BIT(signal) (1UL << ((signal)-1))
+#define SIGNAL_BIT(signal) (1UL << ((signal) - 1))
 #define EACH_THREAD(it) for (struct thread *it = threads; it; it = it->next)
 #define EACH_PROCESS(it) for (struct process *it = processes; it; it = it->next)
 

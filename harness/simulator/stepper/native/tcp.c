@@ -114,7 +114,8 @@ long await_socket(struct thread *thread, const struct descriptor *descriptor, in
   return block(thread, has_timeout ? FAILS : RESTARTS);
 }
 
-static long receive_tcp(struct thread *thread, struct descriptor *descriptor, const struct buffers *buffers, int flags) {
+static long receive_tcp(struct thread *thread, struct descriptor *descriptor, const struct buffers *buffers,
+                        int flags) {
   struct socket *socket = descriptor->proxy->object;
   struct bytes *received = &socket->received;
   size_t *done = &thread->attempt.progress;

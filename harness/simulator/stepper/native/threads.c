@@ -28,7 +28,8 @@ struct thread *add_thread(struct process *process, pid_t id) {
 }
 
 struct thread *find_thread(pid_t id) {
-  EACH_THREAD(it) if (it->id == id && it->state != DEAD) return it;
+  EACH_THREAD(it)
+    if (it->id == id && it->state != DEAD) return it;
   return NULL;
 }
 
@@ -126,13 +127,15 @@ void kill_everything(void) {
   kill(-1, SIGKILL);
   while (waitpid(-1, NULL, __WALL) > 0 || errno == EINTR) continue;
   EACH_THREAD(it) mark_dead(it);
-  EACH_PROCESS(it) if (!it->is_dead) reap_process(it, SIGKILL);
+  EACH_PROCESS(it)
+    if (!it->is_dead) reap_process(it, SIGKILL);
 }
 
 void forget_dead(void) {
   if (!has_dead) return;
   has_dead = false;
-  EACH_PROCESS(it) if (it->lender && it->lender->state == DEAD) it->lender = NULL;
+  EACH_PROCESS(it)
+    if (it->lender && it->lender->state == DEAD) it->lender = NULL;
   for (struct thread **link = &threads, *it; (it = *link);) {
     if (it->state != DEAD) {
       link = &it->next;
