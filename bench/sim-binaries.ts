@@ -35,14 +35,17 @@ export default defineConfig({ systems: [defineSystem({
   },
   workloads: ["register"], claims: ["linearizable"],
 })] });`;
-const FAULTS = "partition:target=leader:duration=600ms,pause:target=leader:duration=600ms,kill:target=leader:duration=600ms";
+const FAULTS =
+  "partition:target=leader:duration=600ms,pause:target=leader:duration=600ms,kill:target=leader:duration=600ms";
 
 const [seconds = "60", baseline, ...baselineArgs] = process.argv.slice(2);
 const own = await measure(Number(seconds));
 if (baseline) {
   const { cpu, elections } = JSON.parse(execFileSync(baseline, baselineArgs, { encoding: "utf8" }));
   const ratio = (own / (cpu / elections)).toFixed(2);
-  console.log(`baseline: ${elections} elections in ${cpu} CPU s. Ours costs ${ratio} times as much for each.`);
+  console.log(
+    `baseline: ${elections} elections in ${cpu} CPU s. Ours costs ${ratio} times as much for each.`,
+  );
 }
 await measure(10 * Number(seconds));
 
@@ -56,13 +59,19 @@ async function measure(limit: number): Promise<number> {
   const most = { ticks: 0, faultline: 0, stepper: 0 };
   const timer = setInterval(() => {
     const all = treeOf(run.pid ?? 0);
-    most.ticks = Math.max(most.ticks, all.reduce((sum, it) => sum + it.ticks, 0));
+    most.ticks = Math.max(
+      most.ticks,
+      all.reduce((sum, it) => sum + it.ticks, 0),
+    );
     most.faultline = Math.max(most.faultline, all[0]?.megabytes ?? 0);
-    for (const it of all) if (it.name.startsWith("stepper")) most.stepper = Math.max(most.stepper, it.megabytes);
+    for (const it of all)
+      if (it.name.startsWith("stepper")) most.stepper = Math.max(most.stepper, it.megabytes);
   }, 250);
   const [status] = await once(run, "exit");
   clearInterval(timer);
-  const logs = ["n1", "n2", "n3"].map((it) => readFileSync(join(cwd, "results/latest/nodes", it, "stderr.log"), "utf8"));
+  const logs = ["n1", "n2", "n3"].map((it) =>
+    readFileSync(join(cwd, "results/latest/nodes", it, "stderr.log"), "utf8"),
+  );
   const elections = logs.join().split("became leader at").length - 1;
   const cpu = most.ticks / TICKS_PER_S;
   rmSync(cwd, { recursive: true });
@@ -75,13 +84,17 @@ async function measure(limit: number): Promise<number> {
 /** A process and its descendants. The CPU time of each includes that of the children that it has reaped. */
 function treeOf(pid: number): readonly { name: string; ticks: number; megabytes: number }[] {
   try {
-    const [, name = "", rest = ""] = /\((.*)\) (.*)/.exec(readFileSync(`/proc/${pid}/stat`, "utf8")) ?? [];
+    const [, name = "", rest = ""] =
+      /\((.*)\) (.*)/.exec(readFileSync(`/proc/${pid}/stat`, "utf8")) ?? [];
     const fields = rest.split(" ").map(Number);
     const ticks = fields.slice(11, 15).reduce((a, b) => a + b);
     const children = readdirSync(`/proc/${pid}/task`).flatMap((it) =>
       readFileSync(`/proc/${pid}/task/${it}/children`, "utf8").split(" ").filter(Boolean),
     );
-    return [{ name, ticks, megabytes: (fields[21] ?? 0) / 256 }, ...children.flatMap((it) => treeOf(Number(it)))];
+    return [
+      { name, ticks, megabytes: (fields[21] ?? 0) / 256 },
+      ...children.flatMap((it) => treeOf(Number(it))),
+    ];
   } catch {
     // It has just exited.
     return [];

@@ -74,6 +74,8 @@ export {
   completionOfMalformedReply,
   completionOfThrown,
   errorMeaning,
+  /** @internal */ isUnusable,
+  /** @internal */ UnusableResult,
 } from "../client/outcomes.ts";
 export {
   /** @internal */
@@ -100,6 +102,7 @@ export {
 } from "../core/history/notes.ts";
 export { errorName, lineOf } from "../core/history/op.ts";
 export { TABLE_TIMEOUT_MS } from "../core/history/row-statements.ts";
+export { /** @internal */ MALFORMED_REPLY } from "../core/history/served.ts";
 export { SkippedOperations } from "../core/history/skipped.ts";
 export {
   unknownHere as unknownOperationError,
@@ -128,6 +131,7 @@ export {
 export {
   /** @internal */
   elementsOf,
+  /** @internal */ exactNumber,
   /** @internal */
   pairsOf,
   /** @internal */
@@ -137,6 +141,7 @@ export {
 export {
   canonicalJson,
   compareJson,
+  /** @internal */ isJsonArray,
   isJsonObject,
   jsonEqual,
   /** @internal */

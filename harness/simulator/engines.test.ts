@@ -63,13 +63,17 @@ test("a replay uses the recorded engine and version, or says that it cannot", ()
   );
 });
 
-test("any other server is refused by name", () => {
+test("any other server gets a stepper, and a role that is only an image is refused", () => {
+  install("15.4");
+  expect(plannedEngines(etcd, {}).stepper.roles).toEqual(["etcd"]);
+  expect(plannedEngines(systemWith(etcd.role()), {}).stepper.roles).toEqual(["db"]);
+  expect(plannedEngines(shop, {}).stepper).toBeUndefined();
   const refusal = {
-    message: expect.stringContaining("the server etcd"),
-    hint: expect.stringContaining("--on local"),
+    message: expect.stringContaining("The role db of shop is only an image"),
+    hint: expect.stringContaining("--on docker"),
   };
-  for (const system of [etcd, systemWith(etcd.role())])
-    expect(() => assertStartable(system, "sim")).toThrow(expect.objectContaining(refusal));
+  const inImage = systemWith({ image: "db:1", port: 5432 });
+  expect(() => assertStartable(inImage, "sim")).toThrow(expect.objectContaining(refusal));
 });
 
 test("a requested version selects an installation, and nothing else runs in its place", () => {

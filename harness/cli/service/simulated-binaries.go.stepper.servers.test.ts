@@ -17,26 +17,42 @@ test.each([
   ["etcd", "partition,pause,kill"],
   ["zookeeper", "partition,kill"],
 ])("%s repeats every call under %s", { timeout: 600_000 }, async (server, faults) => {
-  const run = await newProject().faultline("run", server, ...SHORT, "--faults", faults, "--check-determinism");
+  const run = await newProject().faultline(
+    "run",
+    server,
+    ...SHORT,
+    "--faults",
+    faults,
+    "--check-determinism",
+  );
   expect(run.stderr).toContain("Deterministic: both runs");
   expect(run.exitCode, `${run.stdout}${run.stderr}`).toBe(0);
 });
 
-test("the tutorial's stale read is found with its Go client, and replays from another folder", { timeout: 600_000 }, async () => {
+test("the tutorial's stale read is found with its Go client, and replays from another folder", {
+  timeout: 600_000,
+}, async () => {
   const [first, second] = [newProject(), newProject()];
   const { cwd } = first;
   cpSync(join(packageRoot(), "examples/go-store"), cwd, { recursive: true });
   cpSync(join(cwd, "finished.config.ts"), join(cwd, "faultline.config.ts"));
   await execa("go", ["build", "-o", "bin/", "./..."], { cwd, env: { CGO_ENABLED: "0" } });
-  const flags = "--bug stale-read --faults partition --set electionMs=200 --test-count 20".split(" ");
+  const flags = "--bug stale-read --faults partition --set electionMs=200 --test-count 20".split(
+    " ",
+  );
   const found = await first.faultline("run", "store", ...SHORT, ...flags);
   expect(found.exitCode, `${found.stdout}${found.stderr}`).toBe(1);
 
-  for (const name of ["bin", "faultline.config.ts"]) cpSync(join(cwd, name), join(second.cwd, name), { recursive: true });
-  cpSync(join(cwd, "results/latest"), join(second.cwd, "run"), { recursive: true, dereference: true });
+  for (const name of ["bin", "faultline.config.ts"])
+    cpSync(join(cwd, name), join(second.cwd, name), { recursive: true });
+  cpSync(join(cwd, "results/latest"), join(second.cwd, "run"), {
+    recursive: true,
+    dereference: true,
+  });
   const replayed = await second.faultline("replay", "run");
   expect(replayed.exitCode, `${replayed.stdout}${replayed.stderr}`).toBe(1);
-  const hashIn = (folder) => JSON.parse(readFileSync(join(folder, "results/latest/verdict.json"), "utf8")).hash;
+  const hashIn = (folder) =>
+    JSON.parse(readFileSync(join(folder, "results/latest/verdict.json"), "utf8")).hash;
   expect(hashIn(cwd)).toMatch(/^\w{16}$/);
   expect(hashIn(second.cwd)).toBe(hashIn(cwd));
 });

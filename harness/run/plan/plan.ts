@@ -132,7 +132,11 @@ export function planOf(
 }
 
 /** @throws UsageError if `--set version` would have no effect. */
-function versionsOf(system: System, { on, settings }: RunFlags, { engines }: Pick<Plan, "engines">) {
+function versionsOf(
+  system: System,
+  { on, settings }: RunFlags,
+  { engines }: Pick<Plan, "engines">,
+) {
   assertVersionApplies(system, settings, on, engines);
   return planVersionsOf(system, expectedVersions(system, settings, on, engines));
 }

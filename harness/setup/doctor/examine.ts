@@ -2,6 +2,7 @@ import { messageOf } from "../../core/errors.ts";
 import { buildImages, missingNetworkPackages } from "../../drivers/machine.ts";
 import { installPackages, isProgramHere, type Progress } from "../../software/software.ts";
 import { findSystem } from "../../system/find-system.ts";
+import { traitsOf } from "../../system/node-traits.ts";
 import type { Registry } from "../../system/registry.ts";
 import type { System } from "../../system/system.ts";
 import {
@@ -63,7 +64,7 @@ export async function examine(
     ...(await examineMachine(out, registry)),
     examineServers(servers),
     ...examineClockLibrary(wanted),
-    ...(wanted.some(({ nodes }) => nodes.kind === "server") ? [examineStepper()] : []),
+    ...(wanted.some((it) => traitsOf(it).server !== null) ? [examineStepper()] : []),
     ...examineClientPackages(clients),
     localFaults(),
     ...(await examineDocker()),

@@ -96,7 +96,12 @@ export function setUpServices(
   };
 }
 
-function clusterOf(world: World, plan: Plan, server: Server, observer: ServiceObserver): ServiceCluster {
+function clusterOf(
+  world: World,
+  plan: Plan,
+  server: Server,
+  observer: ServiceObserver,
+): ServiceCluster {
   const { bugs, duplicatePpm, latency, lossPpm, nodes, reorderPpm, settings } = plan;
   return new ServiceCluster({
     world,

@@ -78,11 +78,15 @@ test("a thread that spins ends the run with its function", () => {
 test("a call that blocks in the kernel ends the run with its name", () => {
   const [{ error, kind }] = run("block_in_kernel").problems;
   expect([kind, error.hint]).toEqual(["fatal", expect.stringContaining("--on docker")]);
-  expect(error.message).toMatch(/program on n1 blocked in the system call openat, in thread 2 .* at libc/);
+  expect(error.message).toMatch(
+    /program on n1 blocked in the system call openat, in thread 2 .* at libc/,
+  );
 });
 
 test("the limits on threads, memory, output and disk are enforced", () => {
-  expect(run("much_memory").problems).toMatchObject([{ kind: "limit", message: expect.stringContaining("4096 MB of memory") }]);
+  expect(run("much_memory").problems).toMatchObject([
+    { kind: "limit", message: expect.stringContaining("4096 MB of memory") },
+  ]);
   expect(run("many_threads").problems).toMatchObject([
     { kind: "limit", message: expect.stringContaining("2048 threads") },
   ]);

@@ -11,9 +11,9 @@
 struct rule {
   const char *name;
   long call;
-  enum { IS_PASSED, IS_DECIDED, IS_ANSWERED, IS_REFUSED } class;
   long (*handler)(struct thread *thread);
   long result;
+  enum { IS_PASSED, IS_DECIDED, IS_ANSWERED, IS_REFUSED } class;
   enum problem problem;
 };
 

@@ -28,8 +28,10 @@
 #define WALL_NOW (NOW + clock_page->wall_offset_ns)
 #define USER_ID 1000
 #define SIGNAL_BIT(signal) (1UL << ((signal) - 1))
+// NOLINTBEGIN(bugprone-macro-parentheses): the argument is the name of a new variable.
 #define EACH_THREAD(it) for (struct thread *it = threads; it; it = it->next)
 #define EACH_PROCESS(it) for (struct process *it = processes; it; it = it->next)
+// NOLINTEND(bugprone-macro-parentheses)
 
 // The handler of a call returns the call's result, or one of these.
 #define PASS LONG_MIN           // The kernel makes the call unchanged. It must not block.
