@@ -1,88 +1,89 @@
-// The cost of an election of etcd under a stepper, and the memory of a run that is ten times as long.
-// Three nodes get 25 requests a second, while their leader is isolated, paused or killed. Needs etcd in the PATH.
+// The CPU time for each election of etcd under steppers, and the memory of a long run. Needs etcd in the PATH.
 //
-//   node dist/bench/sim-binaries.js [SECONDS] [BASELINE COMMAND...]
+//   node dist/bench/sim-binaries.js [BASELINE COMMAND...]
 //
-// The baseline is another simulator with a like load. It must print JSON with `elections` and `cpu`, in seconds.
+// The baseline is another simulator with a like load and like faults. It must print JSON with `elections` and `cpu`, in seconds.
 
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { packageRoot } from "../harness/node/compiled-entry.ts";
+import { stepperFiles } from "../harness/simulator/stepper/build.ts";
+import { EtcdWalk } from "./support/etcd-walk.ts";
 
 const TICKS_PER_S = 100;
-const CONFIG = `
-import { defineConfig, defineSystem } from ${JSON.stringify(join(packageRoot(), "dist/harness/api/index.js"))};
-const post = async (url, body) => {
-  const response = await fetch(url, { method: "POST", body: JSON.stringify(body) });
-  if (!response.ok) throw new Error(await response.text());
-  return response.json();
-};
-export default defineConfig({ systems: [defineSystem({
-  name: "kv", count: 3, ports: { client: 2379, peer: 2380 }, diskMegabytes: 512,
-  command: ({ name, host, nodes, dataFolder }) => ["etcd", "--name=" + name, "--data-dir=" + dataFolder + "/etcd",
-    ...["listen-client", "advertise-client"].map((it) => "--" + it + "-urls=http://" + host + ":2379"),
-    ...["listen-peer", "initial-advertise-peer"].map((it) => "--" + it + "-urls=http://" + host + ":2380"),
-    "--initial-cluster=" + nodes.map((it) => it.name + "=http://" + it.host + ":2380"),
-    "--heartbeat-interval=40", "--election-timeout=200"],
-  isLeader: ({ url }) => post(url + "/v3/maintenance/status", {}).then((it) => it.leader === it.header.member_id),
-  client: class {
-    constructor({ url }) { this.url = url + "/v3/kv/"; }
-    async read(key) { const { kvs } = await post(this.url + "range", { key: btoa(key) }); return kvs ? Number(atob(kvs[0].value)) : null; }
-    async write(key, value) { await post(this.url + "put", { key: btoa(key), value: btoa(value) }); }
-  },
-  workloads: ["register"], claims: ["linearizable"],
-})] });`;
-const FAULTS =
-  "partition:target=leader:duration=600ms,pause:target=leader:duration=600ms,kill:target=leader:duration=600ms";
+const EPISODES = 40;
+const RUN = "run etcd --on sim --seed 1 --rate 25 --faults partition,pause,kill";
 
-const [seconds = "60", baseline, ...baselineArgs] = process.argv.slice(2);
-const own = await measure(Number(seconds));
+const ownSeconds = await measureWalk();
+const [baseline, ...args] = process.argv.slice(2);
 if (baseline) {
-  const { cpu, elections } = JSON.parse(execFileSync(baseline, baselineArgs, { encoding: "utf8" }));
-  const ratio = (own / (cpu / elections)).toFixed(2);
+  const { cpu, elections } = JSON.parse(execFileSync(baseline, args, { encoding: "utf8" }));
+  const ratio = (ownSeconds / (cpu / elections)).toFixed(2);
   console.log(
-    `baseline: ${elections} elections in ${cpu} CPU s. Ours costs ${ratio} times as much for each.`,
+    `baseline: ${elections} elections in ${cpu} CPU s. An election of ours costs ${ratio} times as much.`,
   );
 }
-await measure(10 * Number(seconds));
+for (const seconds of [30, 300]) await measureRun(seconds);
 
-/** Prints the figures of one run, and returns its CPU seconds for each election. */
-async function measure(limit: number): Promise<number> {
+/** Returns the CPU seconds for each election, including the start of all processes. */
+async function measureWalk(): Promise<number> {
+  stepperFiles();
+  const walk = new EtcdWalk();
+  await walk.run(EPISODES);
+  const cpu = cpuSecondsOf(treeOf(process.pid));
+  await walk.close();
+  const virtual = (walk.world.nowUs / 1e6).toFixed(0);
+  console.log(
+    `walk: ${walk.elections} elections and ${walk.successes} responses in ${virtual} virtual s and ${cpu} CPU s`,
+  );
+  return cpu / walk.elections;
+}
+
+/** A whole command, which also has the shipped client, probes, a trace, checkers and a report. */
+async function measureRun(seconds: number): Promise<void> {
   const cwd = mkdtempSync(join(tmpdir(), "sim-binaries-"));
-  writeFileSync(join(cwd, "faultline.config.ts"), CONFIG);
-  const flags = `run kv --on sim --seed 1 --rate 25 --faults ${FAULTS} --fault-interval 0.6 --time-limit ${limit}`;
-  const main = join(packageRoot(), "dist/harness/cli/main.js");
-  const run = spawn(process.execPath, [main, ...flags.split(" ")], { cwd, stdio: "ignore" });
-  const most = { ticks: 0, faultline: 0, stepper: 0 };
+  const words = [
+    join(packageRoot(), "dist/harness/cli/main.js"),
+    ...`${RUN} --time-limit ${seconds}`.split(" "),
+  ];
+  const run = spawn(process.execPath, words, { cwd, stdio: "ignore" });
+  const most = { cpu: 0, faultline: 0, stepper: 0 };
   const timer = setInterval(() => {
     const all = treeOf(run.pid ?? 0);
-    most.ticks = Math.max(
-      most.ticks,
-      all.reduce((sum, it) => sum + it.ticks, 0),
-    );
-    most.faultline = Math.max(most.faultline, all[0]?.megabytes ?? 0);
-    for (const it of all)
-      if (it.name.startsWith("stepper")) most.stepper = Math.max(most.stepper, it.megabytes);
+    const steppers = all.filter(({ name }) => name.startsWith("stepper"));
+    most.cpu = Math.max(most.cpu, cpuSecondsOf(all));
+    most.stepper = Math.max(most.stepper, ...steppers.map((it) => it.megabytes));
+    if (steppers.length > 0) most.faultline = Math.max(most.faultline, all[0]?.megabytes ?? 0);
   }, 250);
   const [status] = await once(run, "exit");
   clearInterval(timer);
   const logs = ["n1", "n2", "n3"].map((it) =>
     readFileSync(join(cwd, "results/latest/nodes", it, "stderr.log"), "utf8"),
   );
-  const elections = logs.join().split("became leader at").length - 1;
-  const cpu = most.ticks / TICKS_PER_S;
   rmSync(cwd, { recursive: true });
+  const elections = logs.join().split("became leader at").length - 1;
+  const memory = `Faultline ${most.faultline.toFixed(0)} MB, a stepper ${most.stepper.toFixed(1)} MB`;
   console.log(
-    `${limit} s, exit code ${status}: ${elections} elections in ${cpu} CPU s. Peak memory: Faultline ${most.faultline.toFixed(0)} MB, a stepper ${most.stepper.toFixed(1)} MB.`,
+    `run of ${seconds} s: exit code ${status}, ${elections} elections in ${most.cpu} CPU s. Peak memory: ${memory}`,
   );
-  return cpu / elections;
 }
 
-/** A process and its descendants. The CPU time of each includes that of the children that it has reaped. */
-function treeOf(pid: number): readonly { name: string; ticks: number; megabytes: number }[] {
+interface Usage {
+  readonly name: string;
+  /** Includes the children that the process has reaped. */
+  readonly ticks: number;
+  readonly megabytes: number;
+}
+
+function cpuSecondsOf(all: readonly Usage[]): number {
+  return all.reduce((sum, it) => sum + it.ticks, 0) / TICKS_PER_S;
+}
+
+/** A process and its descendants. */
+function treeOf(pid: number): readonly Usage[] {
   try {
     const [, name = "", rest = ""] =
       /\((.*)\) (.*)/.exec(readFileSync(`/proc/${pid}/stat`, "utf8")) ?? [];

@@ -149,7 +149,7 @@ function programOf(given: HostCommand): string {
   const [name = ""] = given.command;
   const where = name.includes("/") ? `in ${given.project ?? "/"}` : "in the PATH";
   throw new UsageError(`there is no program '${name}' ${where}`, {
-    hint: "The simulator takes programs from this machine. Build or install it, and make it executable.",
+    hint: "The simulator takes programs from this machine. Build or install it, and make it executable. For a shipped server, run `npx faultline doctor NAME --fix`.",
   });
 }
 

@@ -34,7 +34,7 @@ export interface SteppedLaunch extends HostCommand {
 }
 
 export interface SteppedNodeOptions {
-  readonly simulation: Simulation;
+  readonly simulation: Pick<Simulation, "fail" | "world"> & Partial<Pick<Simulation, "suspendFor">>;
   /** Default: the programs reach no other host. */
   readonly tcp?: Tcp;
   /** Whether stdin gets the bytes of {@link SteppedNode.write}. Default: it is empty. */
@@ -101,7 +101,7 @@ export class SteppedNode {
     const files = Object.entries(launch.files).map(([path, it]) => [path, placedText(it, launch)]);
     this.#stepper = new Stepper({
       world: simulation.world,
-      suspendFor: (work, then) => simulation.suspendFor(work, then),
+      suspendFor: simulation.suspendFor?.bind(simulation),
       machine: this.machine,
       ...(tcp && { tcp }),
       hasInput,

@@ -29,7 +29,7 @@ const HOST_NAME_BYTES = 64;
 export interface StepperOptions {
   readonly world: World;
   /** Without this, a slow turn blocks the real event loop. */
-  readonly suspendFor?: Simulation["suspendFor"];
+  readonly suspendFor?: Simulation["suspendFor"] | undefined;
   readonly machine: Machine;
   /** Default: the programs reach no other host. */
   readonly tcp?: Tcp;
