@@ -345,8 +345,10 @@ export const DRIVER = {
 /** For `run` and `challenge`. */
 export const LOGS = inGroup("Output", {
   logStderr: toggle("show the nodes' stderr during the run"),
-  logNetSend: toggle("with --on local: show each message when it is sent"),
-  logNetRecv: toggle("with --on local: show each message when it is received"),
+  logNetSend: toggle("with --on local, or a simulated --bin: show each message when it is sent"),
+  logNetRecv: toggle(
+    "with --on local, or a simulated --bin: show each message when it is received",
+  ),
 });
 
 export const JSON_FLAG = inGroup("Output", { json: toggle("print the result as JSON on stdout") });

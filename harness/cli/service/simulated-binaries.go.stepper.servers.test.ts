@@ -7,8 +7,8 @@ import { ownProject } from "./testing/own-project.ts";
 
 const SHORT = "--on sim --seed 1 --rate 20 --fault-interval 2 --time-limit 12".split(" ");
 
-function newProject() {
-  const project = ownProject(new Map());
+function newProject(files = {}) {
+  const project = ownProject(new Map(Object.entries(files)));
   onTestFinished(project.remove);
   return project;
 }
@@ -55,6 +55,54 @@ test("the tutorial's stale read is found with its Go client, and replays from an
     JSON.parse(readFileSync(join(folder, "results/latest/verdict.json"), "utf8")).hash;
   expect(hashIn(cwd)).toMatch(/^\w{16}$/);
   expect(hashIn(second.cwd)).toBe(hashIn(cwd));
+});
+
+const MIXED = {
+  "db.py": `
+import json, os, socketserver, sys
+values, log = {}, open(sys.argv[1] + "/db.log", "a", buffering=1)
+log.write(open(sys.argv[1] + "/greeting").read() + "\\n")
+class Handler(socketserver.StreamRequestHandler):
+    def handle(self):
+        for line in self.rfile:
+            key, *value = json.loads(line)
+            if value: values[key] = value[0]
+            self.wfile.write(json.dumps(values.get(key)).encode())
+with open(os.environ["ANTITHESIS_OUTPUT_DIR"] + "/sdk.jsonl", "a") as sdk:
+    fact = dict(hit=True, must_hit=True, assert_type="always", display_type="Always", condition=False, id="x", message="the disk is round")
+    print(json.dumps(dict(antithesis_assert=fact)), file=sdk)
+socketserver.ThreadingTCPServer(("", 7000), Handler).serve_forever()`,
+  "api.mjs": `
+import { createServer } from "node:http";
+import { connect } from "node:net";
+createServer((request, response) => {
+  const db = connect(7000, process.env.DB).end(decodeURIComponent(request.url.slice(1)) + "\\n");
+  db.on("error", () => response.destroy()).pipe(response);
+}).listen(8080);`,
+  "faultline.config.ts": `
+import { defineConfig, defineSystem } from "faultline";
+class Client {
+  constructor({ url }) { this.call = async (...args) => (await fetch(url + "/" + JSON.stringify(args))).json(); }
+  read(key) { return this.call(key); }
+  async write(key, value) { await this.call(key, value); }
+}
+export default defineConfig({ systems: [defineSystem({ name: "mixed", workloads: ["register"], claims: ["linearizable"], roles: {
+  db: { port: 7000, command: ({ dataFolder }) => ["/usr/bin/python3", "db.py", dataFolder], files: () => ({ greeting: "hello from a file" }), logs: ["db.log"] },
+  api: { port: 8080, dependsOn: ["db"], command: ["node", "api.mjs"], env: ({ roles }) => ({ DB: roles.db[0].host }), client: Client },
+} })] });`,
+};
+
+test("a Node.js role talks to a stepped role, whose files, logs and assertions work", async () => {
+  const { cwd, faultline } = newProject(MIXED);
+  const run = await faultline(
+    ..."run mixed --on sim --seed 1 --faults none --time-limit 2".split(" "),
+  );
+  expect(run.exitCode, `${run.stdout}${run.stderr}`).toBe(1);
+  expect(run.stdout).toContain("the disk is round");
+  const stored = (file) => readFileSync(join(cwd, "results/latest", file), "utf8");
+  expect(JSON.parse(stored("plan.json")).stepper.roles).toEqual(["db"]);
+  expect(stored("nodes/db1/stderr.log")).toContain("hello from a file");
+  expect(stored("history.jsonl")).toMatch(/"type":"ok"/);
 });
 
 test("no process outlives a SIGKILL of Faultline", async () => {

@@ -10,7 +10,8 @@ import { TrafficReader } from "./traffic.ts";
 
 /** All clients run in one process, and often share connections, so their traffic has one lane. */
 const CLIENT_LANE = "client";
-const NEWEST_KEPT = 200_000;
+/** Real servers send heartbeats all the time, so their traces would soon fill the memory. */
+const NEWEST_KEPT = { nodeJs: 200_000, stepped: 20_000 } as const;
 const LINE_CHARS = 500;
 const DETAIL_CHARS = 400;
 const RESPONSE = /^(?:\d{3}|OK|ERROR)$/;
@@ -40,9 +41,14 @@ export class ServiceTraceRecorder {
   readonly #unanswered = new Map<number, number[]>();
   #startedUs: number | null = null;
 
-  constructor(world: World, nodes: readonly NodeId[], inspection?: Inspection) {
-    this.#nodes = nodes;
-    this.#log = new TraceLog({ newest: NEWEST_KEPT, nowUs: () => world.nowUs, inspection });
+  constructor(
+    world: World,
+    { hosts, isStepped }: { readonly hosts: readonly NodeId[]; readonly isStepped: boolean },
+    inspection?: Inspection,
+  ) {
+    const newest = NEWEST_KEPT[isStepped ? "stepped" : "nodeJs"];
+    this.#nodes = hosts;
+    this.#log = new TraceLog({ newest, nowUs: () => world.nowUs, inspection });
     this.#sources = inspection ? new SourceRecorder(world, this.#log, inspection) : null;
     this.#addRunning(CLIENT_LANE);
     const observer: ServiceObserver = {
