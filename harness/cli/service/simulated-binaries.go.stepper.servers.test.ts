@@ -5,10 +5,12 @@ import { expect, onTestFinished, test } from "vitest";
 import { packageRoot } from "../../node/compiled-entry.ts";
 import { ownProject } from "./testing/own-project.ts";
 
+/** A simulation uses one core, which it may have to share with several tests. */
+const TIMEOUT_MS = 900_000;
 const SHORT = "--on sim --seed 1 --rate 20 --fault-interval 2 --time-limit 12".split(" ");
 
 function newProject(files = {}) {
-  const project = ownProject(new Map(Object.entries(files)));
+  const project = ownProject(new Map(Object.entries(files)), TIMEOUT_MS);
   onTestFinished(project.remove);
   return project;
 }
@@ -16,7 +18,7 @@ function newProject(files = {}) {
 test.each([
   ["etcd", "partition,pause,kill"],
   ["zookeeper", "partition,kill"],
-])("%s repeats every call under %s", { timeout: 600_000 }, async (server, faults) => {
+])("%s repeats every call under %s", { timeout: TIMEOUT_MS }, async (server, faults) => {
   const run = await newProject().faultline(
     "run",
     server,
@@ -30,17 +32,18 @@ test.each([
 });
 
 test("the tutorial's stale read is found with its Go client, and replays from another folder", {
-  timeout: 600_000,
+  timeout: TIMEOUT_MS,
 }, async () => {
   const [first, second] = [newProject(), newProject()];
   const { cwd } = first;
   cpSync(join(packageRoot(), "examples/go-store"), cwd, { recursive: true });
   cpSync(join(cwd, "finished.config.ts"), join(cwd, "faultline.config.ts"));
   await execa("go", ["build", "-o", "bin/", "./..."], { cwd, env: { CGO_ENABLED: "0" } });
-  const flags = "--bug stale-read --faults partition --set electionMs=200 --test-count 20".split(
-    " ",
-  );
-  const found = await first.faultline("run", "store", ...SHORT, ...flags);
+  // After a restart, a new leader has applied nothing until its first entry has reached a follower.
+  const flags =
+    "--faults kill --latency 40 --set electionMs=400 --fault-interval 1 --time-limit 12";
+  const command = `run store --on sim --seed 1 --bug stale-read --test-count 4 ${flags}`;
+  const found = await first.faultline(...command.split(" "));
   expect(found.exitCode, `${found.stdout}${found.stderr}`).toBe(1);
 
   for (const name of ["bin", "faultline.config.ts"])

@@ -10,7 +10,7 @@ describe.each([["sockets"], ["processes"], ["signals", "-static"], ["files"]])(
   "%s",
   (name, ...flags) => {
     const project = compileScenarios(name, ...flags);
-    const real = (...args) => execFileSync("./program", args, { cwd: project, encoding: "utf8" });
+    const real = (...args) => execFileSync(`${project}/program`, args, { encoding: "utf8" });
 
     test.each(real().trim().split("\n"))("%s behaves as on the real kernel", (scenario) => {
       const expected = real(scenario, newFolder());

@@ -23,7 +23,7 @@ export interface OwnRun {
   readonly stderr: string;
 }
 
-export function ownProject(files: ReadonlyMap<string, string>): OwnProject {
+export function ownProject(files: ReadonlyMap<string, string>, timeoutMs = TIMEOUT_MS): OwnProject {
   const cwd = realpathSync(mkdtempSync(join(tmpdir(), "faultline-own-")));
   for (const [file, content] of files) writeFileSync(join(cwd, file), content);
   return {
@@ -33,7 +33,7 @@ export function ownProject(files: ReadonlyMap<string, string>): OwnProject {
         cwd,
         reject: false,
         stdin: "ignore",
-        timeout: TIMEOUT_MS,
+        timeout: timeoutMs,
       }),
     remove: () => rmSync(cwd, { recursive: true }),
   };
