@@ -12,6 +12,8 @@ export interface Trace {
   readonly unwrittenCount?: number;
   /** Set if the nodes are simulated Node.js programs, whose events have no known causes. */
   readonly isOfServices?: true;
+  /** All that each stepped program has printed, of which `events` has only the end. */
+  readonly output?: Readonly<Record<string, string>>;
   /** The lines of code to which events refer. Present if the run was repeated to find them. */
   readonly frames?: readonly Frame[];
 }

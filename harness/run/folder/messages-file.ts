@@ -5,7 +5,7 @@ import type { Trace } from "../../core/history/trace.ts";
 import type { RunFolder } from "./run-folder.ts";
 
 /** Serializes the messages of a run for {@link readMessages}. They are stored because real runs cannot be replayed. */
-export function packMessages(messages: Trace): Buffer {
+export function packMessages({ output: _, ...messages }: Trace): Buffer {
   return gzipSync(JSON.stringify(messages), { level: 1 });
 }
 

@@ -39,7 +39,7 @@ export class SteppedClients implements ProgramHost {
   }
 
   logOf(node: string): string {
-    return `the log of ${clientOf(node)}`;
+    return `nodes/${clientOf(node)}/stderr.log in the run folder`;
   }
 
   start({ command, node, onStdout }: ProgramLaunch): StartedProgram {

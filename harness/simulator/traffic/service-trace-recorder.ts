@@ -30,6 +30,8 @@ export class ServiceTraceRecorder {
   readonly #sources: SourceRecorder | null;
   readonly #nodes: readonly NodeId[];
   readonly #log: TraceLog;
+  /** Null unless nodes are stepped. A stepper limits its output. */
+  readonly #output: Record<string, string> | null;
   readonly #reader = new TrafficReader();
   /** By the first segment of each message. */
   readonly #sent = new WeakMap<Segment, Sent>();
@@ -48,12 +50,14 @@ export class ServiceTraceRecorder {
   ) {
     const newest = NEWEST_KEPT[isStepped ? "stepped" : "nodeJs"];
     this.#nodes = hosts;
+    this.#output = isStepped ? {} : null;
     this.#log = new TraceLog({ newest, nowUs: () => world.nowUs, inspection });
     this.#sources = inspection ? new SourceRecorder(world, this.#log, inspection) : null;
     this.#addRunning(CLIENT_LANE);
     const observer: ServiceObserver = {
       onProcess: (node, event) => this.#onProcess(node, event),
       onOutput: (lane, stream, text) => {
+        if (this.#output) this.#output[lane] = (this.#output[lane] ?? "") + text;
         const origin = this.#sources?.here();
         for (const line of text.split("\n").filter((it) => it.trim() !== ""))
           this.#log.add({
@@ -98,6 +102,7 @@ export class ServiceTraceRecorder {
       ...trace,
       events,
       isOfServices: true,
+      ...(this.#output && { output: this.#output }),
       ...(this.#sources && { frames: this.#sources.frames }),
     };
   }
