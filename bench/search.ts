@@ -3,12 +3,12 @@ import { episodesIn } from "../harness/core/faults/episodes.ts";
 import { groupBy } from "../harness/core/history/history.ts";
 import { NS_PER_MS } from "../harness/core/ids.ts";
 import { median } from "../harness/core/values/statistics.ts";
-import { observe } from "../harness/hunt/real/observe.ts";
-import { SHARES } from "../harness/hunt/real/phases.ts";
-import { type RealHunt, realHuntOf } from "../harness/hunt/real/real-request.ts";
-import { Search } from "../harness/hunt/real/search.ts";
-import { firstMomentMs } from "../harness/hunt/real/shrink/timeline.ts";
-import { noKnowledge } from "../harness/hunt/real/store.ts";
+import { type ClusterHunt, clusterHuntOf } from "../harness/hunt/cluster/cluster-request.ts";
+import { observe } from "../harness/hunt/cluster/observe.ts";
+import { SHARES } from "../harness/hunt/cluster/phases.ts";
+import { Search } from "../harness/hunt/cluster/search.ts";
+import { firstMomentMs } from "../harness/hunt/cluster/shrink/timeline.ts";
+import { noKnowledge } from "../harness/hunt/cluster/store.ts";
 import { simulate } from "../harness/hunt/simulate.ts";
 import { CATALOG } from "../harness/nemesis/episodes/catalog.ts";
 import { HUNT_OPTIONS } from "../harness/options/hunt-options.ts";
@@ -62,7 +62,7 @@ for (const [remainder, half] of ["tuning", "held-out"].entries()) {
 async function find(system: System, bug: PlantedBug | null, seed: number): Promise<Found | null> {
   // The settings select the variant of the system that has the bug's code. The search learns nothing else of the bug.
   const options = parseOptions(HUNT_OPTIONS, { on: "local", seed, settings: bug?.settings ?? {} });
-  const hunt = (await realHuntOf(options, { system }, () => {})) as RealHunt;
+  const hunt = (await clusterHuntOf(options, { system }, () => {})) as ClusterHunt;
   const lighter = {
     ...hunt,
     run: { ...hunt.run, rate: Math.min(hunt.run.rate, Number(values.rate)) },

@@ -19,7 +19,7 @@ const belowRun = [
 
 /** The places where input arrives: flags, the API, users' definitions and configurations, and stored plans. */
 const input = [
-  "^harness/(hunt/real/store|suite/redis/run-processor).ts",
+  "^harness/(hunt/cluster/store|suite/redis/run-processor).ts",
   harness("cli", "api", "compat"),
   files("options/run-options", "run/(case|folder/plan-file)", "workloads/(define-)?workload"),
   files(

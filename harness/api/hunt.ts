@@ -1,7 +1,7 @@
 import type { Duration } from "../core/time/duration.ts";
 import type { Validity } from "../core/verdicts/verdict.ts";
+import { clusterHuntOf } from "../hunt/cluster/cluster-request.ts";
 import { huntFlagsOf } from "../hunt/hunt-request.ts";
-import { realHuntOf } from "../hunt/real/real-request.ts";
 import type { HuntReport } from "../hunt/report.ts";
 import { huntReport } from "../hunt/simulated/hunt-report.ts";
 import { huntForSmallest } from "../hunt/simulated/hunt-smallest.ts";
@@ -68,10 +68,10 @@ export async function hunt<
   const values = parseOptions(HUNT_OPTIONS, named);
   const commandFor = isInThisProcess(subject) ? testCommand : undefined;
   const interrupt = signal ?? new AbortController().signal;
-  const real = await realHuntOf(values, subject, log);
+  const real = await clusterHuntOf(values, subject, log);
   if (real) {
-    const { huntReal } = await import("../hunt/real/hunt-real.ts");
-    return resultOf(await huntReal({ ...real, commandFor }, { interrupt, printStatus: log }));
+    const { huntCluster } = await import("../hunt/cluster/hunt-cluster.ts");
+    return resultOf(await huntCluster({ ...real, commandFor }, { interrupt, printStatus: log }));
   }
   const flags = huntFlagsOf(values, subject);
   const outcome = await huntForSmallest({ ...flags, commandFor }, (each, workers) =>

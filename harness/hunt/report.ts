@@ -19,14 +19,14 @@ export interface HuntReport {
 }
 
 /** What `hunt --json` prints. */
-export interface HuntDocument extends ReturnType<typeof totalsOf>, Partial<RealFacts> {
+export interface HuntDocument extends ReturnType<typeof totalsOf>, Partial<ClusterFacts> {
   readonly valid: Validity;
   readonly finds: readonly FindFacts[];
   readonly notTested?: readonly { readonly kind: string; readonly message: string }[];
 }
 
 /** The keys that only a hunt on real nodes has. */
-export interface RealFacts {
+export interface ClusterFacts {
   readonly reason: string;
   readonly driver: Plan["driver"];
   readonly ops: Readonly<Record<"invoked" | "ok" | "info", number>>;

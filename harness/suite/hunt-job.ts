@@ -5,10 +5,10 @@ import { basename, relative } from "node:path";
 import { z } from "zod";
 import { type JobFind, type JobResult, withFinds } from "../core/suites/job-result.ts";
 import { tryParseJson } from "../core/values/json.ts";
-import type { HuntDocument, RealFacts } from "../hunt/report.ts";
+import type { ClusterFacts, HuntDocument } from "../hunt/report.ts";
 import type { JobExit } from "./result-of.ts";
 
-/** Copies what hunts have learned (`hunt/real/store.ts`), without their pages. */
+/** Copies what hunts have learned (`hunt/cluster/store.ts`), without their pages. */
 export function copyStores(from: string, to: string): void {
   const filter = (path: string) =>
     statSync(path).isDirectory() || /^store-.*\.json$/.test(basename(path));
@@ -16,7 +16,7 @@ export function copyStores(from: string, to: string): void {
 }
 
 /** The job is a process of this same build, so only a missing or partial document has to be recognized. */
-const huntSchema = z.custom<HuntDocument & RealFacts>(
+const huntSchema = z.custom<HuntDocument & ClusterFacts>(
   (it) => z.object({ page: z.string() }).safeParse(it).success,
 );
 

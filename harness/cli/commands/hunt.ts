@@ -3,8 +3,8 @@ import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { UsageError } from "../../core/errors.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { worst } from "../../core/verdicts/verdict.ts";
+import { clusterHuntOf } from "../../hunt/cluster/cluster-request.ts";
 import type { HuntFlags } from "../../hunt/hunt-request.ts";
-import { realHuntOf } from "../../hunt/real/real-request.ts";
 import { huntedSystem, huntPlans } from "../../hunt/simulated/hunt-plan.ts";
 import { huntReport } from "../../hunt/simulated/hunt-report.ts";
 import { huntForSmallest } from "../../hunt/simulated/hunt-smallest.ts";
@@ -38,9 +38,9 @@ export const huntCommand: Command = {
     const found = await findSystem({ ...flagsOf("hunt")(HUNT_FLAGS, given), args }, SYSTEMS);
     const argv = withServerVersion("hunt", given, found);
     const values = flagsOf("hunt")(HUNT_FLAGS, argv);
-    const real = await realHuntOf(values, { system: found }, printStatus, args);
+    const real = await clusterHuntOf(values, { system: found }, printStatus, args);
     if (real) {
-      process.exitCode = await (await import("../hunt/hunt-real-nodes.ts")).huntRealNodes(real);
+      process.exitCode = await (await import("../hunt/hunt-cluster.ts")).huntClusterAndPrint(real);
       return;
     }
     const flags = parseHuntFlags(argv, found);

@@ -51,7 +51,12 @@ test("a recorded violation survives the death of its run's process", async () =>
   const out = temporaryOut();
   const running = hunt("--set bug=garbage -w register --faults none --seeds 1 --run-time 120", out);
   await expect.poll(() => latest(out, "history.jsonl")).toMatch(/424242.*\n/);
-  const { stdout: child } = await execa("pgrep", ["-P", `${running.pid}`, "-f", "real-run-main"]);
+  const { stdout: child } = await execa("pgrep", [
+    "-P",
+    `${running.pid}`,
+    "-f",
+    "cluster-run-main",
+  ]);
   process.kill(Number(child), "SIGKILL");
   const { all, exitCode, stdout } = await running;
   expect(exitCode, all).toBe(1);

@@ -7,15 +7,15 @@ import type { Plan } from "../../core/plans/plan.ts";
 import { asJson } from "../../core/text/as-json.ts";
 import { countOf } from "../../core/text/numbers.ts";
 import { clip } from "../../core/text/visible.ts";
-import { faultsIn, withFaults } from "../../hunt/real/shrink/schedule.ts";
+import { faultsIn, withFaults } from "../../hunt/cluster/shrink/schedule.ts";
 import {
   injectedIn,
   rateText,
   type ShrinkResult,
   seconds,
   shrinkRecording,
-} from "../../hunt/real/shrink/shrink-recording.ts";
-import type { Candidate } from "../../hunt/real/shrink/trials.ts";
+} from "../../hunt/cluster/shrink/shrink-recording.ts";
+import type { Candidate } from "../../hunt/cluster/shrink/trials.ts";
 import type { Recording } from "../../hunt/replay/recording.ts";
 import type { Subject } from "../../hunt/subject.ts";
 import { serverStoryOf, storyDocument, storyLines } from "../../report/stories.ts";

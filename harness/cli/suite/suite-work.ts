@@ -4,7 +4,7 @@ import type { Redis } from "ioredis";
 import { type JobFind, type JobResult, jobResultSchema } from "../../core/suites/job-result.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
-import { Pruner } from "../../hunt/real/pruning.ts";
+import { Pruner } from "../../hunt/cluster/pruning.ts";
 import {
   CLOSE_MS,
   connectRedis,

@@ -6,9 +6,9 @@ import { gzip } from "node:zlib";
 import type { Redis } from "ioredis";
 import { z } from "zod";
 import { storedPlanSchema } from "../../compat/chains.ts";
-import type { Pruner } from "../../hunt/real/pruning.ts";
-import { type RealRun, unfinishedRun } from "../../hunt/real/real-run.ts";
-import { RunProcesses } from "../../hunt/real/run-processes.ts";
+import { type ClusterRun, unfinishedRun } from "../../hunt/cluster/cluster-run.ts";
+import type { Pruner } from "../../hunt/cluster/pruning.ts";
+import { RunProcesses } from "../../hunt/cluster/run-processes.ts";
 import { assertSameVersion } from "./job-queue.ts";
 import { runKeys } from "./run-queue.ts";
 import { POLL_MS } from "./seed-queue.ts";
@@ -65,7 +65,7 @@ export async function processRun(jobId: string, data: unknown, worker: RunWorker
 async function execute(
   data: unknown,
   { interrupt, out, printStatus }: RunWorker,
-): Promise<RealRun> {
+): Promise<ClusterRun> {
   interrupt.throwIfAborted();
   const job = jobSchema.parse(data);
   assertSameVersion(job.plan.versions.faultline);

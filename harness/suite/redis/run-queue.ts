@@ -8,7 +8,11 @@ import type { Redis } from "ioredis";
 import { HarnessError } from "../../core/errors.ts";
 import { makeFolder, writeWhole } from "../../core/files/files.ts";
 import { sleep, withDeadline } from "../../core/time/waiting.ts";
-import { type RealRunner, realRunSchema, unfinishedRun } from "../../hunt/real/real-run.ts";
+import {
+  type ClusterRunner,
+  clusterRunSchema,
+  unfinishedRun,
+} from "../../hunt/cluster/cluster-run.ts";
 import { namedAfter, runPath } from "../../run/folder/run-folder.ts";
 import { CLOSE_MS, connectRedis } from "./job-queue.ts";
 import { redisLibraries } from "./libraries.ts";
@@ -41,7 +45,7 @@ const POLLS_AFTER_INTERRUPT = 30;
  */
 export async function withRemoteClusters<T>(
   given: SeedQueueOptions,
-  use: (runner: RealRunner, clusters: number) => Promise<T>,
+  use: (runner: ClusterRunner, clusters: number) => Promise<T>,
 ): Promise<T> {
   const options = { ...given, workerFlags: " --clusters 1" };
   const connection = await connectRedis(options.url);
@@ -63,7 +67,7 @@ export async function withRemoteClusters<T>(
   }
 }
 
-function runnerOn(queue: Queue, redis: Redis, options: SeedQueueOptions): RealRunner {
+function runnerOn(queue: Queue, redis: Redis, options: SeedQueueOptions): ClusterRunner {
   const { clock } = options;
   const inTime = <T>(request: Promise<T>): Promise<T> =>
     withDeadline(clock, ABSENCE_MS, request, () => {
@@ -100,7 +104,7 @@ function runnerOn(queue: Queue, redis: Redis, options: SeedQueueOptions): RealRu
         `No worker completed the run: ${failed?.failedReason ?? "Redis lost it"}`,
       );
     }
-    const run = realRunSchema.parse(JSON.parse(result));
+    const run = clusterRunSchema.parse(JSON.parse(result));
     const folder = unpack(files, runPath(job.out, namedAfter(job.plan, run.failedWorkload)));
     return { ...run, folder };
   };

@@ -10,14 +10,16 @@ import { shellWord } from "../../options/command-line.ts";
 import { renderHunt } from "../../report/report.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import {
+  type ClusterFacts,
   factsOf,
   type HuntDocument,
   type HuntReport,
   type HuntTotals,
-  type RealFacts,
   remarks,
   totalsOf,
 } from "../report.ts";
+import type { ClusterHunt } from "./cluster-request.ts";
+import type { ClusterRun } from "./cluster-run.ts";
 import {
   adviceOf,
   coverageLines,
@@ -26,12 +28,19 @@ import {
   neverLines,
   reachedOf,
 } from "./coverage.ts";
-import { doubtsOf, notTestedOf, type RealFind, type RealOutcome, verdictOf } from "./outcome.ts";
-import type { RealHunt } from "./real-request.ts";
-import type { RealRun } from "./real-run.ts";
+import {
+  type ClusterFind,
+  type ClusterOutcome,
+  doubtsOf,
+  notTestedOf,
+  verdictOf,
+} from "./outcome.ts";
 import type { PlannedRun } from "./search.ts";
 
-export function introduction({ hunt, search, usual }: RealOutcome, earlierRuns: number): string[] {
+export function introduction(
+  { hunt, search, usual }: ClusterOutcome,
+  earlierRuns: number,
+): string[] {
   const { jobs, seedCount, timeLimitMs } = hunt;
   const limits = [
     seedCount && countOf(seedCount, "run"),
@@ -71,14 +80,14 @@ function describe({ phases, plan }: PlannedRun): string {
   return `${countOf(plan.nodes.length, "node")}, ${countOf(phases.length, "phase")}: ${faults}`;
 }
 
-export function progressLine({ search, tally }: RealOutcome, planned: PlannedRun, atMs: number) {
+export function progressLine({ search, tally }: ClusterOutcome, planned: PlannedRun, atMs: number) {
   const behaviors = countOf(search.curve.at(-1)?.total ?? 0, "new behavior");
   return `${secondsOf(atMs)}  ${countOf(tally.seeds, "run")} done, ${behaviors}; seed ${planned.plan.seed} has ${describe(planned)}`;
 }
 
 export function runLine(
   planned: PlannedRun,
-  { failures, ownFailure, summary }: RealRun,
+  { failures, ownFailure, summary }: ClusterRun,
   atMs: number,
 ): string {
   const { faultCount, operationCount, valid } = summary;
@@ -94,7 +103,7 @@ export function runLine(
   return `${secondsOf(atMs)}  seed ${planned.plan.seed} is ${word}: ${size.join(", ")}${why ? `. ${why}` : ""}`;
 }
 
-export function findLines(find: RealFind, { run }: RealHunt): readonly string[] {
+export function findLines(find: ClusterFind, { run }: ClusterHunt): readonly string[] {
   const { foundAfterMs, group, isViolation, repeats, shrunk } = find;
   const { folder, plan, reason, storyLines } = shrunk ?? find;
   const varied = Object.entries(plan.settings).filter(([name]) => !(name in run.settings));
@@ -117,7 +126,7 @@ export function findLines(find: RealFind, { run }: RealHunt): readonly string[] 
 }
 
 /** The parts that a hunt in the simulator has too. */
-function findingsOf({ elapsedMs, runs, tally, usual }: RealOutcome): HuntTotals {
+function findingsOf({ elapsedMs, runs, tally, usual }: ClusterOutcome): HuntTotals {
   const unknown = runs.flatMap(({ folder, planned, summary }) =>
     folder !== null && summary.valid === "unknown" ? [[planned.plan.seed, folder] as const] : [],
   );
@@ -128,7 +137,7 @@ function findingsOf({ elapsedMs, runs, tally, usual }: RealOutcome): HuntTotals 
   };
 }
 
-export function realReport(outcome: RealOutcome): HuntReport {
+export function clusterReport(outcome: ClusterOutcome): HuntReport {
   const { finds, folder, hunt, runs } = outcome;
   const { reason } = verdictOf(outcome);
   const summary = [reason, ...coverageLines(outcome), ...remarks(findingsOf(outcome), hunt)];
@@ -145,9 +154,9 @@ export function realReport(outcome: RealOutcome): HuntReport {
   return { document: documentOf(outcome), text: `${lines.join("\n")}\n` };
 }
 
-function documentOf(outcome: RealOutcome): HuntDocument & RealFacts {
+function documentOf(outcome: ClusterOutcome): HuntDocument & ClusterFacts {
   const { crashedSites, reached, workShare } = coverageOf(outcome);
-  const described = ({ foundAfterMs, repeats, shrunk, ...find }: RealFind) => ({
+  const described = ({ foundAfterMs, repeats, shrunk, ...find }: ClusterFind) => ({
     ...factsOf(find, find.story),
     foundAfterMs,
     repeats: repeats ?? null,
@@ -173,7 +182,7 @@ function documentOf(outcome: RealOutcome): HuntDocument & RealFacts {
   };
 }
 
-export function pageOf(outcome: RealOutcome): string {
+export function pageOf(outcome: ClusterOutcome): string {
   const { elapsedMs, finds, hunt, runs, search, tally, usual } = outcome;
   const linked = (folder: string): string => relative(outcome.folder, folder);
   return renderHunt({

@@ -10,6 +10,7 @@ import { random } from "../../core/random.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import { commandToReplay } from "../replay/command-to-replay.ts";
 import { Choices } from "./choices.ts";
+import type { ClusterHunt } from "./cluster-request.ts";
 import { learnFrom } from "./feedback.ts";
 import {
   type GroupLoad,
@@ -23,7 +24,6 @@ import {
 } from "./loads.ts";
 import type { Observation } from "./observe.ts";
 import { type PlannedPhase, SHARES } from "./phases.ts";
-import type { RealHunt } from "./real-request.ts";
 import { chooseCluster, usualPlan, withGivenLoad, workloadsOf } from "./search-space.ts";
 import type { Knowledge } from "./store.ts";
 import { type TimeLeft, Timetable } from "./timetable.ts";
@@ -53,7 +53,7 @@ export class Search {
   readonly faults: Set<FaultName>;
   /** The number of behaviors that no earlier hunt had reached, over time. */
   readonly curve: { readonly atMs: number; readonly total: number }[] = [];
-  readonly #hunt: RealHunt;
+  readonly #hunt: ClusterHunt;
   readonly #capabilities: Capabilities;
   readonly #knowledge: Knowledge;
   readonly #timetable: Timetable;
@@ -62,7 +62,12 @@ export class Search {
   #scale = 1;
   #tableScale = 1;
 
-  constructor(hunt: RealHunt, capabilities: Capabilities, knowledge: Knowledge, shares = SHARES) {
+  constructor(
+    hunt: ClusterHunt,
+    capabilities: Capabilities,
+    knowledge: Knowledge,
+    shares = SHARES,
+  ) {
     this.#timetable = new Timetable(hunt, knowledge, shares);
     this.#hunt = hunt;
     this.#capabilities = capabilities;
@@ -196,20 +201,20 @@ export class Search {
   }
 }
 
-function modelsOf({ run, subject }: RealHunt, plan: Plan, workload: string) {
+function modelsOf({ run, subject }: ClusterHunt, plan: Plan, workload: string) {
   if (run.consistencyModels) return plan.consistencyModels;
   return subject.system.claimOf(plan.settings, workload, plan.serverVersion).models;
 }
 
 /** Sequential consistency allows the stale reads that spare clients look for, and their many sessions can leave it undecided. */
-function needsSpares(hunt: RealHunt, plan: Plan): boolean {
+function needsSpares(hunt: ClusterHunt, plan: Plan): boolean {
   const models = modelsOf(hunt, plan, plan.workload);
   const isOnlySequential = models?.includes("sequential") && !models.includes("linearizable");
   return hunt.fixed.concurrency === undefined && suitsSpares(plan) && !isOnlySequential;
 }
 
 /** A given total of clients, operations or keys cannot be spread over groups that come and go. */
-function mayShare({ fixed }: RealHunt, { availability, overload, thresholds }: Plan): boolean {
+function mayShare({ fixed }: ClusterHunt, { availability, overload, thresholds }: Plan): boolean {
   const totals = [
     fixed.rate,
     fixed.concurrency,

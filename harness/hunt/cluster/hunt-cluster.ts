@@ -11,26 +11,26 @@ import type { HuntReport } from "../report.ts";
 import { openRuns } from "../run-case.ts";
 import { isInThisProcess } from "../subject.ts";
 import { Tally } from "../tally.ts";
-import { huntRuns } from "./hunt-runs.ts";
-import type { RealOutcome } from "./outcome.ts";
-import { Pruner } from "./pruning.ts";
 import {
+  clusterReport,
   findLines,
   introduction,
   pageOf,
   progressLine,
-  realReport,
   runLine,
-} from "./real-report.ts";
-import type { RealHunt } from "./real-request.ts";
-import { type RealRun, type RealRunner, runReal } from "./real-run.ts";
+} from "./cluster-report.ts";
+import type { ClusterHunt } from "./cluster-request.ts";
+import { type ClusterRun, type ClusterRunner, runClusterJob } from "./cluster-run.ts";
+import { huntRuns } from "./hunt-runs.ts";
+import type { ClusterOutcome } from "./outcome.ts";
+import { Pruner } from "./pruning.ts";
 import { RunProcesses } from "./run-processes.ts";
 import { type PlannedRun, Search } from "./search.ts";
 import { usualPlan } from "./search-space.ts";
 import { shrinkFind } from "./shrink/finding.ts";
 import { openStore } from "./store.ts";
 
-export interface RealHuntObservers {
+export interface ClusterHuntObservers {
   /** Ends the runs in progress. What was found is kept. */
   readonly interrupt: AbortSignal;
   readonly printStatus: (message: string) => void;
@@ -42,10 +42,10 @@ export interface RealHuntObservers {
  * Searches, shrinks what it found, and writes the hunt's page.
  * @param remote executes the runs. Default: this machine does.
  */
-export async function huntReal(
-  hunt: RealHunt,
-  observers: RealHuntObservers,
-  remote?: RealRunner,
+export async function huntCluster(
+  hunt: ClusterHunt,
+  observers: ClusterHuntObservers,
+  remote?: ClusterRunner,
 ): Promise<HuntReport> {
   const { interrupt, printStatus, show } = observers;
   const { run: flags, subject } = hunt;
@@ -58,7 +58,7 @@ export async function huntReal(
   makeFolder(folder);
   const store = openStore(folder, usual, printStatus);
   const search = new Search(hunt, driver.capabilities, store.knowledge);
-  const outcome: RealOutcome = {
+  const outcome: ClusterOutcome = {
     hunt,
     usual,
     search,
@@ -83,7 +83,7 @@ export async function huntReal(
   };
   const pruner = hunt.prune ? new Pruner(printStatus) : null;
   const processes = new RunProcesses();
-  const here: RealRunner = (job, { interrupt }) => runReal(job, subject, { interrupt });
+  const here: ClusterRunner = (job, { interrupt }) => runClusterJob(job, subject, { interrupt });
   const runner = remote ?? (isInThisProcess(subject) ? here : processes.run);
   await huntRuns({
     ...hunt,
@@ -117,13 +117,13 @@ export async function huntReal(
   const [first] = violations;
   if (first) pointLatestAt(resolve(out), resolve(first.shrunk?.folder ?? first.folder));
   save();
-  return realReport(outcome);
+  return clusterReport(outcome);
 }
 
 function record(
-  outcome: RealOutcome,
+  outcome: ClusterOutcome,
   planned: PlannedRun,
-  run: RealRun,
+  run: ClusterRun,
   printStatus: (message: string) => void,
 ): void {
   const { elapsedMs: foundAfterMs, finds, hunt } = outcome;

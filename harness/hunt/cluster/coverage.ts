@@ -4,19 +4,19 @@ import { displayFaultName } from "../../core/faults/fault-types.ts";
 import type { ClientGroup } from "../../core/plans/client-groups.ts";
 import { countOf, shareText } from "../../core/text/numbers.ts";
 import { additionsFor } from "../../system/additions.ts";
+import type { ClusterRun } from "./cluster-run.ts";
 import { faultsIn } from "./feedback.ts";
-import { neverInjected, notTestedOf, type RealOutcome } from "./outcome.ts";
-import type { RealRun } from "./real-run.ts";
+import { type ClusterOutcome, neverInjected, notTestedOf } from "./outcome.ts";
 import { faultsFor } from "./search-space.ts";
 import { operationsIn } from "./untried.ts";
 
 /** The page has the complete lists. */
 const MAX_LISTED = 8;
 
-export function coverageOf(outcome: RealOutcome) {
+export function coverageOf(outcome: ClusterOutcome) {
   const { elapsedMs, hunt, runs, search } = outcome;
   const observations = runs.map((it) => it.observation);
-  const sum = (countIn: (it: RealRun["observation"]) => number): number =>
+  const sum = (countIn: (it: ClusterRun["observation"]) => number): number =>
     observations.reduce((total, it) => total + countIn(it), 0);
   const distinct = (kind: string): number =>
     new Set(
@@ -90,7 +90,7 @@ function varietyOf({
   },
   runs,
   usual,
-}: RealOutcome) {
+}: ClusterOutcome) {
   const plans = runs.flatMap((it) => (it.observation.workMs > 0 ? it.planned.plan : []));
   const of = (possible: readonly (string | number)[], tried: typeof possible) => ({
     possible: possible.map(String),
@@ -128,13 +128,13 @@ function varietyOf({
 }
 
 /** The addition to a user's definition that would let a hunt test the most. */
-export function adviceOf({ hunt, usual }: RealOutcome): string | null {
+export function adviceOf({ hunt, usual }: ClusterOutcome): string | null {
   const [first] = additionsFor(hunt.subject.system, usual.nodes.length);
   return first ? `To test more, extend the definition: add ${first}.` : null;
 }
 
 /** The lines of the summary. */
-export function coverageLines(outcome: RealOutcome): readonly string[] {
+export function coverageLines(outcome: ClusterOutcome): readonly string[] {
   const reached = reachedOf(outcome).map(([count, noun]) => countOf(count, noun));
   const { operations, partitions, sizes, stressValues } = varietyOf(outcome);
   const lists = {
@@ -155,7 +155,7 @@ export function coverageLines(outcome: RealOutcome): readonly string[] {
   ];
 }
 
-export function neverLines(outcome: RealOutcome, most = Infinity): readonly string[] {
+export function neverLines(outcome: ClusterOutcome, most = Infinity): readonly string[] {
   const { lacksFailover, never } = coverageOf(outcome);
   const unavailable = outcome.usual.leftOutFaults.map(({ fault }) => displayFaultName(fault));
   const lists = Object.entries({
@@ -171,7 +171,7 @@ export function neverLines(outcome: RealOutcome, most = Infinity): readonly stri
   ];
 }
 
-export function gapLines(outcome: RealOutcome): readonly string[] {
+export function gapLines(outcome: ClusterOutcome): readonly string[] {
   const { openGaps, seeds } = outcome.tally;
   return [
     ...openGaps.map(({ reason, seed }) => `Never tested, as in seed ${seed}: ${reason}`),
@@ -181,7 +181,7 @@ export function gapLines(outcome: RealOutcome): readonly string[] {
   ];
 }
 
-export function reachedOf(outcome: RealOutcome): readonly (readonly [number, string])[] {
+export function reachedOf(outcome: ClusterOutcome): readonly (readonly [number, string])[] {
   const { reached } = coverageOf(outcome);
   return [
     [reached.episodes, "episode"],

@@ -13,9 +13,9 @@ import { parseOptions } from "../../options/parse-options.ts";
 import { ALL_CAPABILITIES } from "../../run/plan/plan.ts";
 import { defineSystem } from "../../system/define-system.ts";
 import { Tally } from "../tally.ts";
+import { clusterHuntOf } from "./cluster-request.ts";
 import { adviceOf, coverageLines } from "./coverage.ts";
 import { NOTHING_OBSERVED } from "./observe.ts";
-import { realHuntOf } from "./real-request.ts";
 import { Search } from "./search.ts";
 import { noKnowledge, openStore } from "./store.ts";
 
@@ -40,7 +40,7 @@ const calls = { firstStart: 0, restart: 1, running: 50 };
 const SITE = { call: "rename", file: "state", nodes: ["n1"], calls, crashes: 0 };
 
 const requestOf = (system, options) =>
-  realHuntOf(parseOptions(HUNT_OPTIONS, options), { system }, () => {});
+  clusterHuntOf(parseOptions(HUNT_OPTIONS, options), { system }, () => {});
 
 /** Plans runs, and answers each as a cluster in which every fault takes effect. */
 async function runsOf(

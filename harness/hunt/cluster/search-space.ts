@@ -18,15 +18,15 @@ import { traitsOf } from "../../system/node-traits.ts";
 import type { System } from "../../system/system.ts";
 import { caseFor, listedWorkloads } from "../subject.ts";
 import type { Choices } from "./choices.ts";
+import type { ClusterHunt } from "./cluster-request.ts";
 import type { GroupLoad } from "./loads.ts";
-import type { RealHunt } from "./real-request.ts";
 
 /** A burst makes responses slow. Each timeout then opens a new connection, which makes them slower still. */
 const CALL_TIMEOUT_MS = 2_000;
 
 /** The plan that `run` would make, with all faults that the hunt may use. */
 export function usualPlan(
-  { run, subject }: RealHunt,
+  { run, subject }: ClusterHunt,
   capabilities: Capabilities,
   varied: Partial<RunFlags> = {},
 ): Plan {
@@ -85,7 +85,7 @@ export function faultsFor(plan: Plan, system: System): Setting {
  * @param isBasic whether the stress values must be used.
  */
 export function chooseCluster(
-  { run, subject: { system } }: RealHunt,
+  { run, subject: { system } }: ClusterHunt,
   choices: Choices,
   isBasic: boolean,
 ): Partial<RunFlags> {
@@ -125,7 +125,7 @@ function nextSize(sizes: readonly number[], usual: number | undefined, choices: 
 }
 
 /** @throws UsageError if `--audit-timeout` would have no effect. */
-export function workloadsOf(hunt: RealHunt, usual: Plan) {
+export function workloadsOf(hunt: ClusterHunt, usual: Plan) {
   const { audit, auditTimeout } = hunt.run;
   const { audited, workloads } = possibleWorkloads(hunt, usual);
   if (auditTimeout !== undefined && (audit === false || !audited))
@@ -143,7 +143,7 @@ export function workloadsOf(hunt: RealHunt, usual: Plan) {
   });
 }
 
-function possibleWorkloads({ run, subject }: RealHunt, usual: Plan) {
+function possibleWorkloads({ run, subject }: ClusterHunt, usual: Plan) {
   const { ownWorkloads = [], readsReplicas } = subject.system;
   const first = caseFor(usual, subject).workload;
   const given = listedWorkloads({ ...run, audit: false }, subject, usual.settings);
@@ -179,7 +179,7 @@ function alone({ keys: _, ...workload }: Workload): Workload {
 export function withGivenLoad<Load extends GroupLoad>(
   load: Load,
   usual: Plan,
-  { fixed }: RealHunt,
+  { fixed }: ClusterHunt,
 ): Load {
   const isGiven = (...names: string[]) => names.some((name) => fixed[name] !== undefined);
   const { concurrency, keyCount, rate, transactions } = usual;

@@ -8,9 +8,9 @@ import { ALL_CAPABILITIES, planOf } from "../../run/plan/plan.ts";
 import { runFlagsOf } from "../../run/plan/run-request.ts";
 import { caseFor } from "../subject.ts";
 import { Tally } from "../tally.ts";
+import { failuresOf } from "./cluster-run.ts";
 import { observe } from "./observe.ts";
 import { neverInjected, notTestedOf, verdictOf } from "./outcome.ts";
-import { failuresOf } from "./real-run.ts";
 import { summaryOf } from "./summary.ts";
 
 const system = SYSTEMS.find((it) => it.name === "raft-kv");

@@ -1,8 +1,8 @@
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { UsageError } from "../../core/errors.ts";
+import { unfinishedRun } from "./cluster-run.ts";
 import { huntRuns } from "./hunt-runs.ts";
-import { unfinishedRun } from "./real-run.ts";
 
 /** Each run takes 30 s of a fake clock, and its check takes less than the next run. */
 async function eventsOf(resultOf, options = {}) {

@@ -3,23 +3,23 @@ import type { Plan } from "../../core/plans/plan.ts";
 import { trialResults } from "../../drivers/drivers.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 import { runPath } from "../../run/folder/run-folder.ts";
-import type { Observation } from "./observe.ts";
 import {
-  type RealJob,
-  type RealObservers,
-  type RealRun,
-  type RealRunner,
+  type ClusterJob,
+  type ClusterObservers,
+  type ClusterRun,
+  type ClusterRunner,
   unfinishedRun,
-} from "./real-run.ts";
+} from "./cluster-run.ts";
+import type { Observation } from "./observe.ts";
 
 export type RunRequest =
-  | { readonly kind: "run"; readonly job: RealJob; readonly trials: [string, unknown][] }
-  | { readonly kind: "check"; readonly job: RealJob; readonly cause: string }
+  | { readonly kind: "run"; readonly job: ClusterJob; readonly trials: [string, unknown][] }
+  | { readonly kind: "check"; readonly job: ClusterJob; readonly cause: string }
   | { readonly kind: "interrupt" };
 
 export type RunResponse =
   | { readonly kind: "stopped"; readonly observation: Observation }
-  | { readonly kind: "checked"; readonly run: RealRun };
+  | { readonly kind: "checked"; readonly run: ClusterRun };
 
 /** Each step of a run has its own timeout. This one ends a process that a client has blocked. */
 const OVERTIME_MS = 400_000;
@@ -36,7 +36,7 @@ export class RunProcesses {
   readonly #idle = new Set<ChildProcess>();
 
   /** If the process of a run dies, another one checks what it had recorded. */
-  readonly run: RealRunner = async (job, observers) => {
+  readonly run: ClusterRunner = async (job, observers) => {
     const run = await this.#request({ kind: "run", job, trials: [...trialResults] }, observers);
     if (typeof run !== "string") return run;
     const remains = await this.#request({ kind: "check", job, cause: run }, observers);
@@ -46,9 +46,9 @@ export class RunProcesses {
 
   /** @returns how the process ended, if it did. */
   #request(
-    first: RunRequest & { job: RealJob },
-    { interrupt, onStopped }: RealObservers,
-  ): Promise<RealRun | string> {
+    first: RunRequest & { job: ClusterJob },
+    { interrupt, onStopped }: ClusterObservers,
+  ): Promise<ClusterRun | string> {
     const [child = this.#start()] = this.#idle;
     this.#idle.delete(child);
     // An error means that the process has exited, which `onExit` reports.
@@ -62,7 +62,7 @@ export class RunProcesses {
     };
     let overtime = killAfter(first.kind === "run" ? runMs : checkMs);
     return new Promise((resolve) => {
-      const end = (run: RealRun | string): void => {
+      const end = (run: ClusterRun | string): void => {
         child.off("message", onMessage).off("exit", onExit);
         interrupt.removeEventListener("abort", onInterrupt);
         overtime.onabort = null;
@@ -92,7 +92,7 @@ export class RunProcesses {
   }
 
   #start(): ChildProcess {
-    const child = fork(compiledEntry("harness/cli/hunt/real-run-main.js"), {
+    const child = fork(compiledEntry("harness/cli/hunt/cluster-run-main.js"), {
       // What a configuration prints must not end up in the output of --json.
       stdio: ["ignore", 2, 2, "ipc"],
       // Most objects live for one request, and the servers need the other cores.

@@ -2,13 +2,13 @@ import { resultsNamed } from "../../../core/verdicts/named-failure.ts";
 import { type DriverOptions, openDriver } from "../../../drivers/drivers.ts";
 import { readRecording } from "../../replay/recording.ts";
 import { replayable } from "../../replay/replayable.ts";
-import type { RealFind } from "../outcome.ts";
-import { failuresOf } from "../real-run.ts";
+import { failuresOf } from "../cluster-run.ts";
+import type { ClusterFind } from "../outcome.ts";
 import { type ShrinkRequest, shrinkRecording } from "./shrink-recording.ts";
 
 /** Shrinks a hunt's find on its own driver, and adds the result to it. @throws if the first replay cannot start. */
 export async function shrinkFind(
-  find: RealFind,
+  find: ClusterFind,
   request: Omit<ShrinkRequest, "driver" | "fingerprint"> &
     Pick<DriverOptions, "context" | "registry">,
 ): Promise<void> {

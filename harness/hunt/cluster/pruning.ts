@@ -1,7 +1,7 @@
 import { lstatSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { messageOf } from "../../core/errors.ts";
-import type { RealRun } from "./real-run.ts";
+import type { ClusterRun } from "./cluster-run.ts";
 
 const LIMIT_MB = 500;
 const WHOLE_PASSES = 3;
@@ -22,7 +22,7 @@ export class Pruner {
   }
 
   /** Once the runs exceed the limit, reduces all but the last few passes to their plan and verdict. Never throws. */
-  add({ folder, summary: { known, valid } }: Pick<RealRun, "folder" | "summary">): void {
+  add({ folder, summary: { known, valid } }: Pick<ClusterRun, "folder" | "summary">): void {
     if (folder === null) return;
     if (valid === true && !known?.length) this.#passes.push(folder);
     try {

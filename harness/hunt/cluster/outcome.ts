@@ -6,17 +6,17 @@ import type { Plan } from "../../core/plans/plan.ts";
 import { countOf } from "../../core/text/numbers.ts";
 import type { Validity } from "../../core/verdicts/verdict.ts";
 import type { Tally } from "../tally.ts";
-import type { RealHunt } from "./real-request.ts";
-import type { RealFailure, RealRun } from "./real-run.ts";
+import type { ClusterHunt } from "./cluster-request.ts";
+import type { ClusterFailure, ClusterRun } from "./cluster-run.ts";
 import type { PlannedRun, Search } from "./search.ts";
 
-interface SavedFailure extends RealFailure {
+interface SavedFailure extends ClusterFailure {
   readonly plan: Plan;
   readonly folder: string;
 }
 
 /** The first run that showed a failure. */
-export interface RealFind extends SavedFailure {
+export interface ClusterFind extends SavedFailure {
   readonly foundAfterMs: number;
   shrunk?: SavedFailure;
   /** How often the smallest plan failed. */
@@ -24,20 +24,20 @@ export interface RealFind extends SavedFailure {
 }
 
 /** It grows while the hunt runs. */
-export interface RealOutcome {
-  readonly hunt: RealHunt;
+export interface ClusterOutcome {
+  readonly hunt: ClusterHunt;
   /** The plan without any variation, and with all faults that the hunt may use. */
   readonly usual: Plan;
   readonly search: Pick<Search, "curve" | "faults" | "isAudited" | "workloads">;
   /** Has the hunt's page and its store. */
   readonly folder: string;
   readonly tally: Tally;
-  readonly runs: (RealRun & { readonly planned: PlannedRun })[];
-  readonly finds: RealFind[];
+  readonly runs: (ClusterRun & { readonly planned: PlannedRun })[];
+  readonly finds: ClusterFind[];
   elapsedMs: number;
 }
 
-export function verdictOf(outcome: RealOutcome): { valid: Validity; reason: string } {
+export function verdictOf(outcome: ClusterOutcome): { valid: Validity; reason: string } {
   const { finds, runs, search, tally, usual } = outcome;
   const all = `${countOf(tally.seeds, "run")}, ${countOf(tally.operations, "operation")}`;
   // A run whose files were lost has no find.
@@ -59,14 +59,14 @@ export function verdictOf(outcome: RealOutcome): { valid: Validity; reason: stri
   return { valid: true, reason: `${none}.` };
 }
 
-export function neverInjected({ runs, search }: RealOutcome): readonly string[] {
+export function neverInjected({ runs, search }: ClusterOutcome): readonly string[] {
   return [...search.faults]
     .filter((name) => !runs.some((it) => it.observation.faults.some(({ fault }) => fault === name)))
     .map(displayFaultName);
 }
 
 /** The first doubt of each run, unless lack of CPU excuses it. */
-export function doubtsOf({ runs, tally }: RealOutcome) {
+export function doubtsOf({ runs, tally }: ClusterOutcome) {
   return runs.flatMap(({ planned, summary }) => {
     const reason = summary.evidence
       ? summary.evidence.doubt
@@ -78,7 +78,7 @@ export function doubtsOf({ runs, tally }: RealOutcome) {
 }
 
 /** What the runs list as not tested and no other run made up for, with the number of runs that list it. */
-export function notTestedOf({ runs, tally }: RealOutcome) {
+export function notTestedOf({ runs, tally }: ClusterOutcome) {
   const kinds = new Map<string, { kind: string; message: string; seeds: Set<number> }>();
   const told = new Set([...tally.covered, ...tally.openGaps.map((it) => it.subject)]);
   for (const { planned, summary } of runs)

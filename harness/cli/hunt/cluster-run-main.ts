@@ -2,8 +2,8 @@
 
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { trialResults } from "../../drivers/drivers.ts";
-import { checkRemains, runReal, unfinishedRun } from "../../hunt/real/real-run.ts";
-import type { RunRequest, RunResponse } from "../../hunt/real/run-processes.ts";
+import { checkRemains, runClusterJob, unfinishedRun } from "../../hunt/cluster/cluster-run.ts";
+import type { RunRequest, RunResponse } from "../../hunt/cluster/run-processes.ts";
 import { subjectOf } from "../../hunt/subject.ts";
 import { exitWithParent } from "../../node/exit-with-parent.ts";
 import { handleClientError } from "../../run/client-errors.ts";
@@ -28,7 +28,7 @@ process.on("message", async (request: RunRequest) => {
     (subject) =>
       request.kind === "check"
         ? checkRemains(job, subject, request.cause)
-        : runReal(job, subject, {
+        : runClusterJob(job, subject, {
             interrupt: current.signal,
             onStopped: (observation) => send({ kind: "stopped", observation }),
           }),

@@ -4,10 +4,10 @@ import { median } from "../../core/values/statistics.ts";
 import { assumedFailoverMs } from "../../nemesis/episodes/timing.ts";
 import { replicasOf } from "../../run/system-shape.ts";
 import { Choices } from "./choices.ts";
+import type { ClusterHunt } from "./cluster-request.ts";
 import { variation } from "./feedback.ts";
 import type { Observation } from "./observe.ts";
 import { choosePhase, PHASE_MS, type PlannedPhase, type SHARES, type Situation } from "./phases.ts";
-import type { RealHunt } from "./real-request.ts";
 import { RestingFaults } from "./resting-faults.ts";
 import { faultsFor } from "./search-space.ts";
 import type { Knowledge } from "./store.ts";
@@ -25,7 +25,7 @@ const RECOVERY_MS = 1_000;
 /** Divides each run into phases, at the pace that the hunt has measured. */
 export class Timetable {
   readonly resting = new RestingFaults();
-  readonly #hunt: RealHunt;
+  readonly #hunt: ClusterHunt;
   readonly #knowledge: Knowledge;
   readonly #shares: typeof SHARES;
   readonly #restartsMs: number[] = [];
@@ -35,7 +35,7 @@ export class Timetable {
   /** A fault that has left a node down ends its run, so it comes only in a last phase from then on. */
   readonly #fatal = new Set<string>();
 
-  constructor(hunt: RealHunt, knowledge: Knowledge, shares: typeof SHARES) {
+  constructor(hunt: ClusterHunt, knowledge: Knowledge, shares: typeof SHARES) {
     this.#hunt = hunt;
     this.#knowledge = knowledge;
     this.#shares = shares;

@@ -15,7 +15,7 @@ import { withBugDefaults } from "../simulated/hunt-plan.ts";
 import { isInThisProcess, type Subject } from "../subject.ts";
 
 /** A hunt on real nodes. Its `runTimeMs` is real time, and without `run.seed`, it continues after the last hunt's seeds. */
-export interface RealHunt extends HuntFlags {
+export interface ClusterHunt extends HuntFlags {
   readonly feedback: boolean;
   readonly prune: boolean;
   readonly shrinkBudgetMs: number;
@@ -31,12 +31,12 @@ const REAL_ONLY = ["context", "registry", "shrinkBudget"] as const;
  * @returns null for a hunt in the simulator.
  * @throws UsageError if the system needs `--on`, or if an option does not apply to the driver.
  */
-export async function realHuntOf(
+export async function clusterHuntOf(
   values: HuntValues,
   subject: Subject,
   printStatus: (message: string) => void,
   args: readonly string[] = [],
-): Promise<RealHunt | null> {
+): Promise<ClusterHunt | null> {
   const { system } = subject;
   const on = values.on ?? (await defaultDriver(system, values, printStatus));
   assertOptionsApply(values, on);

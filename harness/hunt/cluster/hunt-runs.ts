@@ -1,19 +1,19 @@
 import { HarnessError, UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { median } from "../../core/values/statistics.ts";
+import type { ClusterHunt } from "./cluster-request.ts";
+import type { ClusterRun, ClusterRunner } from "./cluster-run.ts";
 import type { Observation } from "./observe.ts";
-import type { RealHunt } from "./real-request.ts";
-import type { RealRun, RealRunner } from "./real-run.ts";
 import type { PlannedRun, Search } from "./search.ts";
 
 export interface RunsOptions
-  extends Pick<RealHunt, "jobs" | "keepGoing" | "seedCount" | "timeLimitMs"> {
+  extends Pick<ClusterHunt, "jobs" | "keepGoing" | "seedCount" | "timeLimitMs"> {
   readonly search: Pick<Search, "learn" | "next">;
-  readonly runner: (plan: Plan, observers: Parameters<RealRunner>[1]) => Promise<RealRun>;
+  readonly runner: (plan: Plan, observers: Parameters<ClusterRunner>[1]) => Promise<ClusterRun>;
   readonly elapsedMs: () => number;
   readonly interrupt: AbortSignal;
   readonly onStart: (planned: PlannedRun) => void;
-  readonly onResult: (planned: PlannedRun, run: RealRun) => void;
+  readonly onResult: (planned: PlannedRun, run: ClusterRun) => void;
 }
 
 /** A shorter run would be mostly its start. */

@@ -21,7 +21,7 @@ import { NOTHING_OBSERVED, type Observation, observationSchema, observe } from "
 import { summaryOf } from "./summary.ts";
 
 /** One run of a hunt on real nodes, as data that another process can execute. */
-export interface RealJob {
+export interface ClusterJob {
   readonly plan: Plan;
   readonly out: string;
   /** Whether a worker may prune the run's folder. */
@@ -39,9 +39,9 @@ const failureSchema = z.object({
   storyLines: z.array(z.string()).readonly(),
   story: z.unknown(),
 });
-export type RealFailure = Readonly<z.infer<typeof failureSchema>>;
+export type ClusterFailure = Readonly<z.infer<typeof failureSchema>>;
 
-export const realRunSchema = z.object({
+export const clusterRunSchema = z.object({
   summary: runSummarySchema,
   observation: observationSchema,
   /** One for each group. */
@@ -60,23 +60,23 @@ export const realRunSchema = z.object({
     .object({ exitCode: z.number(), message: z.string(), hint: z.string().optional() })
     .optional(),
 });
-export type RealRun = Readonly<z.infer<typeof realRunSchema>>;
+export type ClusterRun = Readonly<z.infer<typeof clusterRunSchema>>;
 
-export interface RealObservers {
+export interface ClusterObservers {
   readonly interrupt: AbortSignal;
   /** The cluster has stopped, so the next one can start while this run is checked. A runner need not call this. */
   readonly onStopped?: (observation: Observation) => void;
 }
 
 /** Executes a job. Rejects only if the whole hunt must end. */
-export type RealRunner = (job: RealJob, observers: RealObservers) => Promise<RealRun>;
+export type ClusterRunner = (job: ClusterJob, observers: ClusterObservers) => Promise<ClusterRun>;
 
 /** Starts the cluster, runs the plan, checks it and writes its folder, all in this process. Never rejects. */
-export async function runReal(
-  job: RealJob,
+export async function runClusterJob(
+  job: ClusterJob,
   subject: Subject,
-  { interrupt, onStopped }: RealObservers,
-): Promise<RealRun> {
+  { interrupt, onStopped }: ClusterObservers,
+): Promise<ClusterRun> {
   const { plan } = job;
   let observation = NOTHING_OBSERVED;
   try {
@@ -101,10 +101,10 @@ export async function runReal(
 
 /** Checks what a run had recorded when an error or the death of its process ended it. Never rejects. */
 export async function checkRemains(
-  { out, plan }: RealJob,
+  { out, plan }: ClusterJob,
   subject: Subject,
   cause: unknown,
-): Promise<RealRun> {
+): Promise<ClusterRun> {
   const folder = openRunFolder(runPath(out, plan));
   const unfinished = unfinishedRun(cause);
   try {
@@ -124,7 +124,7 @@ export async function checkRemains(
   }
 }
 
-function checkedRun(data: RunData, observation: Observation): RealRun {
+function checkedRun(data: RunData, observation: Observation): ClusterRun {
   const { runFolder = null, verdict } = data;
   return {
     summary: summaryOf(verdict, observation.faults.length, excessLoad()),
@@ -157,7 +157,7 @@ function withInterruptibleStart(driver: Driver, interrupt: AbortSignal): Driver 
   };
 }
 
-export function unfinishedRun(thrown: unknown): RealRun {
+export function unfinishedRun(thrown: unknown): ClusterRun {
   const message = messageOf(thrown);
   const { exitCode = 255, hint } = thrown instanceof FaultlineError ? thrown : {};
   const error = { exitCode, message, hint };
@@ -171,8 +171,8 @@ export function unfinishedRun(thrown: unknown): RealRun {
 }
 
 /** The failure that is closest to the cause comes first. */
-export function failuresOf(data: RunData): readonly RealFailure[] {
-  const failures = new Map<string, RealFailure>();
+export function failuresOf(data: RunData): readonly ClusterFailure[] {
+  const failures = new Map<string, ClusterFailure>();
   for (const [checker, result] of Object.entries(data.verdict.checkers))
     for (const finding of failuresIn(result)) {
       const group = groupName(checker, finding);
@@ -194,6 +194,6 @@ export function failuresOf(data: RunData): readonly RealFailure[] {
         story: storyDocument(story),
       });
     }
-  const isFirst = ({ group }: RealFailure) => Number(group === groupOf(data.verdict));
+  const isFirst = ({ group }: ClusterFailure) => Number(group === groupOf(data.verdict));
   return [...failures.values()].sort((a, b) => isFirst(b) - isFirst(a));
 }
