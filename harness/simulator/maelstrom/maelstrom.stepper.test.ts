@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { faultRecord } from "../../core/faults/faults.ts";
 import { simulate } from "../../hunt/simulate.ts";
+import { checkDeterminism } from "../../hunt/simulated/determinism.ts";
 import { planOf } from "../../run/plan/plan.ts";
 import { runFlagsOf } from "../../run/plan/run-request.ts";
 import { systemGivenBy } from "../../system/user-systems.ts";
@@ -26,6 +27,8 @@ for line in sys.stdin:
         if body["in_reply_to"] in waiting:
             source, id = waiting.pop(body["in_reply_to"])
             send(source, {**body, "in_reply_to": id})
+    elif mistake == "reads":
+        print(open(sys.argv[0] + ".txt").read(), file=sys.stderr)
     elif mistake == "exits":
         sys.exit("unknown request")
     else:
@@ -43,15 +46,32 @@ const logs = join(folder, "logs");
 mkdirSync(logs);
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function run(mistake, options = {}, seed = 1) {
+function planned(mistake, options = {}, seed = 1) {
   const { bin = "/usr/bin/python3" } = options;
   const args = [join(folder, "node.py"), mistake];
   const system = systemGivenBy({ path: bin, args });
   const usual = { bin, on: "sim", workload: "lin-kv", nodeCount: 2, rate: 10, timeLimit: 3 };
   const flags = { ...runFlagsOf({ ...usual, ...options }), args };
   const plan = planOf(flags, seed, new Date(0), simCapabilities(system), system);
-  return simulate(plan, { subject: { system }, nodesPath: join(logs, mistake) });
+  return { plan, subject: { system } };
 }
+
+function run(mistake, options = {}, seed = 1) {
+  const { plan, subject } = planned(mistake, options, seed);
+  return simulate(plan, { subject, nodesPath: join(logs, mistake) });
+}
+
+test("the check of determinism names the node, thread and call at which two runs differ", async () => {
+  const { plan, subject } = planned("reads", { nodeCount: 1, timeLimit: 1 });
+  let runs = 0;
+  const changeAndSimulate = (it, options) => {
+    writeFileSync(join(folder, "node.py.txt"), `${++runs}`);
+    return simulate(it, options);
+  };
+  await expect(checkDeterminism(plan, changeAndSimulate, subject)).rejects.toThrow(
+    /first had the call write in thread 2 \(hash \w+\) of n\d .* second had the call write in thread 2/,
+  );
+});
 
 test("a correct program is valid under faults, and a seed repeats", async () => {
   const faults = ["partition", "pause", "kill", "terminate", "clock"];

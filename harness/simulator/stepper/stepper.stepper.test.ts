@@ -28,6 +28,10 @@ test("a program sees the same machine in another copy of its project, and anothe
   expect(other.at(-1)).not.toBe(own.at(-1));
 });
 
+test("the watchdog's ticks do not shorten the listing of a folder", () => {
+  expect(run("list_often").output).toBe("48048 bytes, 0 short lists\n");
+});
+
 test("a node's name resolves, and an IPv6 listener accepts IPv4", () => {
   expect(run("dual_stack").output).toMatch(/: 0\n.*: 1\n::ffff:10\.0\.0\.1\n$/);
 });

@@ -87,6 +87,8 @@ void launch(const struct frame *frame) {
     if (count == frame->id) count++;
   }
   int streams[3], go[2];
+  // The program inherits the signal mask.
+  resume_watchdog();
   open_streams(streams);
   must(pipe2(go, O_CLOEXEC), "create a pipe");
   pid_t id = (pid_t)must(fork(), "start a process");

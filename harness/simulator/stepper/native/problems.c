@@ -19,6 +19,20 @@ static void on_tick(int signal) {
   has_ticked = 1;
 }
 
+static void hold_ticks(bool holds) {
+  static bool is_held;
+  sigset_t tick;
+  if (holds == is_held) return;
+  is_held = holds;
+  sigemptyset(&tick);
+  sigaddset(&tick, SIGALRM);
+  sigprocmask(holds ? SIG_BLOCK : SIG_UNBLOCK, &tick, NULL);
+}
+
+void pause_watchdog(void) { hold_ticks(true); }
+
+void resume_watchdog(void) { hold_ticks(false); }
+
 // Without SA_RESTART, a tick ends the wait for a thread.
 void start_watchdog(void) {
   sigaction(SIGALRM, &(struct sigaction){.sa_handler = on_tick}, NULL);

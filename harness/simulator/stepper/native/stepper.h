@@ -258,6 +258,10 @@ uint32_t finish_calls(void);
 
 // problems.c
 void start_watchdog(void);
+// Call this before a call of the stepper's own that a pending signal would cut short, such as getdents64, sendfile or
+// fallocate. Ticks come in real time, so the run would not repeat. The next wait for a thread resumes the watchdog.
+void pause_watchdog(void);
+void resume_watchdog(void);
 // Call this when a signal has interrupted the wait for a thread.
 void watch_over(struct thread *thread);
 void check_memory(void);

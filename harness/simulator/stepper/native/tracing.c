@@ -19,6 +19,7 @@ static int await_stop(struct thread *thread) {
   // The kernel reports neither the end of a first thread nor an exec until the other threads have been reaped.
   bool needs_others =
       process->thread_count > 1 && thread->call != SYS_clone && (thread->id == process->id || is_exec(thread));
+  resume_watchdog();
   while (thread->state != DEAD) {
     int status = SIGKILL;
     pid_t id = waitpid(needs_others ? -1 : thread->id, &status, __WALL);
