@@ -1,3 +1,5 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import {
   expectStaleRead,
@@ -66,13 +68,15 @@ test("a service that never becomes ready is reported with the result of its prob
 });
 
 test("a restarted node that is still catching up counts as healed", async () => {
-  const own = storeProject((config) =>
-    config.replace(
-      /ready: .*/,
-      `readyTimeout: 1,
-      // True on the first call only.
-      ready: async ({ name }) => (await import("node:fs")).mkdirSync(name, { recursive: true }) !== undefined,`,
-    ),
+  // Each start of a node loads the configuration in its data folder. Only a restart is short of time, and never ready.
+  const own = storeProject(
+    (config) => `import { existsSync, writeFileSync } from "node:fs";
+      const isRestart = existsSync("started");
+      ${config.replace(
+        /ready: .*/,
+        `readyTimeout: isRestart ? 1 : 120,
+        ready: () => !isRestart && writeFileSync("started", "") === undefined,`,
+      )}`,
   );
   const args = ["run", "my-kv", "-w", "sessions", "--nemesis", "kill", "--set", "reads=primary"];
   const { stderr, stdout } = await own.faultline(...args, "--time-limit", "10", "--json");
@@ -80,4 +84,6 @@ test("a restarted node that is still catching up counts as healed", async () => 
   const { installed, healed } = JSON.parse(stdout).nemesis.kill;
   expect(installed).toBeGreaterThan(0);
   expect(healed).toBe(installed);
+  const history = readFileSync(join(own.cwd, "results", "latest", "history.jsonl"), "utf8");
+  expect(history).toContain("not ready within 1 s");
 });
