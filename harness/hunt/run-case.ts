@@ -67,7 +67,7 @@ type Execution = Parameters<typeof execute>[0];
 /** Where the output of a run goes. */
 export interface RunObservers
   extends Pick<Execution, "interrupt" | "log">,
-    Partial<Pick<Execution, "onOp">> {
+    Partial<Pick<Execution, "inspection" | "onOp">> {
   readonly onPhase?: (phase: Parameters<Execution["onPhase"]>[0] | "checking") => void;
   /** Called when the cluster has stopped, before the history is checked. */
   readonly onRecorded?: (history: History, folder: RunFolder) => void;
@@ -115,6 +115,7 @@ export async function runCase(
     },
     log,
     messageObserver: messageLog?.messageObserver,
+    inspection: observers.inspection,
     telemetry,
   })
     .finally(() => unfollow?.())
@@ -127,8 +128,9 @@ export async function runCase(
   observers.onRecorded?.(history, folder);
   onPhase("checking");
   const rates = plantedBugDetection(folder, testCase);
-  const withSources = (hash: string | null) =>
-    traceWithSources(plan, { subject: testCase, realtime: Date.now }, hash);
+  const again = { subject: testCase, realtime: Date.now, interrupt };
+  // The replay of an interrupted run would go on to its time limit, and then differ.
+  const withSources = interrupt.aborted ? undefined : traceWithSources.bind(null, plan, again);
   const checked = await afterControlRun(testCase, history, simulate);
   const data = await finish(folder, checked, history, { problems, messages, withSources }, rates);
   const unsent = await telemetry?.end(data.verdict, history);

@@ -114,7 +114,7 @@ export async function simulateAndSave(
   const unwritten = writer.problem === null ? [] : [writer.problem];
   const recorded = {
     problems: unwritten,
-    withSources: findsSources ? () => traceWithSources(plan, { subject }, hash) : undefined,
+    withSources: findsSources ? traceWithSources.bind(null, plan, { subject }) : undefined,
     ...(trace?.isOfServices || plan.binary ? { messages: trace } : { trace }),
   };
   const testCase = await afterControlRun(caseFor(plan, subject), history, simulate);

@@ -14,8 +14,10 @@ import type { SimSetup, SimSetupOptions } from "../simulator/simulator.ts";
 import {
   bothObservers,
   createTraceRecorder,
+  Inspector,
   type SimObserver,
   type TraceRecorder,
+  takeStacks,
   type World,
 } from "../simulator/tracing.ts";
 import { traitsOf } from "../system/node-traits.ts";
@@ -54,8 +56,10 @@ export interface SimulateOptions extends SimSetupOptions {
   readonly realtime?: () => number;
   /** The folder in which the nodes of a Maelstrom program get their `stderr.log`. Default: none. */
   readonly nodesPath?: string | undefined;
-  /** Adds lines of code to the trace of Node.js programs. */
+  /** Adds file operations and connections to the trace, and the lines of code of Node.js programs. */
   readonly inspection?: Inspection;
+  /** Called when the run is over, just before the nodes are stopped. */
+  readonly onStopping?: () => void;
   /** Records the socket writes and file changes of Node.js programs. */
   readonly ioEvents?: boolean;
   /** Skips the checkers unless an invariant was violated. The verdict is then UNKNOWN. */
@@ -86,7 +90,7 @@ export async function simulate(plan: Plan, options: SimulateOptions): Promise<Si
   const clock = { now: (): number => stage.clock.now() };
   const messageObserver =
     options.trace && binary
-      ? new MessageRecorder({ clock, nodes: plan.nodes, services })
+      ? new MessageRecorder({ clock, nodes: plan.nodes, services, inspection: options.inspection })
       : undefined;
   const outputs = { messageObserver, nodesPath: options.nodesPath };
   const stage: SimSetup = await stageSim(testCase, { ...options, look }, outputs);
@@ -104,7 +108,9 @@ export async function simulate(plan: Plan, options: SimulateOptions): Promise<Si
     interrupt: options.interrupt ?? new AbortController().signal,
     sink: (op) => recorder?.onOp(op),
     onSession: (process, session) => ofProgram?.onSession(process, session),
-    onPhase: () => {},
+    onPhase(phase) {
+      if (phase === "stopping") options.onStopping?.();
+    },
     log: () => {},
     ...(options.realtime && { realtime: options.realtime }),
   });
@@ -135,21 +141,31 @@ export async function simulate(plan: Plan, options: SimulateOptions): Promise<Si
 }
 
 /**
- * Repeats a run of Node.js programs to find the lines of code behind its events. Returns null if the run does not repeat,
- * as when a test's client keeps state between runs.
+ * Repeats a run to record its trace in detail, with the lines of code of Node.js programs. Returns null if the run does
+ * not repeat, as when a test's client keeps state between runs.
+ * @param stuckNodes the stepped nodes whose stacks to take at the end.
  */
 export async function traceWithSources(
   plan: Plan,
-  options: Pick<SimulateOptions, "realtime" | "subject">,
+  options: Pick<SimulateOptions, "interrupt" | "realtime" | "subject">,
   hash: string | null,
+  stuckNodes: readonly string[] = [],
 ): Promise<Trace | null> {
+  const inspector = new Inspector();
+  let readers: readonly ReturnType<typeof takeStacks>[] = [];
   const again = await simulate(plan, {
     ...options,
     trace: true,
     inspection: {},
     onlyInvariants: true,
+    ...(stuckNodes.length > 0 && { lookAtServices: inspector.observe }),
+    onStopping() {
+      readers = inspector.machines.filter((it) => stuckNodes.includes(it.name)).map(takeStacks);
+    },
   }).catch(() => null);
-  return again !== null && again.hash === hash ? again.trace : null;
+  const stacks = readers.flatMap((read) => read());
+  if (!again?.trace || again.hash !== hash) return null;
+  return stacks.length > 0 ? { ...again.trace, stacks } : again.trace;
 }
 
 function breachOf(history: History): Breach | null {

@@ -27,6 +27,7 @@ import { SystemSection } from "./html/system-section.tsx";
 import { pageBlocks } from "./page/page-blocks.ts";
 import type { RunData } from "./run-data.ts";
 import { serverStories } from "./story/server-story.ts";
+import { StacksSection } from "./story/stacks-section.tsx";
 import { type Story, storyOf } from "./story/story.ts";
 import { STORY_ROWS, StorySection } from "./story/story-section.tsx";
 
@@ -86,7 +87,6 @@ function Report({ data, findings, isFirst, stories, windows }: ReportProps) {
       title={stories.length > 1 ? `Story of ${failure}` : "Story"}
       story={story}
       bands={isFirst ? windows : null}
-      data={data}
     />
   ));
   const coverage = <CoverageSection data={data} exposures={exposures} />;
@@ -98,6 +98,7 @@ function Report({ data, findings, isFirst, stories, windows }: ReportProps) {
       {isCoverageLast ? null : coverage}
       <CounterexampleSection findings={findings} windows={windows} invalid={isInvalid} />
       {!isFirst && storySection}
+      {data.messages?.stacks && <StacksSection all={data.messages.stacks} />}
       <MeasurementsSection data={data} />
       <ExplorerSection data={data} />
       {data.trace && isInvalid ? <CausesSection data={data} trace={data.trace} /> : null}
@@ -140,6 +141,7 @@ function Contents({ data, findings, isFirst, stories }: Omit<ReportProps, "windo
     ...(isCoverageLast ? [] : [coverage]),
     ...(hasFinding ? [["proof", isInvalid ? "Counterexample" : "Findings"] as const] : []),
     ...(!isFirst && stories.length > 0 ? [story] : []),
+    ...(data.messages?.stacks ? [["stacks", "Stacks"] as const] : []),
     ...(measurementsOf(data).length > 0 ? [["measurements", "Measurements"] as const] : []),
     ["timeline", "Timeline"],
     ...(data.trace && isInvalid ? [["causes", "Causal trace"] as const] : []),

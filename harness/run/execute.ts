@@ -4,7 +4,7 @@ import { longestGracePeriodMs } from "../cluster/server/supervisor.ts";
 import { HarnessError } from "../core/errors.ts";
 import type { History } from "../core/history/history.ts";
 import type { Op } from "../core/history/op.ts";
-import type { Trace } from "../core/history/trace.ts";
+import type { Inspection, Trace } from "../core/history/trace.ts";
 import { deriveSeed } from "../core/random.ts";
 import type { Clock } from "../core/time/clock.ts";
 import { HistoryWriter } from "../history/histories.ts";
@@ -36,6 +36,8 @@ export interface ExecuteOptions {
   readonly log: (message: string) => void;
   /** Passed to `Driver.stage`. */
   readonly messageObserver?: MessageObserver | undefined;
+  /** Records the trace of a simulated run in detail, so that a failure needs no second run for it. */
+  readonly inspection?: Inspection | undefined;
   readonly telemetry?: Telemetry | null | undefined;
 }
 
@@ -106,7 +108,7 @@ async function record(
   const local = recorderFor(testCase, () => stage.clock.now());
   const observer = messageObserver && local ? bothMessageObservers(messageObserver, local) : local;
   const stage: ClusterSetup = driver.stage(testCase, folder, observer ?? messageObserver);
-  const recorder = local ?? stage.recordMessages?.();
+  const recorder = local ?? stage.recordMessages?.(options.inspection);
   const memory = guardMemory(testCase);
   const clientErrors = new ClientErrorWatch(log);
   if (stage.clientPrograms)

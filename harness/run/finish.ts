@@ -6,8 +6,10 @@ import { appendTo, writeWhole } from "../core/files/files.ts";
 import type { History } from "../core/history/history.ts";
 import type { Trace } from "../core/history/trace.ts";
 import { groupOfProcess } from "../core/plans/client-groups.ts";
+import { hasRealPrograms, type Plan } from "../core/plans/plan.ts";
 import { asJson } from "../core/text/as-json.ts";
 import { failuresIn } from "../core/verdicts/named-failure.ts";
+import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 import { renderRun } from "../report/report.ts";
 import type { RunData } from "../report/run-data.ts";
 import { traitsOf } from "../system/node-traits.ts";
@@ -16,7 +18,7 @@ import { analyze } from "./analyze.ts";
 import { saveSecretPlaces } from "./bundle/secret-places.ts";
 import { type Case, SEED_VARIABLE } from "./case.ts";
 import { packMessages, readMessages } from "./folder/messages-file.ts";
-import { writeNodeOutput } from "./folder/node-output.ts";
+import { writeNodeOutput, writeStacks } from "./folder/node-output.ts";
 import {
   moveRun,
   namedAfter,
@@ -27,6 +29,7 @@ import {
 } from "./folder/run-folder.ts";
 import { saveDefinition, systemFactsOf } from "./folder/system-facts.ts";
 import { readTimedLines } from "./logs/timed-lines.ts";
+import { stuckNodesOf } from "./stuck/stuck-nodes.ts";
 
 export const LOG_TAIL_BYTES = 32 * 1024;
 
@@ -36,8 +39,10 @@ export interface Recorded {
   readonly problems: readonly string[];
   readonly trace?: Trace | null;
   readonly messages?: Trace | null;
-  /** Records the messages of Node.js programs again, with their lines of code. Called only for a violation. */
-  readonly withSources?: ((hash: string | null) => Promise<Trace | null>) | undefined;
+  /** Repeats a simulated run for a detailed trace, and for the stacks of stuck nodes. Called only for a failure. */
+  readonly withSources?:
+    | ((hash: string | null, stuckNodes: readonly string[]) => Promise<Trace | null>)
+    | undefined;
 }
 
 /**
@@ -53,12 +58,12 @@ export async function finish(
   plantedBugs: RunData["plantedBugs"] = [],
 ): Promise<RunData> {
   const verdict = await analyze(history, testCase);
-  const isExplained = verdict.valid === false && recorded?.messages?.isOfServices;
-  const explained = isExplained ? await recorded.withSources?.(verdict.hash) : null;
+  const explained = recorded && (await explanationOf(verdict, history, testCase.plan, recorded));
   const uncopied = recorded === null ? [] : errorsOf(() => saveDefinition(folder, testCase));
-  const unlogged = recorded?.messages?.isOfServices
-    ? writeNodeOutput(folder, recorded.messages)
-    : [];
+  const unlogged = [
+    ...(recorded?.messages?.isOfServices ? writeNodeOutput(folder, recorded.messages) : []),
+    ...writeStacks(folder, explained?.stacks ?? []),
+  ];
   const unplaced = recorded === null ? [] : errorsOf(() => saveSecretPlaces(folder, testCase));
   const [failed] = Object.values(verdict.checkers)
     .flatMap((result) => (result.valid === false ? failuresIn(result).flatMap((it) => it.ops) : []))
@@ -102,6 +107,20 @@ export async function finish(
     const runFolder = relative(process.cwd(), existsSync(path) ? path : folder.path);
     return withUnwritten({ ...data, runFolder }, [messageOf(thrown)], false);
   }
+}
+
+async function explanationOf(
+  verdict: VerdictDocument,
+  history: History,
+  plan: Plan,
+  { messages, withSources }: Recorded,
+): Promise<Trace | null | undefined> {
+  const isStepped = plan.driver === "sim" && hasRealPrograms(plan);
+  const stuck = isStepped ? stuckNodesOf(verdict, history, plan) : [];
+  // For real programs, an exit is a named doubt.
+  const hasFailed = verdict.valid === false || (isStepped && verdict.doubts?.some((it) => it.name));
+  const lacksDetail = hasFailed && messages?.isOfServices && !messages.frames;
+  return lacksDetail || stuck.length > 0 ? withSources?.(verdict.hash, stuck) : null;
 }
 
 /** `faultline replay` finds systems and workloads by name, so it cannot repeat what only a test defines. */

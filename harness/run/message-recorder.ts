@@ -4,7 +4,7 @@ import type { MessageObserver } from "../cluster/message-observer.ts";
 import { type FaultRecord, faultRecord } from "../core/faults/faults.ts";
 import { harnessNote } from "../core/history/notes.ts";
 import type { Op } from "../core/history/op.ts";
-import type { Trace, TraceEvent } from "../core/history/trace.ts";
+import type { Inspection, Trace, TraceEvent } from "../core/history/trace.ts";
 import type { NodeId, ProcessId, TimeNs } from "../core/ids.ts";
 import type { Clock } from "../core/time/clock.ts";
 import type { Message } from "../node/message.ts";
@@ -15,6 +15,7 @@ export interface MessageRecorderOptions {
   readonly services: readonly string[];
   /** The maximum number of messages recorded in each window of {@link WINDOW_MS}. */
   readonly maxPerWindow?: number;
+  readonly inspection?: Inspection | undefined;
 }
 
 /** The number of most recent events to keep. */
@@ -53,13 +54,14 @@ export class MessageRecorder implements MessageObserver {
   #leftInWindow = 0;
   #unwrittenCount = 0;
 
-  constructor({ clock, maxPerWindow = MAX_PER_WINDOW, nodes, services }: MessageRecorderOptions) {
+  constructor(options: MessageRecorderOptions) {
+    const { clock, inspection, maxPerWindow = MAX_PER_WINDOW, nodes, services } = options;
     this.#clock = clock;
     this.#maxPerWindow = maxPerWindow;
     this.#lanes = new Set(nodes);
     this.#services = new Set(services);
     const nowUs = (): number => Math.round((clock.now() - (this.#startNs ?? 0)) / NS_PER_US);
-    this.#log = new TraceLog({ newest: NEWEST_KEPT, nowUs });
+    this.#log = new TraceLog({ newest: NEWEST_KEPT, nowUs, inspection });
   }
 
   /** Associates a session with the client of `process`. */

@@ -116,7 +116,7 @@ async function replayInSimulator(
   for (const remark of remarks) printStatus(remark);
   printSkippedFaults(plan, printStatus);
   if (flags.trace) return printTrace(plan, subject, flags);
-  if (flags.breakAt !== undefined) return breakAt(plan, subject, flags.breakAt, flags.inspectPort);
+  if (flags.breakAt !== undefined) return breakAt(plan, subject, flags.breakAt, flags);
   const run = await simulate(plan, { subject });
   const shrinks = flags.shrink || needsShrinking(plan, run, flags);
   const shrunk = shrinks ? await shrinkTo(plan, run, subject, flags) : null;

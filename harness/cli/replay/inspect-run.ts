@@ -1,13 +1,19 @@
+import { realpathSync } from "node:fs";
 import inspector from "node:inspector";
+import { dirname, join, relative } from "node:path";
 import { runInThisContext } from "node:vm";
-import { HarnessError, UsageError } from "../../core/errors.ts";
+import { UsageError } from "../../core/errors.ts";
+import { assertWritable } from "../../core/files/files.ts";
 import type { Inspection, Trace } from "../../core/history/trace.ts";
-import type { Plan } from "../../core/plans/plan.ts";
+import { hasRealPrograms, type Plan } from "../../core/plans/plan.ts";
 import { asJson } from "../../core/text/as-json.ts";
+import { shellWord } from "../../core/text/shell-word.ts";
 import { unknownName } from "../../core/unknown-name.ts";
+import { breakAtEvent, notReached } from "../../hunt/replay/break-at.ts";
+import { planFileOf } from "../../hunt/replay/recording.ts";
 import { simulate } from "../../hunt/simulate.ts";
 import type { Subject } from "../../hunt/subject.ts";
-import { traceLine, traceRows } from "../../report/stories.ts";
+import { eventText, traceLine, traceRows } from "../../report/stories.ts";
 import { prepareForDebugger } from "../../simulator/tracing.ts";
 import { type ExitCode, exitCodeOf } from "../exit-code.ts";
 import { print, printStatus } from "../output.ts";
@@ -36,8 +42,52 @@ export async function printTrace(
   return exitCodeOf(verdict);
 }
 
-/** `replay --break-at`: simulates a run once to find the event, and once more to stop before it. */
+/** `replay --break-at` */
 export async function breakAt(
+  plan: Plan,
+  subject: Subject,
+  id: number,
+  { inspectPort, json, run }: ReplayFlags,
+): Promise<ExitCode> {
+  if (!hasRealPrograms(plan)) return breakInNodeJs(plan, subject, id, inspectPort);
+  const folder = join(relative("", dirname(realpathSync(planFileOf(run)))), `break-at-${id}`);
+  assertWritable(dirname(folder));
+  printStatus(`Simulating up to event ${id} ...`);
+  const found = await breakAtEvent(plan, subject, id, folder);
+  if (found.kind === "not-stepped") return breakInNodeJs(plan, subject, id, inspectPort);
+  if (found.kind === "not-reached") throw noSuchEvent(id, found.eventCount);
+  if (inspectPort !== undefined)
+    printStatus("--inspect-port has no effect, because this is no event of a Node.js program.");
+  const { data, event } = found;
+  const cores = found.cores.map((it) => ({ ...it, command: it.command.map(shellWord).join(" ") }));
+  const what = eventText(event, new Map()).replace(/ +/g, " ");
+  const lines = [
+    `Stopped at #${id} ${what}`,
+    ...Object.values(data).map((copy) => `  data    ${copy}`),
+    ...cores.map(({ command }) => `  debug   ${command}`),
+    ...(cores.length === 0
+      ? ["  debug   The process is not running. Stop at an earlier event."]
+      : []),
+  ];
+  print(
+    json
+      ? asJson({ schema: 1, event: id, text: what, folder, data, cores })
+      : `${lines.join("\n")}\n`,
+  );
+  return 0;
+}
+
+function noSuchEvent(id: number, count: number): UsageError {
+  return new UsageError(
+    `--break-at ${id}: the events of this run have the numbers 0 to ${count - 1}`,
+    {
+      hint: "Take the number from the story or from replay --trace. An edit of the program can change the numbers.",
+    },
+  );
+}
+
+/** Simulates a run once to find the event, and once more to stop before it. */
+async function breakInNodeJs(
   plan: Plan,
   subject: Subject,
   id: number,
@@ -46,13 +96,7 @@ export async function breakAt(
   prepareForDebugger();
   const { trace } = await traced(plan, subject, {});
   const before = trace.events.find((event) => event.id === id);
-  if (before === undefined)
-    throw new UsageError(
-      `--break-at ${id}: the events of this run have the numbers 0 to ${trace.events.length - 1}`,
-      {
-        hint: "Take the number from the story or from replay --trace. An edit of the program can change the numbers.",
-      },
-    );
+  if (before === undefined) throw noSuchEvent(id, trace.events.length);
   const rows = traceRows(trace, { fromUs: before.atUs, toUs: before.atUs });
   const [line = `#${id}`] = rows.filter(({ event }) => event === id).map(traceLine);
   const where = line.trim().replace(/ +/g, " ");
@@ -68,13 +112,7 @@ export async function breakAt(
   const { verdict } = await traced(plan, subject, { pause: { before, run } });
   // Otherwise Node.js would wait for the debugger to disconnect.
   if (isOpenedHere) inspector.close();
-  if (!hasStopped)
-    throw new HarnessError(
-      `The second run did not reach event ${id}, so the run is not deterministic`,
-      {
-        hint: "Use faultline run --on sim --check-determinism to find the first event that differs.",
-      },
-    );
+  if (!hasStopped) throw notReached(id);
   printStatus(verdict.reason);
   return exitCodeOf(verdict);
 }

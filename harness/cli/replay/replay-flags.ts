@@ -46,7 +46,7 @@ export const REPLAY_FLAGS = {
     to: option(seconds(0, Infinity), "with --trace: omit the events after this second"),
     breakAt: option(
       integer(0),
-      "wait for a debugger, and stop just before the event with this number",
+      "stop at the event with this number: wait for a debugger, or save the core file and data of a binary",
     ),
     inspectPort: option(integer(0, 65_535), "with --break-at: the debugger's port, or 0 for any", {
       defaultText: "9229",

@@ -88,8 +88,9 @@ export class TraceLog {
 
   /** Stores an event that already has its id and timestamp. */
   keep<E extends TraceEvent>(event: E): E {
-    const { newest } = this.#options;
+    const { inspection, newest } = this.#options;
     this.#events.push(event);
+    inspection?.onEvent?.(event);
     if (this.#events.length >= 2 * newest) this.#events = this.#events.slice(-newest);
     return event;
   }

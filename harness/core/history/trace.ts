@@ -16,6 +16,31 @@ export interface Trace {
   readonly output?: Readonly<Record<string, string>>;
   /** The lines of code to which events refer. Present if the run was repeated to find them. */
   readonly frames?: readonly Frame[];
+  /** Where the threads of stuck nodes waited at the end of the run. */
+  readonly stacks?: readonly ProgramStacks[];
+}
+
+/** The stacks of one stepped program on one node. */
+export interface ProgramStacks {
+  readonly node: NodeId;
+  readonly program: string;
+  readonly unit: "goroutine" | "thread";
+  /** Those that wait for a lock come first, and then those in the program's own code. */
+  readonly groups: readonly ThreadGroup[];
+  /** What the runtime or the debugger printed. */
+  readonly text: string;
+  /** Why there are no groups, and what to do. */
+  readonly problem?: string;
+}
+
+/** Threads with equal stacks. */
+export interface ThreadGroup {
+  readonly count: number;
+  /** As the runtime says it, such as `chan receive`. Empty if it says nothing. */
+  readonly state: string;
+  readonly waitsForLock: boolean;
+  /** Innermost first. A function without debug information has an empty `file`. */
+  readonly calls: readonly (Frame & { readonly name: string })[];
 }
 
 /** A line of code. */
@@ -59,6 +84,8 @@ export interface Inspection {
   readonly keepsAll?: boolean;
   /** Calls `run` just before an event that an earlier run of the same plan recorded. */
   readonly pause?: { readonly before: Pick<TraceEvent, "id" | "moment">; run(): void };
+  /** Called as each event is recorded. */
+  readonly onEvent?: (event: TraceEvent) => void;
 }
 
 interface BaseEvent extends Origin {
@@ -150,7 +177,7 @@ export type TraceEvent =
   | StateChanged
   | ProcessEvent
   | (BaseEvent & { readonly kind: "synced" })
-  /** A Node.js program makes a system call on a file, one of its timers fires, or one of its sockets ends. */
+  /** A program makes a system call on a file, one of its timers fires, or one of its connections starts or ends. */
   | (BaseEvent &
       MessageFacts & { readonly kind: "local"; readonly of: "file" | "timer" | "socket" })
   /** A line of the console output of a node. */

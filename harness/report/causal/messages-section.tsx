@@ -1,7 +1,9 @@
+import type { Op } from "../../core/history/op.ts";
 import type { Trace, TraceEvent } from "../../core/history/trace.ts";
 import { countOf } from "../../core/text/numbers.ts";
 import { Notes, Section } from "../html/parts.tsx";
 import type { RunData } from "../run-data.ts";
+import { nodeOf } from "../text/operations.ts";
 import { CausalDrawing } from "./causal-drawing.tsx";
 import { renderCausalLog } from "./causal-log.ts";
 import { causalTargets } from "./causal-targets.ts";
@@ -58,6 +60,13 @@ function focusOf(messages: Trace, { verdict }: RunData): Focus {
     };
   const end = messages.events.find((event) => event.kind === "ended" && event.why !== null);
   if (end !== undefined) return { what: "Messages around the first node crash", targets: [end.id] };
+  const [stuck] = messages.stacks ?? [];
+  const isOwn = (op: Op) => (nodeOf({ invoke: op, completion: op }) ?? stuck?.node) === stuck?.node;
+  const success =
+    stuck &&
+    messages.events.findLast((it) => it.kind === "returned" && it.op.type === "ok" && isOwn(it.op));
+  if (success)
+    return { what: `Messages around the last success of ${stuck.node}`, targets: [success.id] };
   return {
     what: "The first messages of the run",
     targets: messages.events.slice(0, 1).map(({ id }) => id),

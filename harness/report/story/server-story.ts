@@ -12,8 +12,10 @@ import { leaderTerms } from "../facts/leader-terms.ts";
 import { type ReportFinding, reportFindingsOf } from "../facts/report-findings.ts";
 import type { RunData } from "../run-data.ts";
 import { nodeOf } from "../text/operations.ts";
+import { withEventNumbers } from "./event-numbers.ts";
 import { historySteps, stepAt } from "./history-steps.ts";
 import { logSteps } from "./log-steps.ts";
+import { stackSteps } from "./stack-steps.ts";
 import { NO_CODE, type Step } from "./step.ts";
 import type { Story } from "./story.ts";
 import { FIRST_ERROR, lastWorkOf } from "./stuck-steps.ts";
@@ -91,13 +93,15 @@ export function serverStoryOf(
   const known = [...all, ...work.flatMap((it) => it.steps)]
     .filter((it) => !omitted.includes(it))
     .map((it) => (it === missed ? { ...it, text: `misses the write: ${it.text}` } : it));
-  const knownRows = known.length + known.flatMap((it) => it.remarks).length + titles.length;
+  const stacks = isUnrecovered && checker !== "nodes" ? stackSteps(data) : [];
+  const knownRows = [...known, ...known.flatMap((it) => it.remarks), ...titles, ...stacks].length;
   const room = Math.max(1, Math.min(MAX_LOG_LINES, maxRows - knownRows));
   const fromNs = Math.min(goodNs, episodes[0]?.fromNs ?? goodNs - MARGIN_NS);
   const logs = isUnrecovered
     ? logEnd(data, room, known, node)
     : logSteps(data.logLines ?? [], [fromNs, untilNs], room);
-  const steps = withLeaders([...titles, ...known, ...logs].sort(byTime), data);
+  const told = withEventNumbers([...titles, ...known, ...logs].sort(byTime), data.messages);
+  const steps = [...withLeaders(told, data), ...stacks];
   return { steps, race: null, finding, spanNs: faults.length > 0 ? [fromNs, untilNs] : undefined };
 }
 
@@ -109,8 +113,9 @@ export function serverStories(data: RunData, maxRows = MAX_ROWS) {
     const names = new Set(failuresIn(result).map((it) => groupName(checker, it)));
     return [...names].slice(0, MAX_PER_CHECKER).flatMap((name) => {
       const story = serverStoryOf(data, name, { isUnderHeadline: true, maxRows });
-      // A counterexample shows operations better.
-      return story?.steps.some(({ kind }) => kind !== "operation") ? [[name, story] as const] : [];
+      // A counterexample shows operations better, but lacks the numbers of their events.
+      const isUseful = story?.steps.some((it) => it.kind !== "operation" || it.event !== null);
+      return story && isUseful ? [[name, story] as const] : [];
     });
   });
 }
@@ -197,7 +202,9 @@ function logEnd(
     told.find(({ kind }) => kind === "crash")?.who ??
     harnessNotes(history).findLast((it) => it.note === "incident")?.node ??
     unhealed?.record.nodes[0];
-  const logs = nodeLogs.filter((it) => it.tail.trim() !== "" && it.node === (node ?? it.node));
+  const logs = nodeLogs.filter(
+    (it) => it.tail.trim() !== "" && it.name !== "stacks.txt" && it.node === (node ?? it.node),
+  );
   const log = logs.find((it) => failed && it.node === nodeOf(failed)) ?? logs[0];
   if (log === undefined) return [];
   const lines = log.tail.split("\n").filter((line) => !isStackFrame(line));

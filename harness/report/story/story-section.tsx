@@ -3,7 +3,6 @@ import { oneLine } from "../../core/text/visible.ts";
 import type { Band } from "../facts/leader-terms.ts";
 import { CounterexampleDrawing } from "../html/counterexample-drawing.tsx";
 import { Notes, Section } from "../html/parts.tsx";
-import type { RunData } from "../run-data.ts";
 import { framesText, type Remark, type Step } from "./step.ts";
 import type { Story } from "./story.ts";
 import { leadersText, secondsText } from "./story-lines.ts";
@@ -11,20 +10,19 @@ import { leadersText, secondsText } from "./story-lines.ts";
 export const STORY_ROWS = 20;
 const TEXT_CHARS = 300;
 const RACE_NOTE = "The two columns are requests that ran at the same time.";
-const CODE_NOTE =
-  "Open a line of code to see its context. To stop at a step in a debugger, pass its number to replay --break-at.";
+const CODE_NOTE = "Open a line of code to see its context.";
+const EVENT_NOTE = "To stop at a step in a debugger, pass its number to replay --break-at.";
 
 interface StoryProps {
   readonly id: string;
   readonly title: string;
-  readonly data: RunData;
   readonly story: Story;
   /** The faults and leaders to draw above the steps. Null for no diagram. */
   readonly bands: readonly Band[] | null;
 }
 
 /** The events that caused the violation. In a race, each of the two requests has a column. */
-export function StorySection({ bands, data, id, story, title }: StoryProps) {
+export function StorySection({ bands, id, story, title }: StoryProps) {
   const { finding, race, spanNs, steps } = story;
   const windows = (bands ?? []).filter(({ fromNs }) => fromNs <= (spanNs?.[1] ?? 0));
   const operations = (finding?.operations ?? []).filter(({ invoke }) =>
@@ -32,7 +30,11 @@ export function StorySection({ bands, data, id, story, title }: StoryProps) {
   );
   const sideOf = ({ operation }: Step): string =>
     race === null || operation === null ? "" : (["left", "right"][race.indexOf(operation)] ?? "");
-  const notes = [...(race ? [RACE_NOTE] : []), ...(data.messages?.frames ? [CODE_NOTE] : [])];
+  const notes = [
+    ...(race ? [RACE_NOTE] : []),
+    ...(steps.some(({ frames }) => frames.length > 0) ? [CODE_NOTE] : []),
+    ...(steps.some(({ event }) => event !== null) ? [EVENT_NOTE] : []),
+  ];
   return (
     <Section id={id} title={title}>
       {bands && spanNs && (

@@ -2,6 +2,7 @@ import type { Operation } from "../../core/history/history.ts";
 import type { Trace } from "../../core/history/trace.ts";
 import { type ReportFinding, reportFindingsOf } from "../facts/report-findings.ts";
 import type { RunData } from "../run-data.ts";
+import { withEventNumbers } from "./event-numbers.ts";
 import { endOf, historySteps } from "./history-steps.ts";
 import { crashStep, programStep, withLosses, withRequest } from "./program-steps.ts";
 import { type Step, WEIGHTS } from "./step.ts";
@@ -29,12 +30,19 @@ export function storyOf(data: RunData, maxRows: number): Story | null {
   if (finding === undefined || data.verdict.valid !== false) return null;
   const { history, messages } = data;
   const known = historySteps(data, finding);
-  const all = messages?.frames ? withPrograms(known, messages, finding) : known;
+  const isStepped = Boolean(data.plan?.stepper?.roles.length);
+  const all = isStepped
+    ? withEventNumbers(known, messages)
+    : messages?.frames
+      ? withPrograms(known, messages, finding)
+      : known;
   const steps = heaviest(all, maxRows).toSorted(
     (a, b) => a.atUs - b.atUs || (a.event ?? 0) - (b.event ?? 0),
   );
   // A counterexample shows operations better.
-  if (steps.every(({ frames, kind }) => kind === "operation" && frames.length === 0)) return null;
+  const isPlain = ({ event, frames, kind }: Step): boolean =>
+    kind === "operation" && frames.length === 0 && !(isStepped && event !== null);
+  if (steps.every(isPlain)) return null;
   const busy = new Set(
     steps.flatMap(({ kind, operation }) => (kind === "program" ? (operation ?? []) : [])),
   );

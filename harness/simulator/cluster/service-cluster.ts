@@ -123,6 +123,10 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
     });
   }
 
+  get hasNodePrograms(): boolean {
+    return [...this.members.values()].some(({ node }) => node instanceof ServiceNode);
+  }
+
   /** Runs `work` in virtual time, as the clients' process. @throws UsageError if a program cannot be simulated. */
   async play<T>(work: () => Promise<T>, options: PlayOptions = {}): Promise<T> {
     this.#play = options;

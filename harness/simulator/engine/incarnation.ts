@@ -1,6 +1,7 @@
 import type { NodeId } from "../../core/ids.ts";
 import type { Seed } from "../../core/random.ts";
 import type { Cancel } from "../../core/time/clock.ts";
+import type { SteppedMachine } from "./stepped-machine.ts";
 
 /** The name of the host that runs the clients, the probes and the workload. */
 export const CLIENT = "client";
@@ -162,6 +163,8 @@ export interface ServiceObserver {
   onSdkOutput?(node: string, text: string): void;
   /** The calls that a stepper has decided in one turn. Observing them slows the run down. */
   onCalls?(node: string, calls: readonly string[]): void;
+  /** Called for each new stepper, before it runs anything. */
+  onStepper?(machine: SteppedMachine): void;
   onSent?(segment: Segment): void;
   /** The receiver is about to read the end of the segment. It is the same object as in `onSent`. */
   onReceived?(segment: Segment): void;

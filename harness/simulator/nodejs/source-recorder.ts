@@ -4,13 +4,11 @@ import type { TraceLog } from "../../cluster/common/trace-log.ts";
 import type { Crash, Frame, Inspection, MessageSent, Origin } from "../../core/history/trace.ts";
 import type { Segment, ServiceObserver, SocketCall, Uncaught } from "../engine/incarnation.ts";
 import type { World } from "../engine/world.ts";
-import { printable } from "../traffic/text.ts";
 import { CallSites, type Context, keyOf } from "./call-sites.ts";
 import { attempt } from "./modules/resolution.ts";
 import { outside, running } from "./sim-process.ts";
 import { type Place, placesIn } from "./stacks.ts";
 
-const WRITTEN_CHARS = 100;
 const LINES_AROUND = 2;
 const LINE_CHARS = 160;
 
@@ -25,7 +23,7 @@ interface Side {
   latest: { readonly event: Message; readonly context: Context } | null;
 }
 
-/** Adds to a trace the lines of code behind each message, and the programs' file operations, timers and socket errors. */
+/** Adds to a trace the lines of code behind each message, and the programs' timers and socket errors. */
 export class SourceRecorder {
   readonly observer: ServiceObserver;
   readonly frames: Frame[] = [];
@@ -37,8 +35,6 @@ export class SourceRecorder {
   readonly #unread = new Map<string, (Message | undefined)[]>();
   /** The calls at which a debugger stops for some event. A later event from the same call stops at itself. */
   readonly #usedCalls = new WeakSet<Context>();
-  /** The id of the event behind each change of each node's disk, by the node and the change's number. */
-  readonly #changes = new Map<string, number>();
   /** The request whose response the current event reads, and the promises that have been settled since. */
   #answered: { readonly latest: Side["latest"]; readonly settled: Context[] } | null = null;
 
@@ -57,12 +53,6 @@ export class SourceRecorder {
         if (!running?.isProgram) return;
         const origin = this.#originOf(this.sites.of(timer), null);
         log.add({ kind: "local", lane, of: "timer", type, detail: `${ms} ms`, ...origin });
-      },
-      onFile: (lane, { call: type, change, detail: more = "", path }) => {
-        const detail = `${path} ${printable(more, WRITTEN_CHARS)}`.trim();
-        const id = log.add({ kind: "local", lane, of: "file", type, detail, ...this.here() });
-        const key = `${lane} ${change}`;
-        if (!this.#changes.has(key)) this.#changes.set(key, id);
       },
     };
   }
@@ -88,12 +78,6 @@ export class SourceRecorder {
     if (event === undefined || !isNew || context === null) return;
     Object.assign(event, this.#originOf(context, context));
     side.latest = { event, context };
-  }
-
-  /** The events behind some changes of a node's disk. */
-  eventsOf(node: string, changes: readonly number[]): readonly number[] {
-    const ids = changes.flatMap((change) => this.#changes.get(`${node} ${change}`) ?? []);
-    return [...new Set(ids)].sort((a, b) => a - b);
   }
 
   /** The lines of an error's own stack, and where its promise was created or the socket behind it was opened. */
@@ -182,7 +166,11 @@ export class SourceRecorder {
 }
 
 /** A frame with the lines around it, so that a report can show them on another machine. */
-function frameOf({ file, line, packageName }: Place): Frame {
+export function frameOf({
+  file,
+  line,
+  packageName,
+}: Pick<Place, "file" | "line"> & Partial<Place>): Frame {
   const isInPackage = packageName !== undefined;
   const lines = attempt(() => readFileSync(file, "utf8").split(/\r?\n/)) ?? [];
   const firstLine = Math.max(1, line - LINES_AROUND);

@@ -15,6 +15,7 @@ export class Channel {
   #unsent: Buffer[] = [];
   #unparsed: Buffer = NOTHING;
   #reports: Report[] = [];
+  #reportCount = 0;
 
   /** The stepper ends with all its programs when the socket closes, which the kernel does however this process ends. */
   constructor(program: string) {
@@ -76,7 +77,12 @@ export class Channel {
       if (end > bytes.length) break;
       const type = REPORTS[bytes.readUInt32LE(at) - 1] as Report["type"];
       const data = bytes.subarray(at + HEADER_BYTES, end);
-      this.#reports.push({ type, id: bytes.readUInt32LE(at + 4), data });
+      this.#reports.push({
+        type,
+        id: bytes.readUInt32LE(at + 4),
+        data,
+        number: ++this.#reportCount,
+      });
       at = end;
     }
     this.#unparsed = bytes.subarray(at);

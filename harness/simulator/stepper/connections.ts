@@ -117,6 +117,7 @@ export class Connections {
     this.#listeners.get(id)?.();
     this.#listeners.delete(id);
     if (connection === undefined) return;
+    connection.end.report("close");
     connection.end.close(withReset);
     this.#open.delete(id);
     this.#changed.delete(connection);
@@ -142,12 +143,14 @@ export class Connections {
     }
     if (end.hasReceivedFin && !end.hasData && !connection.hasEnded) {
       connection.hasEnded = true;
+      end.report("closed");
       post({ command: "received", id });
     }
     const room = newRoomOf(connection);
     connection.room += room;
     if (room > 0) post({ command: "room", id, data: words(room) });
     connection.isBroken = end.error !== null;
+    if (end.error) end.report(end.error);
     if (end.error) post({ command: "broken", id, data: words(constants.errno[end.error]) });
   }
 }

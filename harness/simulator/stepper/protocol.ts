@@ -20,6 +20,8 @@ export const COMMAND = {
   received: 17,
   broken: 18,
   room: 19,
+  listThreads: 40,
+  breakAt: 41,
 } as const;
 export type Command = keyof typeof COMMAND;
 
@@ -36,6 +38,8 @@ export const REPORTS = [
   "consumed",
   "keepAlive",
   "closed",
+  "thread",
+  "stopped",
 ] as const;
 
 export const STREAMS = ["stdout", "stderr", "assertions"] as const;
@@ -54,6 +58,8 @@ export interface Report {
   readonly type: (typeof REPORTS)[number];
   readonly id: number;
   readonly data: Buffer;
+  /** Counts the stepper's reports from 1. */
+  readonly number: number;
 }
 
 export interface Frame {

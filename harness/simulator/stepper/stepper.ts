@@ -13,6 +13,7 @@ import type { SocketOwner, Tcp } from "../tcp/tcp.ts";
 import { stepperFiles } from "./build.ts";
 import { Channel } from "./channel.ts";
 import { Connections } from "./connections.ts";
+import { type Debuggee, debuggeeOf } from "./debuggee.ts";
 import { LIMITS, PROCESSORS } from "./limits.ts";
 import type { PlacedCommand } from "./placement.ts";
 import { limitProblem, outsideHostProblem, type Problem, problemOf } from "./problems.ts";
@@ -61,6 +62,8 @@ export class Stepper {
   readonly #options: StepperOptions;
   readonly #channel: Channel;
   readonly #label: EventLabel;
+  /** Null unless an observer looks inside. */
+  #debuggee: Debuggee | null = null;
   #life: Life | null = null;
   /** When the programs need their next turn. */
   #dueUs = Number.POSITIVE_INFINITY;
@@ -79,6 +82,7 @@ export class Stepper {
       this.close();
       throw thrown;
     }
+    options.machine.observer.onStepper?.(this.#openDebuggee());
   }
 
   get state(): ProcessState {
@@ -176,6 +180,22 @@ export class Stepper {
     throw problem?.kind === "fatal" ? problem.error : this.#vanished();
   }
 
+  #openDebuggee(): Debuggee {
+    const { hostPathOf, onProblem, view, world } = this.#options;
+    this.#debuggee = debuggeeOf({
+      name: this.#name,
+      root: this.root,
+      dataFolder: view.dataFolder,
+      hostPathOf,
+      fail: (error) => onProblem({ kind: "fatal", error }),
+      post: (frame) => this.#channel.post(frame),
+      ask: () => this.#ask(),
+      postTurn: (aheadUs) => this.#postTurn(aheadUs),
+      dueInUs: (idle) => dueUsOf(idle) - world.nowUs,
+    });
+    return this.#debuggee;
+  }
+
   /** Sends the posted commands, and waits for the answer. The stepper's own watchdog bounds that wait. */
   #ask(): readonly Report[] {
     this.#channel.flush();
@@ -200,16 +220,12 @@ export class Stepper {
   }
 
   readonly #turn = (): void => {
-    const { machine, suspendFor, world } = this.#options;
+    const { suspendFor } = this.#options;
     const life = this.#life as Life;
     this.#cancelTurn = null;
     life.connections?.postChanges();
     this.#clearTurn();
-    const wallOffsetMs = machine.wallClockMs() - Math.floor(world.nowUs / 1_000);
-    const data = Buffer.allocUnsafe(16);
-    data.writeBigInt64LE(BigInt(UPTIME_NS + world.nowUs * NS_PER_US));
-    data.writeBigInt64LE(BigInt(wallOffsetMs) * 1_000_000n - BigInt(UPTIME_NS), 8);
-    this.#channel.post({ command: "run", data });
+    this.#postTurn(0);
     this.#channel.flush();
     let reports = suspendFor ? this.#channel.answer(PATIENCE_MS) : this.#ask();
     const finish = (): void => this.#finishTurn(life, reports ?? []);
@@ -220,25 +236,34 @@ export class Stepper {
     else suspendFor?.(wait, finish);
   };
 
+  #postTurn(aheadUs: number): void {
+    const { machine, world } = this.#options;
+    const wallOffsetMs = machine.wallClockMs() - Math.floor(world.nowUs / 1_000);
+    const data = Buffer.allocUnsafe(16);
+    data.writeBigInt64LE(BigInt(UPTIME_NS + (world.nowUs + aheadUs) * NS_PER_US));
+    data.writeBigInt64LE(BigInt(wallOffsetMs) * 1_000_000n - BigInt(UPTIME_NS), 8);
+    this.#channel.post({ command: "run", data });
+  }
+
   #finishTurn(life: Life, reports: readonly Report[]): void {
     const { hostPathOf, machine, onOutput, onProblem, tcp, world } = this.#options;
     let ending: Ending | undefined;
     for (const report of reports) {
       const { data, id, type } = report;
+      this.#debuggee?.onReport(report);
       if (type === "output") {
         this.#outputBytes += data.length;
         onOutput(STREAMS[id] as Stream, data);
       } else if (type === "idle") {
-        const nextNs = Number(data.readBigInt64LE());
         world.addToHash(data.readUInt32LE(8));
-        if (nextNs >= 0)
-          this.#wakeAt(Math.min(Math.ceil((nextNs - UPTIME_NS) / NS_PER_US), 2 ** 52));
+        this.#wakeAt(dueUsOf(report));
       } else if (type === "exited") ending = endingOf(id);
       else if (type === "problem") onProblem(problemOf(report, this.#name, hostPathOf));
       else if (type === "calls") machine.observer.onCalls?.(this.#name, callsIn(data));
       else if (life.connections) life.connections.onReport(report);
       else if (type === "connect") this.#refuseConnection(id);
     }
+    this.#debuggee?.onReport(null);
     tcp?.flush();
     if (reports.at(-1)?.type !== "idle") onProblem({ kind: "fatal", error: this.#vanished() });
     else if (ending && life.isAlive) this.#end(life, ending);
@@ -268,6 +293,13 @@ export class Stepper {
       hint: "Check whether this machine ran out of memory. To go on, run this system with --on docker.",
     });
   }
+}
+
+/** When an `idle` report wants the next turn. */
+function dueUsOf({ data }: Report): number {
+  const nextNs = Number(data.readBigInt64LE());
+  if (nextNs < 0) return Number.POSITIVE_INFINITY;
+  return Math.min(Math.ceil((nextNs - UPTIME_NS) / NS_PER_US), 2 ** 52);
 }
 
 /** @param status as `waitpid` reports it. */

@@ -2,16 +2,17 @@ import { TraceLog } from "../../cluster/common/trace-log.ts";
 import type { Op } from "../../core/history/op.ts";
 import { clientLane, type Inspection, type Trace } from "../../core/history/trace.ts";
 import { NEMESIS, type NodeId } from "../../core/ids.ts";
-import type { ProcessEvent, Segment, ServiceObserver } from "../engine/incarnation.ts";
+import type { ProcessEvent, Segment, ServiceObserver, SocketCall } from "../engine/incarnation.ts";
 import type { World } from "../engine/world.ts";
 import { outside, running } from "../nodejs/sim-process.ts";
 import { SourceRecorder } from "../nodejs/source-recorder.ts";
+import { FileRecorder } from "./file-recorder.ts";
 import { TrafficReader } from "./traffic.ts";
 
 /** All clients run in one process, and often share connections, so their traffic has one lane. */
 const CLIENT_LANE = "client";
-/** Real servers send heartbeats all the time, so their traces would soon fill the memory. */
-const NEWEST_KEPT = { nodeJs: 200_000, stepped: 20_000 } as const;
+/** Real servers send heartbeats all the time, so a run of them keeps a long trace only for an inspection. */
+const NEWEST_KEPT = { long: 200_000, short: 20_000 } as const;
 const LINE_CHARS = 500;
 const DETAIL_CHARS = 400;
 const RESPONSE = /^(?:\d{3}|OK|ERROR)$/;
@@ -23,11 +24,19 @@ interface Sent {
   detail: string;
 }
 
-/** Records the trace of simulated Node.js programs: their requests and responses, their output, and their crashes. */
+interface TracedCluster {
+  readonly hosts: readonly NodeId[];
+  readonly isStepped: boolean;
+  readonly hasNodePrograms: boolean;
+}
+
+/** Records the trace of simulated Node.js programs and of stepped programs: their requests and responses, their output, and their crashes. */
 export class ServiceTraceRecorder {
   readonly observers: readonly ServiceObserver[];
   /** Null unless the trace has lines of code. */
   readonly #sources: SourceRecorder | null;
+  /** Null unless the run is inspected. */
+  readonly #files: FileRecorder | null;
   readonly #nodes: readonly NodeId[];
   readonly #log: TraceLog;
   /** Null unless nodes are stepped. A stepper limits its output. */
@@ -45,14 +54,16 @@ export class ServiceTraceRecorder {
 
   constructor(
     world: World,
-    { hosts, isStepped }: { readonly hosts: readonly NodeId[]; readonly isStepped: boolean },
+    { hasNodePrograms, hosts, isStepped }: TracedCluster,
     inspection?: Inspection,
   ) {
-    const newest = NEWEST_KEPT[isStepped ? "stepped" : "nodeJs"];
+    const newest = NEWEST_KEPT[isStepped && !inspection ? "short" : "long"];
     this.#nodes = hosts;
     this.#output = isStepped ? {} : null;
     this.#log = new TraceLog({ newest, nowUs: () => world.nowUs, inspection });
-    this.#sources = inspection ? new SourceRecorder(world, this.#log, inspection) : null;
+    this.#files = inspection ? new FileRecorder(this.#log) : null;
+    this.#sources =
+      inspection && hasNodePrograms ? new SourceRecorder(world, this.#log, inspection) : null;
     this.#addRunning(CLIENT_LANE);
     const observer: ServiceObserver = {
       onProcess: (node, event) => this.#onProcess(node, event),
@@ -73,10 +84,13 @@ export class ServiceTraceRecorder {
       onLost: (segment) => this.#onLost(segment),
       onSynced: (lane) => this.#log.add({ kind: "synced", lane }),
       onPowerLost: (lane, lost, kept, changes = []) => {
-        const lostEvents = this.#sources?.eventsOf(lane, changes);
+        const lostEvents = this.#files?.eventsOf(lane, changes);
         this.#log.add({ kind: "power-lost", lane, lost, kept, ...(lostEvents && { lostEvents }) });
       },
     };
+    if (inspection)
+      observer.onFile = (lane, call) => this.#files?.add(lane, call, this.#sources?.here());
+    if (inspection && isStepped) observer.onSocket = (lane, call) => this.#onSocket(lane, call);
     this.observers = this.#sources ? [observer, this.#sources.observer] : [observer];
   }
 
@@ -103,7 +117,7 @@ export class ServiceTraceRecorder {
       events,
       isOfServices: true,
       ...(this.#output && { output: this.#output }),
-      ...(this.#sources && { frames: this.#sources.frames }),
+      ...(this.#files && { frames: this.#sources?.frames ?? [] }),
     };
   }
 
@@ -132,6 +146,12 @@ export class ServiceTraceRecorder {
   #addRunning(lane: string): void {
     const changes = [{ name: "role", from: null, to: "running" }];
     this.#log.add({ kind: "state", lane, role: "running", leader: false, term: null, changes });
+  }
+
+  /** `SourceRecorder` has the sockets of Node.js programs. */
+  #onSocket(lane: string, { call: type, peer: detail }: SocketCall): void {
+    if (type !== "read" && type !== "write" && !running?.isProgram)
+      this.#log.add({ kind: "local", lane, of: "socket", type, detail });
   }
 
   #onSent(segment: Segment): void {

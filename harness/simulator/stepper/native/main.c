@@ -49,7 +49,14 @@ static void obey(const struct frame *frame) {
       report_idle(NEVER);
       break;
     case SIGNAL:
-      if (first_process) send_signal(first_process, (int)frame->id);
+      if (first_process) send_signal(frame->size ? *(const pid_t *)frame->data : first_process, (int)frame->id);
+      break;
+    case LIST_THREADS:
+      report_threads();
+      report_idle(NEVER);
+      break;
+    case BREAK_AT:
+      set_break_point(frame->id);
       break;
     case INPUT:
       add_input(frame->data, frame->size);

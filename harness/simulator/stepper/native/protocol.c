@@ -35,6 +35,7 @@ struct frame receive_frame(void) {
 }
 
 void *begin_report(enum report type, uint32_t id, size_t size) {
+  count_report();
   if (outbox.size > FLUSH_BYTES) flush_reports();
   uint32_t header[] = {type, id, (uint32_t)size};
   char *frame = append_bytes(&outbox, HEADER_BYTES + size);

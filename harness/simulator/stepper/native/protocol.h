@@ -19,7 +19,7 @@ enum command {
   START,   // id: the number of arguments; folder, arguments, variables
   RUN,     // struct turn. The answer ends with IDLE.
   KILL,    // The answer ends with IDLE.
-  SIGNAL,  // id: the signal, for the first process
+  SIGNAL,  // id: the signal; 32 bits: the process. None: the first one.
   INPUT,   // bytes for stdin. None: its end.
   // The id is that of a socket.
   INCOMING,   // struct route
@@ -27,6 +27,9 @@ enum command {
   RECEIVED,   // bytes. None: the end of the stream.
   BROKEN,     // a 32-bit errno
   ROOM,       // 32 bits: how many more bytes may be sent
+  // For looking inside.
+  LIST_THREADS = 40,  // The answer ends with IDLE.
+  BREAK_AT,           // id: the number of a report, from 1. STOPPED replaces that report.
 };
 
 enum report {
@@ -43,6 +46,9 @@ enum report {
   CONSUMED,    // 32 bits: how many bytes the program has read
   KEEP_ALIVE,  // 32 bits each: idle seconds (0: off), interval seconds, probes, user timeout in ms
   CLOSED,      // 32 bits: whether with a reset
+  // For looking inside.
+  THREAD,   // id: the thread; struct thread_record, and then its registers
+  STOPPED,  // IDLE follows. From then on, any command but LIST_THREADS ends the stepper.
 };
 
 enum stream { STANDARD_OUTPUT, STANDARD_ERROR, ASSERTIONS, STREAM_COUNT };
@@ -88,6 +94,10 @@ struct route {
 struct call_record {
   uint32_t thread, hash;
   char name[24];
+};
+
+struct thread_record {
+  uint32_t process, is_calling;
 };
 
 struct frame {

@@ -270,6 +270,14 @@ long refuse(struct thread *thread, enum problem problem, int error, const char *
 // Reports the problem, and kills all programs.
 void give_up(struct thread *thread, enum problem problem, const char *what);
 
+// break-points.c
+// The thread whose call is being decided, or 0.
+extern pid_t calling_thread;
+void set_break_point(uint32_t report_number);
+void report_threads(void);
+// Call this before each report. At the break point, it does not return.
+void count_report(void);
+
 // descriptors.c
 enum file_kind {
   NEVER_BLOCKS,
