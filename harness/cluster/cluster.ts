@@ -55,6 +55,8 @@ export interface Cluster {
    * Absent if the driver cannot tell.
    */
   settledForMs?(): number;
+  /** Lets the simulator stall threads from now on, if the seed has stalls. Replaces the previous duration. */
+  allowStallsFor?(ms: number): void;
   /** Reports each I/O event just before it happens. Call this before `start`. Absent if the driver cannot see them. */
   watchIo?(listener: IoListener): void;
   /** The proxy for clients in this process. Undefined unless the plan has a fault between clients and nodes. */

@@ -108,6 +108,39 @@ test("a Node.js role talks to a stepped role, whose files, logs and assertions w
   expect(stored("history.jsonl")).toMatch(/"type":"ok"/);
 });
 
+const TIMED = {
+  "db.py": `
+import os, socket, time
+listener = socket.create_server(("", 7000))
+print(os.cpu_count(), "processors", flush=True)
+start = time.monotonic()
+while True:
+    before = time.monotonic()
+    time.sleep(0.005)
+    if time.monotonic() - before > 0.01: print("stalled at", before - start, flush=True)`,
+  "faultline.config.ts": `
+import { defineConfig, defineSystem } from "faultline";
+class Client { values = new Map(); read(key) { return this.values.get(key) ?? null; } write(key, value) { this.values.set(key, value); } }
+export default defineConfig({ systems: [defineSystem({ name: "timed", workloads: ["register"], count: 1, port: 7000, client: Client,
+  command: ["/usr/bin/python3", "db.py"] })] });`,
+};
+
+test("the seed decides the processors and the stalls, which end before the time for recovery", async () => {
+  const { cwd, faultline } = newProject(TIMED);
+  const logOf = async (seed) => {
+    const flags = "--on sim --faults clock --rate 2 --concurrency 1 --time-limit 8";
+    const run = await faultline("run", "timed", "--seed", seed, ...flags.split(" "));
+    expect(run.stdout, run.stderr).toContain("operations");
+    return readFileSync(join(cwd, "results/latest/nodes/n1/stderr.log"), "utf8");
+  };
+  expect(await logOf("2")).toBe("1 processors\n");
+  const log = await logOf("1");
+  const seconds = log.match(/(?<=stalled at ).*/g).map(Number);
+  expect(log).toMatch(/^2 processors/);
+  // Recovery gets the last quarter of the run.
+  expect(Math.max(...seconds)).toBeLessThan(6.2);
+});
+
 test("no process outlives a SIGKILL of Faultline", async () => {
   const main = join(packageRoot(), "dist/harness/cli/main.js");
   const args = [main, ..."run etcd --on sim --faults none --time-limit 3600".split(" ")];

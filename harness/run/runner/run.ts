@@ -122,7 +122,9 @@ async function drive(options: RunOptions, journal: Journal): Promise<void> {
     const later = longOutage && { extensionMs: () => outageMs + (extensionMs?.() ?? 0) };
     const generator = clients?.resume() ?? options.generator;
     const main = mainGenerator({ ...options, ...later, generator });
+    cluster.allowStallsFor?.(options.timeLimitMs - recoveryMs);
     await (options.programs?.runUnder(main, interpreter, options) ?? interpreter.run(main, stop));
+    cluster.allowStallsFor?.(0);
     if (clients && memoryShort?.aborted) await endEarly(options, journal, interpreter, clients);
     const isOver = (): boolean => interpreter.isHalted || stop.aborted || Boolean(options.liveness);
     const hasWaited = await awaitConnections(cluster, recoveryMs, { clock, isOver });

@@ -2,6 +2,7 @@ import { resolve } from "node:path";
 import type { Session } from "../../client/client.ts";
 import type { IoListener, MessageCounts } from "../../cluster/cluster.ts";
 import { BaseCluster } from "../../cluster/common/base-cluster.ts";
+import { askView } from "../../cluster/common/node-requests.ts";
 import { type FaultControls, faultControls } from "../../cluster/fault-table.ts";
 import { ClientFaults } from "../../cluster/proxy/client-faults.ts";
 import { onceNodeOf, portsOf, roleOf, startInOrder } from "../../cluster/server/roles.ts";
@@ -10,6 +11,7 @@ import type { NodeId } from "../../core/ids.ts";
 import { deriveSeed } from "../../core/random.ts";
 import type { NotTested } from "../../core/verdicts/not-tested.ts";
 import type { Message } from "../../node/message.ts";
+import type { NodeView } from "../../node/program.ts";
 import { EventLoop } from "../nodejs/event-loop.ts";
 import { useNetwork } from "../nodejs/hosts.ts";
 import { ServiceNode } from "../nodejs/service-node.ts";
@@ -18,6 +20,7 @@ import { destroySockets } from "../nodejs/sockets/socket-patches.ts";
 import { untilWriting } from "../programs/until-writing.ts";
 import { hasDatabases, SQLITE_LIMIT } from "../servers/sqlite/database-files.ts";
 import { SteppedClients } from "../stepper/client-programs.ts";
+import { SteppedNode } from "../stepper/stepped-node.ts";
 import { Tcp } from "../tcp/tcp.ts";
 import { IoEvents } from "../traffic/io-events.ts";
 import {
@@ -176,6 +179,11 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
     return this.#clientFaults?.proxied(session) ?? session;
   }
 
+  /** Stored runs of Node.js programs have the requests for all parts, and must still replay. */
+  override inspect(node: NodeId, part?: "leader"): Promise<NodeView | null> {
+    return askView(this.control, node, undefined, this.isStepped ? part : undefined);
+  }
+
   limits(): readonly NotTested[] {
     const usesSqlite = [...this.members.values()].some(({ node }) => hasDatabases(node.machine));
     return usesSqlite ? [SQLITE_LIMIT] : [];
@@ -183,6 +191,12 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
 
   watchIo(listener: IoListener): void {
     this.#io.listeners.push(listener);
+  }
+
+  allowStallsFor(ms: number): void {
+    const untilUs = this.#options.world.nowUs + ms * 1_000;
+    for (const { node } of this.members.values())
+      if (node instanceof SteppedNode) node.allowStallsUntil(untilUs);
   }
 
   settledForMs(): number {

@@ -20,6 +20,7 @@ import { CLIENT, outside, SimProcess, type Simulation } from "../nodejs/sim-proc
 import type { Engine, EngineOptions, SimulatedServer } from "../servers/server.ts";
 import { type SteppedLaunch, SteppedNode } from "../stepper/stepped-node.ts";
 import { projectOf } from "../stepper/stepped-roles.ts";
+import { threadingOf } from "../stepper/threading.ts";
 import type { Tcp } from "../tcp/tcp.ts";
 
 /** How the simulator runs a role that is a third-party server. */
@@ -98,7 +99,8 @@ export function nodeOf(
       return { command: command ?? [], env, files, installation, project: projectOf(server, role) };
     };
     const own = { name, seed, observer, tcp, dataFolder, diskMegabytes, logs, launch };
-    return { node: new SteppedNode({ ...hooks, ...own, reportDeparture }), endpoint };
+    const threading = threadingOf(seed);
+    return { node: new SteppedNode({ ...hooks, ...own, threading, reportDeparture }), endpoint };
   }
   const { mock } = role;
   const used = engines?.get(role);

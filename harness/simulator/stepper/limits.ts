@@ -9,5 +9,3 @@ export const LIMITS = {
   /** The size of each other writable folder. */
   scratchMegabytes: 512,
 } as const;
-
-export const PROCESSORS = 1;

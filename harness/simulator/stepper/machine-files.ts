@@ -1,19 +1,20 @@
 // The files that describe a simulated machine. They are the same on every host.
 
-import { LIMITS, PROCESSORS } from "./limits.ts";
+import { LIMITS } from "./limits.ts";
 
 export const HOME = "/faultline/home";
 
 const KILOBYTES = LIMITS.memoryMegabytes * 1_024;
-const EACH_PROCESSOR = Array.from({ length: PROCESSORS }, (_, at) => at);
-const PROCESSOR_RANGE = PROCESSORS === 1 ? "0" : `0-${PROCESSORS - 1}`;
 const IDLE_TICKS = "0 0 0 100000 0 0 0 0 0 0";
 
 /** Their contents by path. @param hosts the address of each name, with the node's own first. */
 export function machineFiles(
   hosts: ReadonlyMap<string, string>,
   dataFolder: string,
+  processorCount: number,
 ): Readonly<Record<string, string>> {
+  const processors = Array.from({ length: processorCount }, (_, at) => at);
+  const range = processorCount === 1 ? "0" : `0-${processorCount - 1}`;
   const [name = ""] = hosts.keys();
   const files = {
     "/etc/hosts": ["127.0.0.1 localhost", ...[...hosts].map(([host, ip]) => `${ip} ${host}`)],
@@ -27,13 +28,13 @@ export function machineFiles(
     "/etc/timezone": ["Etc/UTC"],
     "/etc/machine-id": [Buffer.from(name).toString("hex").padStart(32, "0").slice(-32)],
     ...prefixed("/sys/devices/system/cpu", {
-      online: [PROCESSOR_RANGE],
-      possible: [PROCESSOR_RANGE],
-      present: [PROCESSOR_RANGE],
-      ...Object.fromEntries(EACH_PROCESSOR.map((at) => [`cpu${at}/online`, ["1"]])),
+      online: [range],
+      possible: [range],
+      present: [range],
+      ...Object.fromEntries(processors.map((at) => [`cpu${at}/online`, ["1"]])),
     }),
     // The stepper opens these in place of the files in /proc.
-    ...prefixed("/faultline/proc", { ...procFiles(name), ...mountFiles(dataFolder) }),
+    ...prefixed("/faultline/proc", { ...procFiles(name, processors), ...mountFiles(dataFolder) }),
   };
   return Object.fromEntries(
     Object.entries(files).map(([path, lines]) => [path, `${lines.join("\n")}\n`]),
@@ -46,17 +47,17 @@ function prefixed(folder: string, files: Files): Files {
   return Object.fromEntries(Object.entries(files).map(([at, lines]) => [`${folder}/${at}`, lines]));
 }
 
-function procFiles(name: string): Files {
+function procFiles(name: string, processors: readonly number[]): Files {
   const free = (KILOBYTES * 3) / 4;
   const memory = { MemTotal: KILOBYTES, MemFree: free, MemAvailable: free, Buffers: 0, Cached: 0 };
   return {
-    cpuinfo: EACH_PROCESSOR.flatMap((at) => [
+    cpuinfo: processors.flatMap((at) => [
       `processor\t: ${at}`,
       "model name\t: Simulated processor",
       "cpu MHz\t\t: 1000.000",
       "physical id\t: 0",
       `core id\t\t: ${at}`,
-      `cpu cores\t: ${PROCESSORS}`,
+      `cpu cores\t: ${processors.length}`,
       "flags\t\t: fpu tsc cx8 cmov mmx fxsr sse sse2 ssse3 sse4_1 sse4_2 popcnt constant_tsc",
       "",
     ]),
@@ -65,7 +66,7 @@ function procFiles(name: string): Files {
     ),
     stat: [
       `cpu  ${IDLE_TICKS}`,
-      ...EACH_PROCESSOR.map((at) => `cpu${at} ${IDLE_TICKS}`),
+      ...processors.map((at) => `cpu${at} ${IDLE_TICKS}`),
       ...["ctxt 0", "btime 1767224600", "processes 1", "procs_running 1", "procs_blocked 0"],
     ],
     uptime: ["1000.00 1000.00"],

@@ -7,6 +7,7 @@ import { LIMITS } from "./limits.ts";
 import { type HostCommand, hostPathOf, placedCommand, placedFiles } from "./placement.ts";
 import type { Problem } from "./problems.ts";
 import { Stepper } from "./stepper.ts";
+import { PLAIN_THREADING } from "./threading.ts";
 
 const HOST = "n1";
 const DATA_FOLDER = "/data";
@@ -21,7 +22,12 @@ export interface LoneRun {
 }
 
 /** Runs one command to its end on a simulated machine of its own. @throws as {@link Stepper} does. */
-export function runAlone(given: HostCommand, seed = 1, observer: ServiceObserver = {}): LoneRun {
+export function runAlone(
+  given: HostCommand,
+  seed = 1,
+  observer: ServiceObserver = {},
+  threading = PLAIN_THREADING,
+): LoneRun {
   const world = new World();
   const hosts = new Map([[HOST, []]]);
   const tcp = new Tcp({ world, seed, observer, hosts, conditions: PERFECT_LINKS });
@@ -31,6 +37,7 @@ export function runAlone(given: HostCommand, seed = 1, observer: ServiceObserver
   const stepper = new Stepper({
     world,
     tcp,
+    threading,
     machine: {
       node: HOST,
       seed,
@@ -55,6 +62,7 @@ export function runAlone(given: HostCommand, seed = 1, observer: ServiceObserver
     onProblem: (problem) => problems.push(problem),
   });
   try {
+    stepper.stallsUntilUs = Number.POSITIVE_INFINITY;
     stepper.start(command, 0);
     while (ending === undefined && world.step());
   } finally {

@@ -21,6 +21,7 @@ import {
 import type { Problem } from "./problems.ts";
 import type { Stream } from "./protocol.ts";
 import { Stepper } from "./stepper.ts";
+import type { Threading } from "./threading.ts";
 import { STEPPER_FOLDER } from "./view.ts";
 
 /** The time until a process runs. Its own start then takes as long as its calls and waits do. */
@@ -41,6 +42,8 @@ export interface SteppedNodeOptions {
   readonly hasInput?: boolean;
   readonly name: NodeId;
   readonly seed: Seed;
+  /** Default: one processor, and no stalls. */
+  readonly threading?: Threading;
   readonly dataFolder: string;
   readonly diskMegabytes: number | undefined;
   readonly logs: readonly string[];
@@ -105,6 +108,7 @@ export class SteppedNode {
       machine: this.machine,
       ...(tcp && { tcp }),
       hasInput,
+      threading: this.#options.threading,
       view: {
         ...placedFiles(launch),
         hosts: tcp?.hostsSeenBy(this.name) ?? new Map([[this.name, LONE_ADDRESS]]),
@@ -149,6 +153,10 @@ export class SteppedNode {
 
   signal(name: NodeJS.Signals): void {
     this.#stepper?.signal(name);
+  }
+
+  allowStallsUntil(atUs: number): void {
+    if (this.#stepper) this.#stepper.stallsUntilUs = atUs;
   }
 
   pause(): void {

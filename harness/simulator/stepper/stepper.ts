@@ -14,10 +14,11 @@ import { stepperFiles } from "./build.ts";
 import { Channel } from "./channel.ts";
 import { Connections } from "./connections.ts";
 import { type Debuggee, debuggeeOf } from "./debuggee.ts";
-import { LIMITS, PROCESSORS } from "./limits.ts";
+import { LIMITS } from "./limits.ts";
 import type { PlacedCommand } from "./placement.ts";
 import { limitProblem, outsideHostProblem, type Problem, problemOf } from "./problems.ts";
 import { type Report, STREAMS, type Stream, strings, wordOfIp, words } from "./protocol.ts";
+import { PLAIN_THREADING, type Threading } from "./threading.ts";
 import { type View, viewFrames } from "./view.ts";
 
 const NS_PER_US = 1_000;
@@ -35,6 +36,8 @@ export interface StepperOptions {
   /** Default: the programs reach no other host. */
   readonly tcp?: Tcp;
   readonly view: View;
+  /** Default: one processor, and no stalls. */
+  readonly threading?: Threading | undefined;
   /** Whether stdin gets the bytes of {@link Stepper.write}. Default: it is empty. */
   readonly hasInput?: boolean;
   /** The name in messages. Default: that of the node. */
@@ -59,6 +62,8 @@ interface Life extends SocketOwner {
  * which the programs run until all their threads wait.
  */
 export class Stepper {
+  /** Until when threads are stalled, if the threading has stalls. */
+  stallsUntilUs = 0;
   readonly #options: StepperOptions;
   readonly #channel: Channel;
   readonly #label: EventLabel;
@@ -162,17 +167,18 @@ export class Stepper {
 
   #setUp(vdso: Buffer): void {
     const { hasInput = false, machine, view } = this.#options;
+    const { processors } = this.#options.threading ?? PLAIN_THREADING;
     const [[host, ip] = ["localhost", "127.0.0.1"]] = view.hosts;
     const hostName = Buffer.alloc(HOST_NAME_BYTES);
     hostName.write(host, 0, HOST_NAME_BYTES - 1);
     const numbers = words(
-      ...[machine.seed, machine.seed / 2 ** 32, wordOfIp(ip), PROCESSORS],
+      ...[machine.seed, machine.seed / 2 ** 32, wordOfIp(ip), processors],
       ...[LIMITS.threads, LIMITS.memoryMegabytes, watchdogSeconds() * 1_000],
       ...[Number(machine.observer.onCalls !== undefined), Number(hasInput), WINDOW_BYTES],
     );
     this.#channel.post({ command: "configure", data: Buffer.concat([numbers, hostName]) });
     this.#channel.post({ command: "loadVdso", data: vdso });
-    for (const frame of viewFrames(view)) this.#channel.post(frame);
+    for (const frame of viewFrames(view, processors)) this.#channel.post(frame);
     this.#channel.post({ command: "enterRoot" });
     const [first] = this.#ask();
     if (first?.type === "idle") return;
@@ -237,11 +243,12 @@ export class Stepper {
   };
 
   #postTurn(aheadUs: number): void {
-    const { machine, world } = this.#options;
+    const { machine, threading, world } = this.#options;
     const wallOffsetMs = machine.wallClockMs() - Math.floor(world.nowUs / 1_000);
-    const data = Buffer.allocUnsafe(16);
+    const data = Buffer.allocUnsafe(24);
     data.writeBigInt64LE(BigInt(UPTIME_NS + (world.nowUs + aheadUs) * NS_PER_US));
     data.writeBigInt64LE(BigInt(wallOffsetMs) * 1_000_000n - BigInt(UPTIME_NS), 8);
+    data.writeBigInt64LE(threading?.hasStalls && world.nowUs < this.stallsUntilUs ? 1n : 0n, 16);
     this.#channel.post({ command: "run", data });
   }
 

@@ -43,9 +43,9 @@ export function isHidden(path: string): boolean {
 }
 
 /** The commands that build a view. */
-export function viewFrames(view: View): readonly Frame[] {
+export function viewFrames(view: View, processors: number): readonly Frame[] {
   const { binds, dataFolder, diskMegabytes, hosts, links, logs } = view;
-  const own = machineFiles(hosts, dataFolder);
+  const own = machineFiles(hosts, dataFolder, processors);
   const left = [
     ...[...SCRATCH_FOLDERS, ...REPLACED, ...CONTAINER_FOLDERS, ...loopMounts()],
     ...[dataFolder, ...Object.keys(own), ...[...binds.keys()].filter((it) => !isHidden(it))],

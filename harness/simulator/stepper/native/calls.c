@@ -116,10 +116,10 @@ static long result_of(struct thread *thread) {
 }
 
 bool decide(struct thread *thread) {
-  if (thread->call != SYS_sched_yield) thread->yields = 0;
   calling_thread = thread->id;
   long result = result_of(thread);
   calling_thread = 0;
+  note_decided(thread, result == WAITS);
   if (result == PASS && thread->attempt.is_performed) result = perform(thread);
   if (thread->state == DEAD) return false;
   if (result == WAITS) {

@@ -11,6 +11,10 @@
 #define NS_PER_TICK (10 * NS_PER_MS)
 // A sleep may always last longer. Runtimes that poll every few microseconds would otherwise cause most stops.
 #define MAX_OVERSLEEP_NS (2 * NS_PER_MS)
+// A thread that has done nothing but take this many short sleeps only watches the others, as Go's monitor thread does.
+#define SHORT_SLEEP_NS (100 * NS_PER_US)
+#define WATCHER_SLEEPS 16
+#define MAX_WATCHER_OVERSLEEP_NS (20 * NS_PER_MS)
 #define FIRST_YIELD_NS (10 * NS_PER_US)
 #define MAX_YIELD_DOUBLINGS 7
 
@@ -89,6 +93,29 @@ long on_getrusage(struct thread *thread) {
   return give(thread, thread->args[1], &usage, sizeof usage);
 }
 
+static bool is_sleep(long call) { return call == SYS_nanosleep || call == SYS_clock_nanosleep; }
+
+// Whether the call waits for work. In any other call that blocks, a thread may need a watcher to hand its work on.
+static bool is_idle_call(long call) {
+  return call == SYS_futex || call == SYS_epoll_pwait || call == SYS_sched_yield || is_sleep(call);
+}
+
+void note_decided(struct thread *thread, bool blocks) {
+  if (thread->call != SYS_sched_yield) thread->yields = 0;
+  if (thread->call != SYS_futex && !is_sleep(thread->call)) thread->short_sleeps = 0;
+  if (!blocks || is_idle_call(thread->call) || thread->attempt.deadline < NOW + MAX_OVERSLEEP_NS) return;
+  EACH_THREAD(it)
+    if (it->process == thread->process && it->state == BLOCKED && is_sleep(it->call) && it->short_sleeps > 0)
+      it->attempt.deadline = MIN(it->attempt.deadline, NOW + SHORT_SLEEP_NS);
+}
+
+static int64_t oversleep_ns(const struct thread *thread) {
+  bool is_watcher = thread->short_sleeps == WATCHER_SLEEPS;
+  EACH_THREAD(it)
+    if (it->process == thread->process && it->state == BLOCKED && !is_idle_call(it->call)) is_watcher = false;
+  return (int64_t)(random_word() % (is_watcher ? MAX_WATCHER_OVERSLEEP_NS : MAX_OVERSLEEP_NS));
+}
+
 // nanosleep and clock_nanosleep
 long on_sleep(struct thread *thread) {
   bool has_clock = thread->call == SYS_clock_nanosleep;
@@ -99,8 +126,9 @@ long on_sleep(struct thread *thread) {
     int64_t ns;
     long result = peek_timespec(thread, times[0], &ns);
     if (result < 0) return result;
+    thread->short_sleeps = !is_absolute && ns <= SHORT_SLEEP_NS ? MIN(thread->short_sleeps + 1, WATCHER_SLEEPS) : 0;
     if (is_absolute) set_clock_deadline(thread, is_wall_clock(thread->args[0]), ns);
-    else set_timeout(thread, ns + (int64_t)(random_word() % MAX_OVERSLEEP_NS));
+    else set_timeout(thread, ns + oversleep_ns(thread));
     thread->attempt.progress = NOW + ns;
   }
   if (has_expired(thread)) return 0;

@@ -21,7 +21,8 @@ long on_epoll_wait(struct thread *thread) {
   int timeout_ms = (int)thread->args[3];
   if (!set || set->kind != CAN_BLOCK || (int)thread->args[2] <= 0) return PASS;
   if (is_ready(set, POLLIN)) return PASS;
-  if (timeout_ms >= 0) set_timeout(thread, timeout_ms * NS_PER_MS);
+  // A wait may always last longer. Runtimes round their timeouts down, and would wait a second time for the rest.
+  if (timeout_ms >= 0) set_timeout(thread, (timeout_ms + (timeout_ms > 1 ? 1L : 0L)) * NS_PER_MS);
   if (has_expired(thread)) return 0;
   if (!use_mask(thread, thread->args[4])) return -EFAULT;
   watch(thread, set, POLLIN);

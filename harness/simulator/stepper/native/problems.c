@@ -104,12 +104,14 @@ void check_memory(void) {
 }
 
 static void give_up_spinning(struct thread *thread) {
-  char what[96];
+  char what[160], processors[64] = "";
+  if (configuration.processors > 1)
+    snprintf(processors, sizeof processors, ", with the %u processors of this seed", configuration.processors);
   ptrace(PTRACE_INTERRUPT, thread->id, 0, 0);
   while (waitpid(thread->id, NULL, __WALL) < 0 && errno == EINTR) continue;
   load_registers(thread);
-  snprintf(what, sizeof what, "ran for %g s of CPU time without waiting or reading a clock",
-           configuration.watchdog_ms / 1000.0);
+  snprintf(what, sizeof what, "ran for %g s of CPU time without waiting or reading a clock%s",
+           configuration.watchdog_ms / 1000.0, processors);
   give_up(thread, SPINS, what);
 }
 

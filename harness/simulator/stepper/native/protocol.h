@@ -78,6 +78,7 @@ struct configuration {
 struct turn {
   int64_t monotonic_ns;
   int64_t wall_offset_ns;
+  int64_t stalls_threads;
 };
 
 struct idle {

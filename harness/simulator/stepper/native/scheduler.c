@@ -7,7 +7,6 @@
 #define TURN_NS (500 * NS_PER_US)
 // A thread that could go on is preempted at one call in this many.
 #define PREEMPTION_ODDS 8
-#define MAX_CLOCK_READS 2000
 
 const char any_release;
 // A call that is not trapped can make a file ready too, so the files are also polled before the clock jumps.
@@ -100,6 +99,10 @@ static struct thread *choose(int64_t *next) {
     if (it->state == BLOCKED) *next = MIN(*next, it->attempt.deadline);
     if (it->state != RESUMABLE && it->state != CALLING) continue;
     if (it->goes_first) return it;
+    if (it->stalled_until_ns > NOW) {
+      *next = MIN(*next, it->stalled_until_ns);
+      continue;
+    }
     runnable = grow(runnable, &capacity, count + 1, sizeof(struct thread *));
     runnable[count++] = it;
   }
@@ -110,13 +113,17 @@ void run_first(struct thread *thread) { thread->goes_first = may_be_overtaken = 
 
 // Nothing else runs between the decision to pass a call and that call, so a file that was ready still is.
 static void run_thread(struct thread *thread, int64_t end_ns) {
+  bool goes_first = thread->goes_first;
   thread->goes_first = may_be_overtaken = false;
+  thread->stalled_until_ns = 0;
   do {
     if (thread->state == CALLING) {
+      if (!goes_first && try_stall(thread)) break;
       bool is_passed = decide(thread);
-      if (thread->state != RESUMABLE || (!is_passed && may_be_overtaken)) break;
+      if (thread->state != RESUMABLE || (!is_passed && (may_be_overtaken || (!goes_first && try_stall(thread))))) break;
     }
-    if (clock_page->reads_left < 0) clock_page->reads_left = (int64_t)(random_word() % MAX_CLOCK_READS);
+    goes_first = false;
+    allow_clock_reads();
     resume(thread);
     has_run_since_poll = true;
   } while (thread->state == CALLING && NOW <= end_ns && random_word() % PREEMPTION_ODDS != 0);
@@ -135,6 +142,7 @@ static void set_clocks(const struct turn *turn) {
 
 int64_t run_turn(const struct turn *turn) {
   set_clocks(turn);
+  set_stalling(turn->stalls_threads);
   check_memory();
   int64_t end_ns = turn->monotonic_ns + TURN_NS;
   for (;;) {

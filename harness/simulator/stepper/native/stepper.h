@@ -102,7 +102,8 @@ struct thread {
   struct watch *watches;
   int watch_count, watch_capacity;
   bool may_have_signal, goes_first;
-  int yields;
+  int yields, short_sleeps;
+  int64_t stalled_until_ns;
   int64_t cpu_ns;
   // The word that the kernel clears when the thread exits.
   long exit_word;
@@ -245,6 +246,13 @@ void end_attempt(struct thread *thread);
 void note_file_change(void);
 // Awaited by calls that can only be tried again, such as for a lock, whenever something has been released.
 extern const char any_release;
+
+// stalls.c
+void set_stalling(bool is_on);
+// Sets how often the next thread can read the clock before it stops.
+void allow_clock_reads(void);
+// Returns whether the thread, which could go on, has been stalled.
+bool try_stall(struct thread *thread);
 
 // calls.c
 void install_filter(void);
@@ -389,6 +397,8 @@ long give_timespec(const struct thread *thread, long address, int64_t ns);
 int64_t ns_of(int64_t seconds, int64_t ns);
 bool is_wall_clock(long clock);
 bool is_cpu_clock(long clock);
+// Call this after each attempt of a call. It affects how long later sleeps and yields take.
+void note_decided(struct thread *thread, bool blocks);
 // Sets the deadline of a call to a time on one of the clocks.
 void set_clock_deadline(struct thread *thread, bool is_wall, int64_t ns);
 

@@ -12,10 +12,12 @@ static inline long system_call(long number, long first, void *second) {
   return number;
 }
 
+// The thread yields after the read, so a stall there leaves it with an old time.
 static inline int64_t read_clock(int is_wall) {
-  if (--PAGE->reads_left < 0) system_call(SYS_sched_yield, 0, 0);
   PAGE->monotonic_ns += CLOCK_READ_NS;
-  return PAGE->monotonic_ns + (is_wall ? PAGE->wall_offset_ns : 0);
+  int64_t ns = PAGE->monotonic_ns + (is_wall ? PAGE->wall_offset_ns : 0);
+  if (--PAGE->reads_left < 0) system_call(SYS_sched_yield, 0, 0);
+  return ns;
 }
 
 int __vdso_clock_gettime(clockid_t clock, struct timespec *time) {

@@ -1,0 +1,15 @@
+import { expect, test } from "vitest";
+import { runAlone } from "./probe.ts";
+import { compileScenarios } from "./testing/scenarios.ts";
+
+const project = compileScenarios("races");
+
+test.each(["at_call", "at_clock_read"])("only stalls find the race %s, and it repeats", (name) => {
+  const command = { command: ["./program", name, "."], env: {}, project };
+  const run = (seed, hasStalls) => runAlone(command, seed, {}, { processors: 2, hasStalls });
+  for (const seed of [1, 2, 3])
+    expect(run(seed, false).output).toBe("2 processors, 0 seats booked twice\n");
+  const [first, second] = [run(1, true), run(1, true)];
+  expect(first.output).toMatch(/^2 processors, [1-9]\d* seats booked twice\n$/);
+  expect([second.output, second.hash]).toEqual([first.output, first.hash]);
+});
