@@ -27,6 +27,9 @@ export class UsageError extends FaultlineError {
   }
 }
 
+/** A simulated thread looped without making a call, so no other thread could run. Another seed may avoid that loop. */
+export class SpinError extends UsageError {}
+
 /** The harness, the machine or the system under test failed to start: exit code 255. */
 export class HarnessError extends FaultlineError {
   constructor(message: string, facts: ErrorFacts = {}) {

@@ -25,7 +25,7 @@ export interface HuntDocument extends ReturnType<typeof totalsOf>, Partial<Clust
   readonly notTested?: readonly { readonly kind: string; readonly message: string }[];
 }
 
-/** The keys that only a hunt on real nodes has. */
+/** The keys that only a cluster's hunt has. */
 export interface ClusterFacts {
   readonly reason: string;
   readonly driver: Plan["driver"];
@@ -35,6 +35,8 @@ export interface ClusterFacts {
   readonly advice: string | null;
   readonly neverHappened: readonly string[];
   readonly doubts: readonly UnknownRun[];
+  /** The simulated seeds in which a thread spun. */
+  readonly skipped: readonly UnknownRun[];
   readonly gaps: readonly Gap[];
   readonly workShare: number;
   readonly page: string;
@@ -161,7 +163,7 @@ export function totalsOf(findings: HuntTotals, flags: HuntFlags) {
 
 type Failure = Pick<SavedRun, "fingerprint" | "folder" | "group" | "plan" | "reason">;
 
-export function factsOf(failure: Failure & { readonly hash?: string }, story: unknown) {
+export function factsOf(failure: Failure & { readonly hash?: string | null }, story: unknown) {
   const { fingerprint, folder, group, hash = null, plan, reason } = failure;
   const { reproduce, seed } = plan;
   return { fingerprint, group, seed, reason, hash, folder, reproduce, story };

@@ -56,7 +56,7 @@ export interface FaultSetting extends Omit<NemesisContext, "endangered" | "holds
 
 export interface NemesisOptions
   extends FaultSetting,
-    Pick<EpisodeOptions, "gate" | "onUnhealed" | "startMs" | "toleratedOutageMs">,
+    Pick<EpisodeOptions, "gate" | "onDone" | "onUnhealed" | "startMs" | "toleratedOutageMs">,
     Pick<Fault, "operations">,
     Pick<Waits, "operationWaitMs">,
     Omit<SingleRunOptions, "endNs" | "failovers" | "faults" | "membersChange" | "roleNames"> {

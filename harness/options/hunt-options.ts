@@ -17,21 +17,21 @@ export const SEARCH = inGroup("Search", {
   }),
   budget: option(seconds(), "seconds to search", {
     formerly: "timeLimit",
-    defaultText: `${DEFAULT_BUDGET_S}; ${REAL_BUDGET_S} on real nodes; unlimited with --seeds`,
+    defaultText: `${DEFAULT_BUDGET_S}; ${REAL_BUDGET_S} on real nodes and for binaries; unlimited with --seeds`,
   }),
   runTime: option(seconds(0.1, 3_600), "maximum seconds of faults per run", {
-    defaultText: "8; 4 for Node.js services; about a minute on real nodes",
+    defaultText: "8; 4 for Node.js services; about a minute on real nodes and for binaries",
   }),
   seedTimeout: option(
     seconds(),
     "real seconds for one simulated seed, without the one-time setup",
     {
-      defaultText: `${DEFAULT_SEED_TIMEOUT_S}`,
+      defaultText: `${DEFAULT_SEED_TIMEOUT_S}; for binaries, 400 plus 20 times the run's virtual time`,
     },
   ),
   jobs: option(integer(1, MOST.jobs), "number of simulator processes, or of real clusters", {
     short: "j",
-    defaultText: "one process per core; one cluster",
+    defaultText: "one process per core, for binaries as far as memory allows; one real cluster",
   }),
   ioFaults: toggle(
     "in some seeds, inject faults just before or after a Node.js service's socket writes and file changes",
@@ -59,7 +59,7 @@ const EACH_RUN = {
     ...SUBJECT.seed,
     group: "Search" as const,
     help: "the first seed",
-    defaultText: "1; on real nodes, after the last hunt's",
+    defaultText: "1; on real nodes and for binaries, after the last hunt's",
   },
   faults: { ...SUBJECT.faults, default: "all", defaultText: "all; each seed uses some of them" },
   ...(mapOptions(VARIED, ({ default: _, ...it }) => ({
@@ -82,11 +82,14 @@ export const HUNT_OPTIONS = {
     }),
   }),
   ...inGroup("Search", {
-    feedback: toggle("on real nodes: aim at the I/O sites and log lines of earlier runs", {
-      default: true,
-    }),
+    feedback: toggle(
+      "on real nodes and for binaries: aim at the I/O sites and log lines of earlier runs",
+      {
+        default: true,
+      },
+    ),
     prune: toggle(
-      "on real nodes: past 500 MB, keep only the plan and verdict of older passing runs",
+      "on real nodes and for binaries: past 500 MB, keep only the plan and verdict of older passing runs",
       { default: true },
     ),
     shrinkBudget: option(seconds(), "on real nodes: seconds to shrink", {

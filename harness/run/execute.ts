@@ -167,7 +167,7 @@ export function runOnCluster(
     },
     () => journal,
   );
-  const access = { ...observers, ...clients.runOptions, cluster, journal: () => journal };
+  const access = { ...observers, ...clients.runOptions, clock, cluster, journal: () => journal };
   const gate: RecoveryGate = new RecoveryGate(testCase, access);
   const logWatch = new LogWatch(logs, clock, testCase, folder, stage.onSdkOutput);
   const history = stage.play(() =>

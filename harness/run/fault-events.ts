@@ -1,8 +1,10 @@
 // What a run watches so that its faults can wait for it.
 
+import type { Cluster } from "../cluster/cluster.ts";
 import type { ClusterSetup } from "../cluster/driver.ts";
 import type { LogFeed } from "../core/history/log-lines.ts";
 import { hasRealPrograms } from "../core/plans/plan.ts";
+import { overridden } from "../core/values/overridden.ts";
 import { LeaderWatch } from "../nemesis/scheduler/leader-watch.ts";
 import { RecentWrites } from "../nemesis/scheduler/recent-writes.ts";
 import { Triggers } from "../nemesis/triggers/triggers.ts";
@@ -39,9 +41,15 @@ export function faultEventsOf(
     writes: isReal ? new RecentWrites(clock) : null,
     leaders:
       mayFailOver && (isReal || (plan.phases && !plan.schedule))
-        ? new LeaderWatch(cluster, clock)
+        ? new LeaderWatch(clusterForFaults(plan, cluster), clock)
         : null,
   };
+}
+
+/** A hunt's episodes time their own faults. A wait for a stepped node's disk write would give it time for its repairs. */
+export function clusterForFaults({ phases }: Case["plan"], cluster: Cluster): Cluster {
+  const { untilWriting: _, ...processes } = cluster.processes;
+  return phases && cluster.isStepped ? overridden(cluster, { processes }) : cluster;
 }
 
 /**

@@ -26,7 +26,11 @@ export function atRate(plan: Plan, generator: Generator): Generator {
         ? Number.POSITIVE_INFINITY
         : usual(timeMs, count);
   const staggered = stagger(deriveSeed(plan.seed, "rate"), 1_000 / plan.rate, generator, speedAt);
-  return restAfter(needsBackOff, BACKOFF_MS, staggered);
+  return withBackoff(staggered);
+}
+
+export function withBackoff(generator: Generator): Generator {
+  return restAfter(needsBackOff, BACKOFF_MS, generator);
 }
 
 function isAtFullSpeed({ load }: Plan, timeMs: number): boolean {

@@ -21,7 +21,7 @@ import { Failovers } from "../nemesis/scheduler/failovers.ts";
 import { RejoinGate } from "../nemesis/scheduler/rejoin.ts";
 import { traitsOf } from "../system/node-traits.ts";
 import type { Case } from "./case.ts";
-import { type FaultEvents, usesRareLogs } from "./fault-events.ts";
+import { clusterForFaults, type FaultEvents, usesRareLogs } from "./fault-events.ts";
 import { normalizePlan } from "./normalize-schedule.ts";
 import { atRate } from "./request-rate.ts";
 import { FINAL_TIMEOUT_MS } from "./runner/run-end.ts";
@@ -85,7 +85,7 @@ export function activityOf(
   const timeoutMs = plan.failoverTimeoutMs ?? 0;
   const setting = {
     clock,
-    cluster,
+    cluster: clusterForFaults(plan, cluster),
     roles,
     ...events,
     unboundedDamage,
@@ -171,6 +171,9 @@ function generated(
   // Allows for gaps between the outages.
   const outagesMs = (plan.longOutage?.durationMs ?? 0) * (2 * (plan.longOutage?.count ?? 1) - 1);
   let cutMs: number | undefined;
+  const endFaultsAt = (nowNs: number): void => {
+    cutMs ??= Math.min(0, Math.ceil(nowNs / NS_PER_MS) - faultsMs);
+  };
   const { failovers, gate } = setting;
   const extensionMs = (): number =>
     gate.stuckNs
@@ -188,9 +191,8 @@ function generated(
         operations: maintenanceNames(setting.administered?.administration, plan),
         phases: plan.phases,
         toleratedOutageMs: plan.phases && system.toleratedOutageMs,
-        onUnhealed(nowNs) {
-          cutMs ??= Math.min(0, Math.ceil(nowNs / NS_PER_MS) - faultsMs);
-        },
+        onUnhealed: endFaultsAt,
+        onDone: plan.phases?.at(-1)?.endsRun && endFaultsAt,
         intervalMs,
         endNs: () => (faultsMs + outagesMs + extensionMs()) * NS_PER_MS,
         targets,

@@ -10,7 +10,11 @@ const LAST_RUNS = 7;
 /** Estimates a job's duration: the median of its recent results, or a guess from its flags. */
 export function estimateMs(job: SuiteJob, log: readonly ResultLine[]): number {
   // A hunt that ended early with a violation says nothing about the next one.
-  if (job.hunt !== undefined) return firstGuessMs({ ...job, testCount: 1 }) + shrinkingMs(job);
+  if (job.hunt !== undefined) {
+    // A budget is real time, also in the simulator.
+    const driver = job.driver === "sim" ? "local" : job.driver;
+    return firstGuessMs({ ...job, driver, testCount: 1 }) + shrinkingMs(job);
+  }
   const last = log
     .filter((line) => line.cell === job.id && line.outcome !== "not-run")
     .slice(-LAST_RUNS)

@@ -35,7 +35,7 @@ test("systems take turns whatever their outcome, and a hunt that failed runs aga
 
 test.each([
   [[], "axes"],
-  [[{ ...HUNT, driver: "sim" }], "hunts.0.driver"],
+  [[{ ...HUNT, driver: "cloud" }], "hunts.0.driver"],
   [[{ ...HUNT, options: { seed: 1 } }], "hunts.0.options"],
 ])("rejects the hunts %j", (hunts, path) => {
   expect(() => parseConfig(configOf(...hunts), "file")).toThrow(`suites.nightly.${path}`);

@@ -1,4 +1,4 @@
-// What differs for a job that is a hunt on real nodes: its stores outlast the suite run, and it prints another document.
+// What differs for a job that is a hunt: its stores outlast the suite run, and it prints another document.
 
 import { cpSync, existsSync, statSync } from "node:fs";
 import { basename, relative } from "node:path";

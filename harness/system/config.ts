@@ -125,11 +125,11 @@ const {
   ...OF_HUNTS
 } = HUNT_OPTIONS;
 
-/** A hunt on real nodes, which continues from the previous suite run. */
+/** A hunt on real nodes or on simulated binaries, which continues from the previous suite run. */
 const huntSchema = strictOptions({
   /** The systems of a list take turns, one in each suite run. */
   system: z.union([systemSchema.transform((it) => [it]), z.array(systemSchema).min(1)]),
-  driver: driverSchema.exclude(["sim"]),
+  driver: driverSchema,
   /** Seconds to search. */
   budget: secondsSchema,
   /** Other options of `hunt`. */

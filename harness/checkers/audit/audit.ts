@@ -1,14 +1,15 @@
 import { faultRecords } from "../../core/faults/faults.ts";
 import { type AuditedWrite, type AuditRange, auditedWrites } from "../../core/history/audit.ts";
 import type { History } from "../../core/history/history.ts";
-import { harnessNotes, notedLines, stuckIn } from "../../core/history/notes.ts";
+import { divergenceIn, harnessNotes, notedLines, stuckIn } from "../../core/history/notes.ts";
+import { isWrite } from "../../core/history/operation-types.ts";
 import type { Audit } from "../../core/plans/plan.ts";
 import { plural } from "../../core/values/plural.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
 import type { ClaimedModel } from "../../core/verdicts/consistency.ts";
 import type { NotTested } from "../../core/verdicts/not-tested.ts";
 import { renderFinding } from "../../core/verdicts/render.ts";
-import { joinText, opRange, type Text, text } from "../../core/verdicts/text.ts";
+import { joinText, opRange, opRef, type Text, text } from "../../core/verdicts/text.ts";
 import { type Doubt, withDoubts } from "../../core/verdicts/verdict.ts";
 import { isClaimed } from "../by-claim.ts";
 import { verdictOn, withLostWrites } from "../findings.ts";
@@ -45,8 +46,12 @@ export function audit(plan: Audit, claimed: readonly ClaimedModel[] | null): Che
       "replica-missed-delete":
         "A replica has a key whose delete was acknowledged. It has applied later writes, so it is not just behind.",
       "replica-mismatch": "A replica has a value that was never written to that key.",
+      "replica-divergence":
+        "After an episode of faults, replicas kept different values for a key. Each has applied later writes, so none is just behind.",
     },
     async check(history) {
+      const divergence = divergenceIn(history);
+      if (divergence) return verdictOn([divergenceFinding(divergence, history)], null, {});
       const reason = "The replicas were not audited, because a node was stuck.";
       if (stuckIn(history)) return withDoubts({ valid: true }, [], [{ subject: "audit", reason }]);
       const all = auditedWrites(history, plan.operation).map((write, at) => ({ ...write, at }));
@@ -81,6 +86,22 @@ export function audit(plan: Audit, claimed: readonly ClaimedModel[] | null): Che
       };
     },
   };
+}
+
+function divergenceFinding(
+  { key, keyCount, values, waitedMs }: NonNullable<ReturnType<typeof divergenceIn>>,
+  history: History,
+) {
+  const changes = history.operations.filter(
+    ({ invoke }) => String(invoke.key) === key && isWrite(invoke),
+  );
+  const ops = changes.slice(-SHOWN_RANGES).map((it) => (it.completion ?? it.invoke).index);
+  const copies = Object.entries(values).map(
+    ([node, value]) => `${node} has ${value ?? "no value"}`,
+  );
+  const summary = `Replicas differed in ${plural(keyCount, "key")} for ${waitedMs / 1_000} s without a fault, although each has a later write`;
+  const message = text`${summary}. For the key ${key}, ${copies.join(", ")}. Its last changes: ${joinText(ops.map(opRef), ", ")}.`;
+  return renderFinding({ anomaly: "replica-divergence", message, ops }, history);
 }
 
 function onAnyReplica(

@@ -4,6 +4,7 @@ import { currentBugNames } from "../../compat/old-names.ts";
 import { FaultlineError, UsageError } from "../../core/errors.ts";
 import { findNamed } from "../../core/find-named.ts";
 import { assertStartable, configurationsOn } from "../../drivers/planning.ts";
+import { hasClusterSearch } from "../../hunt/cluster/cluster-request.ts";
 import { RUN_FLAGS } from "../../options/run-options.ts";
 import { ALL_CAPABILITIES, planOf } from "../../run/plan/plan.ts";
 import { runFlagsOf } from "../../run/plan/run-request.ts";
@@ -70,6 +71,13 @@ function check(job: SuiteJob, defined: System | undefined): void {
   const flags = runFlagsOf(Object.fromEntries(ofRuns));
   const found = defined ?? builtInOrGiven(flags, SYSTEMS);
   assertStartable(found, flags.on);
+  if (job.hunt !== undefined && !hasClusterSearch(found, flags.on, flags.settings))
+    throw new UsageError(
+      `A suite can simulate only the hunts of binaries, and ${found.name} has none`,
+      {
+        hint: 'Choose another driver, or list the system under axes with driver: ["sim"].',
+      },
+    );
   const hasOwnContext = "existing" in found.nodes && found.nodes.existing !== undefined;
   if (flags.on === "kubernetes" && !flags.context && !hasOwnContext)
     throw new UsageError("Kubernetes needs a context. Faultline never uses the current context", {

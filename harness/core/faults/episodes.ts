@@ -59,6 +59,8 @@ export const phaseSchema = z
     fromMs: z.number().nonnegative(),
     untilMs: z.number().nonnegative(),
     episodes: z.array(episodeSchema).readonly(),
+    /** For the last phase: whether its episodes run only once, and the run then ends early. */
+    endsRun: z.literal(true).exactOptional(),
   })
   .readonly();
 export type Phase = z.infer<typeof phaseSchema>;

@@ -179,6 +179,15 @@ const noteSchema = z.discriminatedUnion("note", [
     waitedMs: z.number(),
     error: z.string(),
   }),
+  /** After an episode, replicas had different values for `waitedMs`, although each had applied a later write. */
+  z.object({
+    note: z.literal("diverged"),
+    /** The first of `keyCount` such keys, and its value on each node. */
+    key: z.string(),
+    values: z.record(z.string(), z.number().nullable()),
+    keyCount: z.number(),
+    waitedMs: z.number(),
+  }),
   /** The final reads start. All earlier operations have completed. */
   z.object({ note: z.literal("final-phase") }),
   /** What the audit found in a node's own copy of the data, or the error that ended the audit there. */
@@ -293,4 +302,8 @@ export function harnessNote({ value }: Op): HarnessNote | null {
 /** Whether the note is a violation that ended its run. */
 export function haltsRun(note: HarnessNote | null): boolean {
   return note?.note === "invariant" && note.sdk === undefined;
+}
+
+export function divergenceIn(history: History) {
+  return harnessNotes(history).find((it) => it.note === "diverged");
 }

@@ -56,6 +56,8 @@ const auditSchema = z
     /** How long an incomplete replica may go without gaining a write. */
     timeoutMs: z.number().int().positive(),
     repairsOnRequest: z.boolean(),
+    /** Whether the replicas are also compared after each episode. */
+    betweenEpisodes: z.literal(true).exactOptional(),
   })
   .readonly();
 export type Audit = z.infer<typeof auditSchema>;
@@ -81,6 +83,20 @@ const clientGroupSchema = z
     /** Each client works only while the earlier clients of its node are busy. */
     hasSpares: z.literal(true).exactOptional(),
     isAudited: z.literal(true).exactOptional(),
+    /** Places the operations around the faults. Default: they arrive steadily, at `rate`. */
+    pace: z
+      .object({
+        /**
+         * After each injection and heal, and when writes resume: the number of operations for each tenfold of the time
+         * since then, until they have slowed down to `rate`.
+         */
+        surge: z.number().positive().exactOptional(),
+        /** Whether the group works only while a fault is active. */
+        duringFaults: z.literal(true).exactOptional(),
+        maxOperations: z.number().int().positive().exactOptional(),
+      })
+      .readonly()
+      .exactOptional(),
   })
   .readonly();
 
@@ -197,7 +213,7 @@ export const planSchema = z
     nemesisIntervalMs: z.number().int().positive(),
     /** A fixed schedule of operations and faults. Null: they are generated from the seed during the run. */
     schedule: scheduleSchema.nullable(),
-    /** The faults of each phase of a hunt on real nodes. A `schedule` replaces them. Default: `scenes` decides. */
+    /** The faults of each phase of a cluster's hunt. A `schedule` replaces them. Default: `scenes` decides. */
     phases: z.array(phaseSchema).readonly().exactOptional(),
     /** Seeds the simulator's network, disk and timing randomness. Other drivers ignore it. */
     noiseSeed: z.number().int().nonnegative(),
@@ -311,9 +327,12 @@ export function faultableNodes({ nodes, roles }: Pick<Plan, "nodes" | "roles">):
 }
 
 /**
- * Whether a run need not test each of its faults and operation types. A simulated hunt has thousands of tiny runs and its
- * own probes for recovery, and a shrunk schedule has only what its failure needs.
+ * Whether a run need not test each of its faults and operation types. A simulated hunt without binaries has
+ * thousands of tiny runs and its own probes for recovery, and a shrunk schedule has only what its failure needs.
  */
-export function mayHaveGaps({ driver, isOneOfMany = false, schedule }: Plan): boolean {
-  return isOneOfMany && (driver === "sim" || (schedule !== null && !schedule.generatesOperations));
+export function mayHaveGaps(plan: Plan): boolean {
+  const { isOneOfMany = false, schedule } = plan;
+  return (
+    isOneOfMany && (!hasRealPrograms(plan) || (schedule !== null && !schedule.generatesOperations))
+  );
 }

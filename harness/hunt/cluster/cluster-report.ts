@@ -1,4 +1,4 @@
-// A hunt on real nodes as text, as JSON and as a page.
+// A cluster's hunt as text, as JSON and as a page.
 
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
@@ -103,6 +103,10 @@ export function runLine(
   return `${secondsOf(atMs)}  seed ${planned.plan.seed} is ${word}: ${size.join(", ")}${why ? `. ${why}` : ""}`;
 }
 
+export function skipLine({ plan }: PlannedRun, { summary }: ClusterRun, atMs: number): string {
+  return `${secondsOf(atMs)}  seed ${plan.seed} is skipped: ${summary.reason}`;
+}
+
 export function findLines(find: ClusterFind, { run }: ClusterHunt): readonly string[] {
   const { foundAfterMs, group, isViolation, repeats, shrunk } = find;
   const { folder, plan, reason, storyLines } = shrunk ?? find;
@@ -125,7 +129,7 @@ export function findLines(find: ClusterFind, { run }: ClusterHunt): readonly str
   ];
 }
 
-/** The parts that a hunt in the simulator has too. */
+/** The parts that every hunt has. */
 function findingsOf({ elapsedMs, runs, tally, usual }: ClusterOutcome): HuntTotals {
   const unknown = runs.flatMap(({ folder, planned, summary }) =>
     folder !== null && summary.valid === "unknown" ? [[planned.plan.seed, folder] as const] : [],
@@ -175,6 +179,7 @@ function documentOf(outcome: ClusterOutcome): HuntDocument & ClusterFacts {
     neverHappened: neverLines(outcome),
     advice: adviceOf(outcome),
     doubts: doubtsOf(outcome),
+    skipped: outcome.skipped,
     gaps: outcome.tally.openGaps,
     notTested: notTestedOf(outcome),
     workShare,

@@ -1,3 +1,4 @@
+import { availableParallelism } from "node:os";
 import { UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { assertStartable } from "../../drivers/planning.ts";
@@ -14,7 +15,7 @@ import { type HuntFlags, type HuntValues, huntFlagsOf } from "../hunt-request.ts
 import { withBugDefaults } from "../simulated/hunt-plan.ts";
 import { isInThisProcess, type Subject } from "../subject.ts";
 
-/** A hunt on real nodes. Its `runTimeMs` is real time, and without `run.seed`, it continues after the last hunt's seeds. */
+/** A hunt on real nodes or on simulated binaries. Without `run.seed`, it continues after the last hunt's seeds. */
 export interface ClusterHunt extends HuntFlags {
   readonly feedback: boolean;
   readonly prune: boolean;
@@ -23,12 +24,12 @@ export interface ClusterHunt extends HuntFlags {
   readonly command: string;
 }
 
-const NO_BINARY_HUNT = "A hunt cannot simulate a --bin program";
-const REAL_ONLY = ["context", "registry", "shrinkBudget"] as const;
+/** A generous guess at what the simulator and each node use. A JVM needs about this much. */
+const BYTES_PER_PROCESS = 400e6;
 
 /**
  * @param args those of a `--bin` program.
- * @returns null for a hunt in the simulator.
+ * @returns null for a simulated hunt of Node.js programs or of a built-in system, which has its own search.
  * @throws UsageError if the system needs `--on`, or if an option does not apply to the driver.
  */
 export async function clusterHuntOf(
@@ -39,18 +40,17 @@ export async function clusterHuntOf(
 ): Promise<ClusterHunt | null> {
   const { system } = subject;
   const on = values.on ?? (await defaultDriver(system, values, printStatus));
-  assertOptionsApply(values, on);
-  if (on === "sim" && traitsOf(system).binary)
-    throw new UsageError(NO_BINARY_HUNT, {
-      hint: "Hunt it with --on local, or simulate one seed with faultline run --on sim.",
-    });
-  if (on === "sim") return null;
-  const { budget, feedback, jobs = 1, seeds, shrinkBudget = SHRINK_BUDGET_S } = values;
+  const isCluster = hasClusterSearch(system, on, values.settings);
+  assertOptionsApply(values, on, isCluster);
+  if (!isCluster) return null;
+  const { budget, feedback, seeds, shrinkBudget = SHRINK_BUDGET_S } = values;
+  const isHere = staysInThisProcess(subject, on);
+  const jobs = values.jobs ?? (on === "sim" && !isHere ? fittingJobs(system, values) : 1);
   if (traitsOf(system).server?.existing && (jobs > 1 || values.redis !== undefined))
     throw new UsageError(`${system.name} is one running cluster, so its runs cannot overlap`, {
       hint: "Remove --jobs and --redis.",
     });
-  if (jobs > 1 && isInThisProcess(subject))
+  if (jobs > 1 && isHere)
     printStatus(`Using one job, not ${jobs}: several need a system from faultline.config.ts.`);
   const ofRuns = Object.entries(values).filter(([name]) => name in RUN_FLAGS);
   const run = runFlagsOf({ ...Object.fromEntries(ofRuns), on }, system);
@@ -65,12 +65,35 @@ export async function clusterHuntOf(
       { ...run, args },
       system.bugs.filter(({ name }) => run.bugs.includes(name)),
     ),
-    jobs: isInThisProcess(subject) ? 1 : jobs,
+    jobs: isHere ? 1 : jobs,
     feedback,
     prune: values.prune,
     shrinkBudgetMs: 1_000 * shrinkBudget,
     command: faultlineCommand(["hunt", ...changed, ...(args.length > 0 ? ["--", ...args] : [])]),
   };
+}
+
+export function hasClusterSearch(
+  system: System,
+  on: Plan["driver"],
+  settings: Plan["settings"],
+): boolean {
+  return on !== "sim" || traitsOf(system).binary !== null || hasSteppedRoles(system, settings);
+}
+
+/** Another process can simulate a `--bin` program from the plan alone. */
+export function staysInThisProcess(subject: Subject, on: Plan["driver"]): boolean {
+  const { definedFaults = [], system, workload } = subject;
+  const isInPlan = on === "sim" && traitsOf(system).binary !== null;
+  return isInPlan ? Boolean(workload) || definedFaults.length > 0 : isInThisProcess(subject);
+}
+
+/** One simulation for each core, as far as the largest cluster fits into the free memory. */
+function fittingJobs(system: System, { nodeCount, settings }: HuntValues): number {
+  const largest =
+    nodeCount ?? Math.max(system.nodeCount ?? 5, ...(system.nodeCounts?.(settings) ?? []));
+  const fitting = Math.floor(process.availableMemory() / ((largest + 1) * BYTES_PER_PROCESS));
+  return Math.max(1, Math.min(availableParallelism(), fitting));
 }
 
 /** Only the servers that ship with Faultline go to real nodes unasked. */
@@ -99,17 +122,15 @@ async function defaultDriver(
 }
 
 function realNodesHint(system: System): string {
-  const { binary, server } = traitsOf(system);
-  const existing = server?.existing;
+  const existing = traitsOf(system).server?.existing;
   const ofExisting =
     existing &&
     ("kubernetes" in existing ? "kubernetes" : "project" in existing ? "docker" : "local");
-  const drivers = ofExisting ?? (binary ? "local" : "local or --on docker");
+  const drivers = ofExisting ?? "local or --on docker";
   return `A real process can call real services, so a hunt uses your system's real nodes only with --on ${drivers}.`;
 }
 
 function whyNotSimulated(system: System): string | null {
-  if (traitsOf(system).binary) return `${NO_BINARY_HUNT}.`;
   try {
     assertStartable(system, "sim");
     return null;
@@ -119,22 +140,23 @@ function whyNotSimulated(system: System): string | null {
   }
 }
 
-function assertOptionsApply(values: HuntValues, on: Plan["driver"]): void {
-  const names =
-    on === "sim"
-      ? ([...REAL_ONLY, "feedback", "prune"] as const)
-      : (["everyBug", "everyConfiguration", "ioFaults"] as const);
-  const given = Object.fromEntries(names.map((name) => [name, values[name]]));
-  const [flag] = argumentsOf(
-    HUNT_FLAGS,
-    given,
-    mapOptions(HUNT_FLAGS, (it) => it.default),
-  );
-  if (flag !== undefined)
-    throw new UsageError(
-      `${flag} applies only to hunts ${on === "sim" ? "on real nodes" : "in the simulator"}`,
-      {
-        hint: `This hunt runs on ${on}. Remove the flag, or choose another driver with --on.`,
-      },
+function assertOptionsApply(values: HuntValues, on: Plan["driver"], isCluster: boolean): void {
+  const refuse = (names: readonly (keyof HuntValues)[], where: string, hint: string): void => {
+    const [flag] = argumentsOf(
+      HUNT_FLAGS,
+      Object.fromEntries(names.map((name) => [name, values[name]])),
+      mapOptions(HUNT_FLAGS, (it) => it.default),
     );
+    if (flag !== undefined)
+      throw new UsageError(`${flag} applies only to hunts ${where}`, { hint });
+  };
+  const otherDriver = `This hunt runs on ${on}. Remove the flag, or choose another driver with --on.`;
+  if (on === "sim") refuse(["context", "registry"], "on real nodes", otherDriver);
+  if (isCluster)
+    refuse(
+      ["everyBug", "everyConfiguration", "ioFaults"],
+      "in the simulator, of Node.js programs or built-in systems",
+      on === "sim" ? "This system runs a binary. Remove the flag." : otherDriver,
+    );
+  else refuse(["shrinkBudget", "feedback", "prune"], "on real nodes or of binaries", otherDriver);
 }

@@ -1,6 +1,8 @@
 import { z } from "zod";
 import type { Driver } from "../../cluster/driver.ts";
-import { FaultlineError, messageOf } from "../../core/errors.ts";
+import { FaultlineError, messageOf, SpinError } from "../../core/errors.ts";
+import { harnessNotes } from "../../core/history/notes.ts";
+import { NS_PER_MS } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { overridden } from "../../core/values/overridden.ts";
 import { groupName } from "../../core/verdicts/failure-groups.ts";
@@ -20,7 +22,7 @@ import { caseFor, type Subject } from "../subject.ts";
 import { NOTHING_OBSERVED, type Observation, observationSchema, observe } from "./observe.ts";
 import { summaryOf } from "./summary.ts";
 
-/** One run of a hunt on real nodes, as data that another process can execute. */
+/** One run of a cluster's hunt, as data that another process can execute. */
 export interface ClusterJob {
   readonly plan: Plan;
   readonly out: string;
@@ -55,6 +57,8 @@ export const clusterRunSchema = z.object({
   hasProblems: z.boolean().optional(),
   /** The fault that Faultline could not inject or undo, with the error. */
   ownFailure: z.string().optional(),
+  /** Whether a simulated thread spun before any violation. `error` says where. */
+  isSkipped: z.boolean().optional(),
   /** Why the cluster did not start. */
   error: z
     .object({ exitCode: z.number(), message: z.string(), hint: z.string().optional() })
@@ -83,7 +87,9 @@ export async function runClusterJob(
     const cluster = { on: plan.driver, settings: plan.settings };
     const opened = await openDriver(subject.system, { ...job, ...cluster, printStatus() {} });
     // Only new processes and containers can be removed at any moment of their start.
-    const isRemovable = plan.driver !== "kubernetes" && !traitsOf(subject.system).server?.existing;
+    const isRemovable =
+      (plan.driver === "local" || plan.driver === "docker") &&
+      !traitsOf(subject.system).server?.existing;
     const driver = isRemovable ? withInterruptibleStart(opened, interrupt) : opened;
     const { data } = await runCase(caseFor(plan, subject), driver, job, {
       interrupt,
@@ -95,7 +101,9 @@ export async function runClusterJob(
     });
     return checkedRun(data, observation);
   } catch (thrown) {
-    return checkRemains(job, subject, thrown);
+    const run = await checkRemains(job, subject, thrown);
+    if (!(thrown instanceof SpinError) || run.summary.valid === false) return run;
+    return { ...unfinishedRun(thrown), folder: run.folder, isSkipped: true };
   }
 }
 
@@ -125,9 +133,16 @@ export async function checkRemains(
 }
 
 function checkedRun(data: RunData, observation: Observation): ClusterRun {
-  const { runFolder = null, verdict } = data;
+  const { history, runFolder = null, verdict } = data;
+  const isSimulated = data.plan?.driver === "sim";
+  const simulated = isSimulated && {
+    hash: harnessNotes(history).find((it) => it.note === "finished")?.hash ?? null,
+    virtualMs: Math.round(history.endNs / NS_PER_MS),
+  };
+  // The machine's load cannot distort virtual time.
+  const load = isSimulated ? null : excessLoad();
   return {
-    summary: summaryOf(verdict, observation.faults.length, excessLoad()),
+    summary: { ...summaryOf(verdict, observation.faults.length, load), ...simulated },
     observation,
     failures: failuresOf(data),
     wasInterrupted: verdict.interrupted,

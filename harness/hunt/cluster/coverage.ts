@@ -1,8 +1,8 @@
-// What a hunt on real nodes reached, and what never happened.
+// What a cluster's hunt reached, and what never happened.
 
 import { displayFaultName } from "../../core/faults/fault-types.ts";
 import type { ClientGroup } from "../../core/plans/client-groups.ts";
-import { countOf, shareText } from "../../core/text/numbers.ts";
+import { countOf, countText, shareText } from "../../core/text/numbers.ts";
 import { additionsFor } from "../../system/additions.ts";
 import type { ClusterRun } from "./cluster-run.ts";
 import { faultsIn } from "./feedback.ts";
@@ -65,8 +65,9 @@ export function coverageOf(outcome: ClusterOutcome) {
     crashedSites,
     never,
     lacksFailover: mayFailOver && failovers === 0,
-    /** The share of the time in which clients ran the workloads. */
-    workShare: sum((it) => it.workMs) / Math.max(1, elapsedMs * hunt.jobs),
+    /** The share of the time in which clients ran the workloads. In the simulator, both times are virtual. */
+    workShare:
+      sum((it) => it.workMs) / Math.max(1, outcome.tally.virtualMs || elapsedMs * hunt.jobs),
     reached: {
       phases: phases.length,
       episodes: sum((it) => it.episodes.length),
@@ -148,11 +149,21 @@ export function coverageLines(outcome: ClusterOutcome): readonly string[] {
     ...Object.entries(lists).flatMap(([what, { tried }]) =>
       tried.length > 0 ? `${what}: ${tried.join(", ")}` : [],
     ),
-    `Clients were at work for ${shareText(coverageOf(outcome).workShare, 1)} of the time.`,
+    timeLine(outcome),
     ...neverLines(outcome, MAX_LISTED),
     ...gapLines(outcome),
     ...[adviceOf(outcome) ?? []].flat(),
   ];
+}
+
+function timeLine(outcome: ClusterOutcome): string {
+  const { elapsedMs, tally, usual } = outcome;
+  if (usual.driver !== "sim")
+    return `Clients were at work for ${shareText(coverageOf(outcome).workShare, 1)} of the time.`;
+  const [virtual, real] = [tally.virtualMs, elapsedMs].map((it) =>
+    countText(Math.round(it / 1_000)),
+  );
+  return `Simulated ${virtual} s of virtual time in ${real} s.`;
 }
 
 export function neverLines(outcome: ClusterOutcome, most = Infinity): readonly string[] {
@@ -173,7 +184,15 @@ export function neverLines(outcome: ClusterOutcome, most = Infinity): readonly s
 
 export function gapLines(outcome: ClusterOutcome): readonly string[] {
   const { openGaps, seeds } = outcome.tally;
+  const { length } = outcome.skipped;
+  const skipped = outcome.skipped
+    .slice(0, 1)
+    .map(
+      ({ reason, seed }) =>
+        `Skipped ${countOf(length, "seed")} in which a thread spun, such as seed ${seed}: ${reason}`,
+    );
   return [
+    ...skipped,
     ...openGaps.map(({ reason, seed }) => `Never tested, as in seed ${seed}: ${reason}`),
     ...notTestedOf(outcome).map(
       ({ message, runs }) => `Not tested in ${runs} of ${countOf(seeds, "run")}: ${message}`,

@@ -1,15 +1,17 @@
-// The entry of hunts on real nodes. `search.ts` chooses the runs, and `hunt-runs.ts` keeps the clusters busy.
+// The entry of hunts on real nodes and on simulated binaries. `search.ts` chooses the runs. `hunt-runs.ts` keeps real
+// clusters busy, and `runs-in-order.ts` simulated ones.
 
 import { join, resolve } from "node:path";
 import { messageOf } from "../../core/errors.ts";
 import { displayFaultName } from "../../core/faults/fault-types.ts";
 import { appendTo, assertWritable, makeFolder, writeWhole } from "../../core/files/files.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
+import type { Plan } from "../../core/plans/plan.ts";
+import type { Clock } from "../../core/time/clock.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { namedAfter, pointLatestAt } from "../../run/folder/run-folder.ts";
 import type { HuntReport } from "../report.ts";
 import { openRuns } from "../run-case.ts";
-import { isInThisProcess } from "../subject.ts";
 import { Tally } from "../tally.ts";
 import {
   clusterReport,
@@ -18,13 +20,15 @@ import {
   pageOf,
   progressLine,
   runLine,
+  skipLine,
 } from "./cluster-report.ts";
-import type { ClusterHunt } from "./cluster-request.ts";
+import { type ClusterHunt, staysInThisProcess } from "./cluster-request.ts";
 import { type ClusterRun, type ClusterRunner, runClusterJob } from "./cluster-run.ts";
-import { huntRuns } from "./hunt-runs.ts";
+import { huntRuns, type RunsOptions } from "./hunt-runs.ts";
 import type { ClusterOutcome } from "./outcome.ts";
 import { Pruner } from "./pruning.ts";
 import { RunProcesses } from "./run-processes.ts";
+import { huntRunsInOrder } from "./runs-in-order.ts";
 import { type PlannedRun, Search } from "./search.ts";
 import { usualPlan } from "./search-space.ts";
 import { shrinkFind } from "./shrink/finding.ts";
@@ -65,6 +69,7 @@ export async function huntCluster(
     folder,
     tally: new Tally(),
     runs: [],
+    skipped: [],
     finds: [],
     elapsedMs: 0,
   };
@@ -82,10 +87,10 @@ export async function huntCluster(
     writeWhole(join(folder, "index.html"), pageOf(outcome));
   };
   const pruner = hunt.prune ? new Pruner(printStatus) : null;
-  const processes = new RunProcesses();
+  const processes = new RunProcesses(hunt.seedTimeoutMs);
   const here: ClusterRunner = (job, { interrupt }) => runClusterJob(job, subject, { interrupt });
-  const runner = remote ?? (isInThisProcess(subject) ? here : processes.run);
-  await huntRuns({
+  const runner = remote ?? (staysInThisProcess(subject, usual.driver) ? here : processes.run);
+  const options: Options = {
     ...hunt,
     search,
     elapsedMs,
@@ -101,7 +106,8 @@ export async function huntCluster(
       pruner?.add(run);
       save();
     },
-  }).finally(() => processes.close());
+  };
+  await executeRuns(options, usual, clock).finally(() => processes.close());
   show?.(null);
   outcome.elapsedMs = elapsedMs();
   const violations = outcome.finds.filter((it) => it.isViolation);
@@ -110,7 +116,7 @@ export async function huntCluster(
   const shrinkable = violations.length > 0 ? violations : stuck.slice(0, 1);
   const budgetMs = hunt.shrinkBudgetMs / shrinkable.length;
   for (const find of shrinkable)
-    if (hunt.shrink && !interrupt.aborted)
+    if (hunt.shrink && !interrupt.aborted && usual.driver !== "sim")
       await shrinkFind(find, { ...flags, ...observers, subject, budgetMs }).catch((thrown) =>
         printStatus(`Not shrunk: ${messageOf(thrown)}`),
       );
@@ -118,6 +124,19 @@ export async function huntCluster(
   if (first) pointLatestAt(resolve(out), resolve(first.shrunk?.folder ?? first.folder));
   save();
   return clusterReport(outcome);
+}
+
+type Options = RunsOptions & { readonly search: Search };
+
+function executeRuns(options: Options, { driver }: Plan, clock: Clock): Promise<void> {
+  const { timeLimitMs } = options;
+  if (driver !== "sim") return huntRuns(options);
+  const budget = new AbortController();
+  const cancel =
+    timeLimitMs === null
+      ? null
+      : clock.schedule(clock.now() + timeLimitMs * NS_PER_MS, () => budget.abort());
+  return huntRunsInOrder({ ...options, budget: budget.signal }).finally(cancel);
 }
 
 function record(
@@ -129,6 +148,11 @@ function record(
   const { elapsedMs: foundAfterMs, finds, hunt } = outcome;
   const plan = namedAfter(planned.plan, run.failedWorkload);
   const { folder } = run;
+  if (run.isSkipped) {
+    outcome.skipped.push({ seed: plan.seed, reason: run.summary.reason });
+    printStatus(skipLine(planned, run, foundAfterMs));
+    return;
+  }
   outcome.tally.add(plan.seed, run.summary);
   outcome.runs.push({ ...run, planned: { ...planned, plan } });
   printStatus(runLine(planned, run, foundAfterMs));
@@ -138,7 +162,7 @@ function record(
     const line = JSON.stringify({ group, reason, seed: plan.seed, folder, foundAfterMs });
     appendTo(join(outcome.folder, "finds.jsonl"), `${line}\n`);
     if (finds.some((it) => it.group === group || (it.isViolation && !hunt.keepGoing))) continue;
-    const find = { ...failure, plan, folder, foundAfterMs };
+    const find = { ...failure, plan, folder, foundAfterMs, hash: run.summary.hash };
     finds.push(find);
     // Otherwise the summary follows at once.
     const goesOn = hunt.keepGoing || hunt.shrink || !find.isViolation;

@@ -21,10 +21,10 @@ const SHORTEST_RUN_MS = 8_000;
 /** To exceed the budget by this share is better than to leave the time of a whole run unused. */
 const OVERRUN = 0.05;
 /** After this many runs in a row that did not start or had problems, the machine or the client needs a fix. */
-const MAX_SPOILED_RUNS = 3;
+export const MAX_SPOILED_RUNS = 3;
 
 /**
- * Keeps `jobs` clusters busy until the budget is spent or a run fails. Each run is checked while the next one starts.
+ * Keeps `jobs` real clusters busy until the budget is spent or a run fails. Each run is checked while the next one starts.
  * @throws if the first cluster does not start.
  */
 export async function huntRuns(options: RunsOptions): Promise<void> {
@@ -61,11 +61,7 @@ export async function huntRuns(options: RunsOptions): Promise<void> {
       longestCheckMs = Math.max(longestCheckMs, elapsedMs() - (stoppedMs ?? Infinity));
     // A run that was cut short says nothing, unless it has already failed.
     if (interrupt.aborted && (run.wasInterrupted || error) && summary.valid !== false) return;
-    if (error && planned.isFirst)
-      throw new (error.exitCode === 254 ? UsageError : HarnessError)(
-        error.message,
-        error.hint ? { hint: error.hint } : {},
-      );
+    if (error && planned.isFirst) throw errorOf(error);
     spoiledRuns = error || run.hasProblems ? spoiledRuns + 1 : 0;
     options.onResult(planned, run);
     if (spoiledRuns >= MAX_SPOILED_RUNS || (summary.valid === false && !keepGoing)) stop.abort();
@@ -99,4 +95,8 @@ export async function huntRuns(options: RunsOptions): Promise<void> {
 
   await Promise.all(Array.from({ length: jobs }, keepBusy));
   if (errors.length > 0) throw errors[0];
+}
+
+export function errorOf({ exitCode, hint, message }: NonNullable<ClusterRun["error"]>): Error {
+  return new (exitCode === 254 ? UsageError : HarnessError)(message, hint ? { hint } : {});
 }

@@ -26,6 +26,7 @@ export interface LoadSituation {
   readonly rate: number;
   readonly shapes: readonly LoadShape[];
   readonly allowsSpares: boolean;
+  readonly isSimulated: boolean;
 }
 
 const ROTATING_WORKLOADS = 2;
@@ -35,7 +36,7 @@ const MOST_CLIENTS = { ofPhase: 32, withSpares: 48 } as const;
 const BURST_FACTOR = 15;
 const ROWS = { most: 100_000, mostInPhase: 3_000, mostBytes: 20_000_000 } as const;
 
-const LEAST_SCALE = 1 / 16;
+export const LEAST_SCALE = 1 / 16;
 /** About a tenth of a long run. */
 const PRELOAD_MS = 10_000;
 
@@ -74,9 +75,11 @@ export function steadyLoads(at: LoadSituation, main: Workload): readonly GroupLo
   // Each read of a register can show a stale value, and its responses do not grow.
   const arriving = shared.find((it) => it.name === "register") ?? shared.find(isStateless);
   const chosen = new Set([main, audited, arriving ?? main]);
-  for (const workload of shared) if (workload.keepsSessions) chosen.add(workload);
   // Any fault can bring a deleted key back, long after its delete.
-  for (const workload of [ranges, rows]) if (shared.includes(workload)) chosen.add(workload);
+  const lasting = shared.filter((it) => it.keepsSessions).concat(ranges, rows);
+  // A simulated hunt has many runs, so these workloads can take turns too.
+  for (const workload of at.isSimulated ? [] : lasting)
+    if (shared.includes(workload)) chosen.add(workload);
   const left = () => shared.filter((it) => !chosen.has(it));
   for (let count = 0; count < ROTATING_WORKLOADS && left().length > 0; count++)
     chosen.add(inTurn(at, "steady workload", left()));

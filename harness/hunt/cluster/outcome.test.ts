@@ -134,7 +134,14 @@ function huntOf(verdicts, { load = null, ...more } = {}) {
   }));
   for (const [seed, { summary }] of runs.entries()) tally.add(seed, summary);
   const usual = { ...PLAN, ...more };
-  const outcome = { tally, runs, usual, finds: [], search: { faults: new Set(usual.faults) } };
+  const outcome = {
+    tally,
+    runs,
+    usual,
+    skipped: [],
+    finds: [],
+    search: { faults: new Set(usual.faults) },
+  };
   return { ...verdictOf(outcome), notTested: notTestedOf(outcome) };
 }
 

@@ -1,11 +1,11 @@
-// What a hunt on real nodes found, and its verdict.
+// What a cluster's hunt found, and its verdict.
 
 import { faultSubject } from "../../checkers/check-run.ts";
 import { displayFaultName } from "../../core/faults/fault-types.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { countOf } from "../../core/text/numbers.ts";
 import type { Validity } from "../../core/verdicts/verdict.ts";
-import type { Tally } from "../tally.ts";
+import type { Tally, UnknownRun } from "../tally.ts";
 import type { ClusterHunt } from "./cluster-request.ts";
 import type { ClusterFailure, ClusterRun } from "./cluster-run.ts";
 import type { PlannedRun, Search } from "./search.ts";
@@ -13,6 +13,8 @@ import type { PlannedRun, Search } from "./search.ts";
 interface SavedFailure extends ClusterFailure {
   readonly plan: Plan;
   readonly folder: string;
+  /** Of a simulated run. */
+  readonly hash?: string | null;
 }
 
 /** The first run that showed a failure. */
@@ -33,12 +35,14 @@ export interface ClusterOutcome {
   readonly folder: string;
   readonly tally: Tally;
   readonly runs: (ClusterRun & { readonly planned: PlannedRun })[];
+  /** The simulated seeds in which a thread spun. They are not among the runs. */
+  readonly skipped: UnknownRun[];
   readonly finds: ClusterFind[];
   elapsedMs: number;
 }
 
 export function verdictOf(outcome: ClusterOutcome): { valid: Validity; reason: string } {
-  const { finds, runs, search, tally, usual } = outcome;
+  const { finds, runs, search, skipped, tally, usual } = outcome;
   const all = `${countOf(tally.seeds, "run")}, ${countOf(tally.operations, "operation")}`;
   // A run whose files were lost has no find.
   const length = finds.filter((it) => it.isViolation).length || tally.violations;
@@ -47,6 +51,7 @@ export function verdictOf(outcome: ClusterOutcome): { valid: Validity; reason: s
   const none = `No ${tally.known.size > 0 ? "new " : ""}violation found in ${all}`;
   const unknown = (why: string) => ({ valid: "unknown", reason: `${none}, but ${why}.` }) as const;
   if (runs.length === 0) return unknown("no run was completed");
+  if (skipped.length > runs.length) return unknown("a thread spun in most seeds");
   const own = runs.find((it) => it.ownFailure)?.ownFailure;
   if (own) return { valid: "unknown", reason: `${own} ${none}.` };
   if (tally.unknownKinds.size > 0) return unknown("some runs were UNKNOWN");

@@ -14,6 +14,7 @@ import { MS_PER_WRITE, USUAL_FAILOVER_MS } from "../../nemesis/episodes/timing.t
 import { hasTrait } from "../../nemesis/faults/registry.ts";
 import type { Choices } from "./choices.ts";
 import { itemsOf, operationsIn, TRIED, untriedIn } from "./untried.ts";
+import { awaitedWrites, withAffordableLag } from "./virtual-load.ts";
 
 /** The cluster of a run, and what the hunt has learned about the system. */
 export interface Situation extends Setting {
@@ -21,6 +22,7 @@ export interface Situation extends Setting {
   readonly failoverMs: number;
   readonly restartMs: number;
   readonly rejoinMs: number;
+  readonly isSimulated: boolean;
   /** Whether what has never been tried comes before the basics. */
   readonly isUntriedFirst?: boolean;
   /** Repeats an episode that reached something new. Null if there is none. */
@@ -44,6 +46,8 @@ export interface PlannedPhase extends Phase {
 export const PHASE_MS = 5_000;
 /** Estimates are rough, so this many generated episodes wait for any time that a phase has left. */
 const SPARE_EPISODES = 4;
+/** In the simulator, this many writes cost about as much CPU as a phase of faults. */
+const WRITES_PER_PHASE = 2_000;
 /** More maintenance operations than these get no more time, so that faults keep most of it. */
 const MOST_OPERATIONS = 5;
 
@@ -118,7 +122,8 @@ export function choosePhase(
   };
   const kind = choices.pick(topic, kinds, (it) => own[it]);
   const phase = filled(kind, at, choices, PHASE_MS, (own, n) => episodeOf(kind, n, at, own));
-  choices.add(topic, kind, phase.lengthMs / PHASE_MS - 1);
+  const writes = at.isSimulated ? awaitedWrites(phase.episodes) : 0;
+  choices.add(topic, kind, phase.lengthMs / PHASE_MS + writes / WRITES_PER_PHASE - 1);
   return phase;
 }
 
@@ -170,8 +175,11 @@ function filled(
   let totalMs = 0;
   while (totalMs < wantedMs) {
     const choices = parent.fork();
-    const one = next(choices, all.length);
-    if (one === undefined) break;
+    const given = next(choices, all.length);
+    if (given === undefined) break;
+    const one = at.isSimulated
+      ? { ...given, episode: withAffordableLag(given.episode, choices) }
+      : given;
     for (const item of itemsOf(one.episode, at.nodeCount).keys()) choices.pick(TRIED, [item]);
     all.push({ ...one, choices });
     totalMs += estimatedMs(one.episode, at);
@@ -180,6 +188,8 @@ function filled(
   const hasSpares =
     all.length > 0 &&
     theme !== "maintenance" &&
+    // A simulated first run ends after its basics.
+    !(at.isSimulated && theme === "basics") &&
     at.failoverMs <= USUAL_FAILOVER_MS &&
     canUse("generated", at, parent);
   for (let n = 0; hasSpares && n < SPARE_EPISODES; n++) {

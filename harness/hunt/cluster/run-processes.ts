@@ -24,6 +24,8 @@ export type RunResponse =
 /** Each step of a run has its own timeout. This one ends a process that a client has blocked. */
 const OVERTIME_MS = 400_000;
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
+/** A simulation that is this much slower than real time has probably hung. */
+const SLOWEST_SIMULATION = 20;
 /** Each checker of each group gets the whole timeout. */
 const CHECKERS_PER_GROUP = 3;
 
@@ -34,6 +36,12 @@ const CHECKERS_PER_GROUP = 3;
 export class RunProcesses {
   readonly #all = new Set<ChildProcess>();
   readonly #idle = new Set<ChildProcess>();
+  readonly #seedTimeoutMs: number | undefined;
+
+  /** @param seedTimeoutMs the real time for one simulated run. Default: it follows from the plan. */
+  constructor(seedTimeoutMs?: number) {
+    this.#seedTimeoutMs = seedTimeoutMs;
+  }
 
   /** If the process of a run dies, another one checks what it had recorded. */
   readonly run: ClusterRunner = async (job, observers) => {
@@ -54,9 +62,9 @@ export class RunProcesses {
     // An error means that the process has exited, which `onExit` reports.
     const send = (request: RunRequest) => child.send(request, () => {});
     const onInterrupt = () => send({ kind: "interrupt" });
-    const { checkMs, runMs } = timeLimitsOf(first.job.plan);
+    const { checkMs, runMs } = timeLimitsOf(first.job.plan, this.#seedTimeoutMs);
     const killAfter = (ms: number): AbortSignal => {
-      const signal = AbortSignal.timeout(Math.min(Math.ceil(ms) + OVERTIME_MS, LONGEST_TIMER_MS));
+      const signal = AbortSignal.timeout(Math.min(Math.ceil(ms), LONGEST_TIMER_MS));
       signal.onabort = () => child.kill("SIGKILL");
       return signal;
     };
@@ -105,9 +113,14 @@ export class RunProcesses {
   }
 }
 
-function timeLimitsOf({ audit, checkerTimeoutMs, groups, nodes, timeLimitMs }: Plan) {
+function timeLimitsOf(plan: Plan, seedTimeoutMs: number | undefined) {
+  const { audit, checkerTimeoutMs, driver, groups, nodes, timeLimitMs } = plan;
+  const plannedMs = timeLimitMs + nodes.length * (audit?.timeoutMs ?? 0);
   return {
-    runMs: timeLimitMs + nodes.length * (audit?.timeoutMs ?? 0),
-    checkMs: CHECKERS_PER_GROUP * (groups?.length ?? 1) * checkerTimeoutMs,
+    runMs:
+      driver === "sim"
+        ? (seedTimeoutMs ?? SLOWEST_SIMULATION * plannedMs + OVERTIME_MS)
+        : plannedMs + OVERTIME_MS,
+    checkMs: CHECKERS_PER_GROUP * (groups?.length ?? 1) * checkerTimeoutMs + OVERTIME_MS,
   };
 }

@@ -1,4 +1,4 @@
-// What a hunt on real nodes may vary: whatever the system's definition allows and the user has not given.
+// What a cluster's hunt may vary: whatever the system's definition allows and the user has not given.
 
 import { ranges, WORKLOADS, type Workload, writeOnce } from "../../../workloads/registry.ts";
 import type { Capabilities } from "../../cluster/cluster.ts";
@@ -159,9 +159,10 @@ function possibleWorkloads({ run, subject }: ClusterHunt, usual: Plan) {
   const known = [...ownWorkloads.map(alone), ...WORKLOADS];
   const listed = names.flatMap((name) => known.find((it) => it.name === name) ?? []);
   // The data of earlier runs is still in a running cluster, and only shifted keys avoid it.
-  const fresh = listed.filter(
-    (it) => !server?.existing || it.keys === "any" || !WORKLOADS.includes(it),
-  );
+  const fresh = listed
+    .filter((it) => !server?.existing || it.keys === "any" || !WORKLOADS.includes(it))
+    // The simulator cannot run a test template.
+    .filter((it) => usual.driver !== "sim" || !it.template);
   const canWrite = readsReplicas || clientMethods.includes("write");
   const audited = canWrite ? writeOnce : listed.find((it) => it.writesOnce && it.keys);
   return {
@@ -183,8 +184,9 @@ export function withGivenLoad<Load extends GroupLoad>(
 ): Load {
   const isGiven = (...names: string[]) => names.some((name) => fixed[name] !== undefined);
   const { concurrency, keyCount, rate, transactions } = usual;
+  const { pace: _, ...unpaced } = load;
   return {
-    ...load,
+    ...(isGiven("rate") ? (unpaced as Load) : load),
     ...(isGiven("concurrency") && { concurrency }),
     ...(isGiven("rate") && { rate }),
     ...(isGiven("keyCount") && { keyCount }),

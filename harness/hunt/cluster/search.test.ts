@@ -386,9 +386,14 @@ it("sums up what a hunt tried, what it did not, and what the definition lacks", 
       await requestOf(system, { on: "local" }),
       { faults: [], workloads: [] },
     ];
-    return coverageLines({ hunt, runs, search, tally: new Tally(), usual: planned.plan }).join(
-      "\n",
-    );
+    return coverageLines({
+      hunt,
+      runs,
+      search,
+      skipped: [],
+      tally: new Tally(),
+      usual: planned.plan,
+    }).join("\n");
   };
   const text = await linesOf(varied);
   expect(text).toContain("Partitions: bridge\nCluster sizes: 3\nStress values: segment=10");

@@ -1,4 +1,4 @@
-// Chooses the runs of a hunt on real nodes, and learns from them. It starts no node, and knows no server and no bug.
+// Chooses the runs of a cluster's hunt, and learns from them. It starts no node, and knows no server and no bug.
 
 import { ranges, type Workload } from "../../../workloads/registry.ts";
 import type { Capabilities } from "../../cluster/cluster.ts";
@@ -14,6 +14,7 @@ import type { ClusterHunt } from "./cluster-request.ts";
 import { learnFrom } from "./feedback.ts";
 import {
   type GroupLoad,
+  LEAST_SCALE,
   type LoadSituation,
   loneLoad,
   mainWorkload,
@@ -28,6 +29,12 @@ import { chooseCluster, usualPlan, withGivenLoad, workloadsOf } from "./search-s
 import type { Knowledge } from "./store.ts";
 import { type TimeLeft, Timetable } from "./timetable.ts";
 import { TRIED } from "./untried.ts";
+import {
+  addedInVirtualTime,
+  chooseLatency,
+  steadyInVirtualTime,
+  UNPACED_RATE,
+} from "./virtual-load.ts";
 
 export interface PlannedRun {
   readonly plan: Plan;
@@ -115,7 +122,8 @@ export class Search {
       choices,
       nodeCount: traitsOf(system).clientNodes(sized.nodes).length,
       scale: this.#scale,
-      tableScale: this.#tableScale,
+      tableScale: sized.driver === "sim" ? LEAST_SCALE : this.#tableScale,
+      isSimulated: sized.driver === "sim",
       rate: Math.min(rate, Math.ceil(this.#scale * rate)),
       shapes: system.loadShapes ?? [],
       allowsSpares: this.#scale === 1 && needsSpares(hunt, sized),
@@ -132,7 +140,27 @@ export class Search {
       workload: (audited ?? main).name,
       audit: audited !== undefined,
     };
-    return { base: usualPlan(hunt, this.#capabilities, flags), isAlone, loads, main };
+    const base = usualPlan(hunt, this.#capabilities, flags);
+    return {
+      base: loads.isSimulated ? this.#simulated(base, choices) : base,
+      isAlone,
+      loads,
+      main,
+    };
+  }
+
+  /** Adds what only the simulator can afford or vary. */
+  #simulated(plan: Plan, choices: Choices): Plan {
+    const { audit } = plan;
+    const { latency, latencyDist } = this.#hunt.fixed;
+    const chosen = chooseLatency(this.#timetable.measuredFailoverMs(plan), choices);
+    return {
+      ...plan,
+      ...(latency === undefined && {
+        latency: latencyDist ? { ...chosen, kind: this.#hunt.run.latencyDist } : chosen,
+      }),
+      ...(audit && { audit: { ...audit, betweenEpisodes: true } }),
+    };
   }
 
   /** Some clients work throughout the run, and most phases add their own. */
@@ -142,13 +170,15 @@ export class Search {
   ): Omit<PlannedRun, "isFirst"> {
     const { choices } = loads;
     const whole = { fromMs: 0, untilMs: faulty.timeLimitMs };
-    const steady = isAlone ? [loneLoad(loads, main, base)] : steadyLoads(loads, main);
-    // An overloaded cluster fails over slowly.
-    const added = phases.map((it) =>
-      isAlone || (it.theme === "generated" && choices.share("steady load only", 0.5))
-        ? null
-        : phaseLoad(loads, it.theme, it.needsBurst),
-    );
+    const usual = isAlone ? [loneLoad(loads, main, base)] : steadyLoads(loads, main);
+    const steady = loads.isSimulated ? steadyInVirtualTime(usual, faulty, choices) : usual;
+    const added = phases.map((it) => {
+      // An overloaded cluster fails over slowly.
+      if (isAlone || (it.theme === "generated" && choices.share("steady load only", 0.5)))
+        return null;
+      const load = phaseLoad(loads, it.theme, it.needsBurst);
+      return load && loads.isSimulated ? addedInVirtualTime(load, it, choices) : load;
+    });
     const timed = [
       ...steady.map((load) => ({ ...load, ...whole })),
       ...phases.flatMap(({ fromMs, untilMs }, at) =>
@@ -183,6 +213,11 @@ export class Search {
         ),
         total: this.curve.length + 1,
       });
+  }
+
+  /** Gives the choices of a run that taught nothing another turn. */
+  abandon({ phases }: PlannedRun): void {
+    for (const choices of phases.flatMap((it) => it.choices)) choices.retry(1);
   }
 
   /** `check` does not load a user's configuration, so each group stores its models. */
@@ -228,6 +263,7 @@ function mayShare({ fixed }: ClusterHunt, { availability, overload, thresholds }
 
 function withLoad(plan: Plan, load: GroupLoad | undefined): Plan {
   if (load === undefined || plan.overload) return plan;
-  const { concurrency, keyCount, rate } = load;
-  return { ...plan, concurrency, keyCount, rate };
+  const { concurrency, keyCount, pace, rate } = load;
+  // Only a group has surges.
+  return { ...plan, concurrency, keyCount, rate: pace ? Math.min(plan.rate, UNPACED_RATE) : rate };
 }

@@ -20,6 +20,14 @@ export interface TimeLeft {
 
 /** The first run is short, because it finds the easy bugs and the I/O sites. Later runs are long enough to pay for their start. */
 const RUN_MS = { least: 3_000, usual: 40_000, most: 110_000, perOverhead: 5 } as const;
+/** A simulated run, in failover times. The first runs are short, because a failing run is simulated again. */
+const SIMULATED_RUN = {
+  first: 50,
+  growth: 10,
+  most: 150,
+  leastMs: 8_000,
+  mostMs: 300_000,
+} as const;
 const RECOVERY_MS = 1_000;
 
 /** Divides each run into phases, at the pace that the hunt has measured. */
@@ -34,6 +42,7 @@ export class Timetable {
   readonly #leaderHits: boolean[] = [];
   /** A fault that has left a node down ends its run, so it comes only in a last phase from then on. */
   readonly #fatal = new Set<string>();
+  #runs = 0;
 
   constructor(hunt: ClusterHunt, knowledge: Knowledge, shares: typeof SHARES) {
     this.#hunt = hunt;
@@ -44,13 +53,30 @@ export class Timetable {
   learn(plan: Plan, observation: Observation): void {
     for (const fault of observation.unhealed)
       this.#fatal.add(fault === "crash-point" ? "power-loss" : fault);
+    this.#runs++;
     this.resting.learn(observation);
     this.#failoversOf(plan).push(...observation.failoversMs);
     this.#restartsMs.push(...observation.restartsMs);
     this.#leaderHits.push(...observation.leaderHits);
   }
 
+  /** Null until a run with or without stress values, like this one, has shown a failover. */
+  measuredFailoverMs(plan: Plan): number | null {
+    return median(this.#failoversOf(plan)) ?? null;
+  }
+
+  #simulatedRunMsOf(plan: Plan): number {
+    const { first, growth, leastMs, most, mostMs } = SIMULATED_RUN;
+    const failovers = Math.min(most, first + growth * this.#runs);
+    // The basics alone show the pace of the system.
+    if (this.#runs === 0) return PHASE_MS;
+    const failoverMs =
+      this.measuredFailoverMs(plan) ?? assumedFailoverMs(this.#hunt.subject.system);
+    return Math.round(Math.min(mostMs, Math.max(leastMs, failovers * failoverMs)));
+  }
+
   #runMsOf({ leftMs, overheadMs }: TimeLeft, plan: Plan): number {
+    if (plan.driver === "sim") return this.#hunt.runTimeMs ?? this.#simulatedRunMsOf(plan);
     const { nodeCount, nodeCounts, settings } = this.#hunt.subject.system;
     // A new cluster is worth less if it cannot have another size.
     const variesSize = nodeCounts !== undefined && !this.#hunt.run.nodeCount;
@@ -91,6 +117,7 @@ export class Timetable {
       const whole = { fromMs: 0, untilMs: timed.timeLimitMs, theme: "given", needsBurst: false };
       return { faulty: timed, phases: [{ ...whole, episodes: [], choices: [], workloads: [] }] };
     }
+    const fittingMs = Math.round(Math.max(runMs, Math.min(1.25 * runMs, leftMs - RECOVERY_MS)));
     const phases: PlannedPhase[] = [];
     for (let fromMs = 0; fromMs === 0 || fromMs + PHASE_MS / 2 < runMs; ) {
       const choices = new Choices(
@@ -109,13 +136,16 @@ export class Timetable {
       // A phase that is cut short is wasted, so the last one may overrun, within the user's time and budget.
       const untilMs = Math.min(
         fromMs + phase.lengthMs,
-        this.#hunt.runTimeMs ??
-          Math.round(Math.max(runMs, Math.min(1.25 * runMs, leftMs - RECOVERY_MS))),
+        this.#hunt.runTimeMs ?? (base.driver === "sim" ? Infinity : fittingMs),
       );
       phases.push({ ...phase, fromMs, untilMs, workloads: [] });
       fromMs = untilMs;
     }
-    const stored = phases.map(({ episodes, fromMs, untilMs }) => ({ fromMs, untilMs, episodes }));
+    const stored = phases.map(({ episodes, fromMs, untilMs }, at) => {
+      const isLast = at === phases.length - 1 && episodes.length > 0;
+      const endsRun = isLast && base.driver === "sim" && this.#hunt.runTimeMs === null;
+      return { fromMs, untilMs, episodes, ...(endsRun && { endsRun }) };
+    });
     const steps = phases.flatMap((it) => it.episodes).flatMap((it) => it.steps);
     const faults = base.faults.filter((it) => steps.some(({ fault }) => fault === it));
     const optionalFaults = base.optionalFaults ? faults : [];
@@ -143,9 +173,10 @@ export class Timetable {
       keepsPower:
         (!isLast && this.#fatal.has("power-loss")) || this.resting.names.includes("power-loss"),
     };
-    const failoverMs = median(this.#failoversOf(plan)) ?? assumedFailoverMs(system);
+    const failoverMs = this.measuredFailoverMs(plan) ?? assumedFailoverMs(system);
     return {
       ...setting,
+      isSimulated: plan.driver === "sim",
       nodeCount,
       failoverMs: Math.max(100, failoverMs),
       restartMs: median(this.#restartsMs) ?? failoverMs,

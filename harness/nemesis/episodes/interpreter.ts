@@ -38,6 +38,8 @@ export interface EpisodeOptions extends TimingOptions {
   readonly gate?: { heldUntilNs(nowNs: TimeNs): TimeNs | null };
   /** If set, no fault follows a heal that has failed, because more faults could exceed what the system tolerates. */
   readonly onUnhealed?: ((nowNs: TimeNs) => void) | undefined;
+  /** Called when the source has no more episodes. */
+  readonly onDone?: ((nowNs: TimeNs) => void) | undefined;
 }
 
 export function inEpisodes(source: EpisodeSource, options: EpisodeOptions): Policy {
@@ -62,6 +64,7 @@ class Interpreter implements Policy {
       return { kind: "done" };
     }
     const turn = this.#source.next(nowNs, last);
+    if (turn.kind === "done") this.#options.onDone?.(nowNs);
     if (turn.kind !== "episode") return turn;
     const untilNs = this.#options.gate?.heldUntilNs(nowNs);
     if (untilNs) return { kind: "wait", untilNs };

@@ -25,7 +25,8 @@ export function inPhases(phases: readonly Phase[]): EpisodeSource {
       const endedNs = Math.max(startNs, ...last.map(({ dueNs }) => dueNs));
       if (writes < FIRST_WRITES && nowNs < START_NS) return { kind: "wait", untilNs: START_NS };
       // A repeat that does not fit would take the time of the next phase.
-      const due = phases.findIndex(({ episodes: { length }, untilMs }, at) => {
+      const due = phases.findIndex(({ endsRun, episodes: { length }, untilMs }, at) => {
+        if (endsRun && at === current && count >= length) return false;
         const neededNs = at === current && count >= length ? endedNs - startNs : 0;
         return at >= current && length > 0 && nowNs + neededNs < untilMs * NS_PER_MS;
       });

@@ -12,6 +12,9 @@ type LeaderNote = Extract<HarnessNote, { note: "leader" | "not-leader" }>;
 const POLL_MS = { urgent: 25, calm: 250 } as const;
 /** A costly probe rests this many times as long as it takes at best. */
 const REST = 4;
+/** In virtual time each probe costs CPU. There, the rest grows to these shares of the current and of the last failover. */
+const SHARE_OF_FAILOVER = { urgent: 1 / 12, calm: 1 / 3 } as const;
+const LONGEST_REST_MS = 1_000;
 
 /** Asks each node in the background whether it leads, so that no fault waits for the answer and no change is missed. */
 export class LeaderWatch {
@@ -29,6 +32,9 @@ export class LeaderWatch {
   readonly #stopped = new AbortController();
   #onNote: (note: LeaderNote) => void = () => {};
   #hadLeader = false;
+  /** When a change of leader began to be expected, and how long the last one was. */
+  #urgentNs: TimeNs | null = null;
+  #failoverMs = 0;
 
   constructor(cluster: Cluster, clock: Clock) {
     this.#asked = cluster;
@@ -73,13 +79,25 @@ export class LeaderWatch {
       // A leader that is still cut off from its successor has no news.
       const isAway = (this.#deposed.get(node) ?? Infinity) === Infinity;
       const isCalm = this.#terms.has(node) ? isAway : this.#terms.size > 0 && !this.isUrgent();
-      const restMs = Math.max(isCalm || !this.#hadLeader ? POLL_MS.calm : 0, REST * fastestMs);
+      const restMs = Math.max(
+        isCalm || !this.#hadLeader ? POLL_MS.calm : 0,
+        this.#asked.isStepped ? this.#simulatedRestMs(isCalm) : REST * fastestMs,
+      );
       const isDown = this.#asked.processes.state(node) === "down";
       if (!isDown && this.#clock.now() < askedNs + restMs * NS_PER_MS) continue;
       askedNs = this.#clock.now();
       if (await this.#ask(node))
         fastestMs = Math.min(fastestMs, (this.#clock.now() - askedNs) / NS_PER_MS);
     }
+  }
+
+  #simulatedRestMs(isCalm: boolean): number {
+    const nowNs = this.#clock.now();
+    const urgentMs = (nowNs - (this.#urgentNs ?? nowNs)) / NS_PER_MS;
+    if (this.#terms.size === 0 || this.isUrgent()) this.#urgentNs ??= nowNs;
+    else if (this.#urgentNs !== null) [this.#urgentNs, this.#failoverMs] = [null, urgentMs];
+    const { calm, urgent } = SHARE_OF_FAILOVER;
+    return Math.min(LONGEST_REST_MS, isCalm ? calm * this.#failoverMs : urgent * urgentMs);
   }
 
   /** @returns whether the node responded. */

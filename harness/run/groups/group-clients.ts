@@ -12,14 +12,16 @@ import {
   isLasting,
   KEYS_PER_GROUP,
 } from "../../core/plans/client-groups.ts";
+import { deriveSeed } from "../../core/random.ts";
 import type { Generator } from "../../generator/generator.ts";
 import { any } from "../../generator/index.ts";
 import { onThreadsWatching } from "../../generator/on-threads.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import { type Case, caseOfGroup } from "../case.ts";
 import { hasFinalStateModel } from "../claims.ts";
-import { atRate } from "../request-rate.ts";
+import { atRate, withBackoff } from "../request-rate.ts";
 import { notBefore, until } from "../runner/until.ts";
+import { paced } from "./pace.ts";
 import { shifted, shiftKeys } from "./shift-keys.ts";
 import { sparingClients } from "./spare-clients.ts";
 import { TimerSlack } from "./timer-slack.ts";
@@ -71,12 +73,13 @@ export class GroupClients {
         nodeCount: options.nodes.length,
         timeoutMs: plan.callTimeoutMs,
       };
-      const own = atRate(plan, group.hasSpares ? sparingClients(spares, ops) : ops);
-      const started = notBefore(group.fromMs * NS_PER_MS, new TimerSlack(own));
-      const ending = isLasting(group, this.#plan)
-        ? started
-        : until(() => group.untilMs * NS_PER_MS, started);
-      return this.#onThreadsOf(group, group.concurrency, ending);
+      const own = group.hasSpares ? sparingClients(spares, ops) : ops;
+      const spaced = group.pace ? withBackoff(own) : new TimerSlack(atRate(plan, own));
+      const started = notBefore(group.fromMs * NS_PER_MS, spaced);
+      const placed = this.#onThreadsOf(group, group.concurrency, started);
+      const seed = deriveSeed(plan.seed, "pace", group.firstKey);
+      const timed = group.pace ? paced({ ...group, ...group.pace, seed }, placed) : placed;
+      return isLasting(group, this.#plan) ? timed : until(() => group.untilMs * NS_PER_MS, timed);
     });
     return any(...all);
   }

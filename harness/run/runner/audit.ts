@@ -1,8 +1,8 @@
 import { runsRealPrograms } from "../../cluster/cluster.ts";
 import { messageOf } from "../../core/errors.ts";
-import { type AuditedWrite, type AuditRange, auditedWrites } from "../../core/history/audit.ts";
+import { type AuditedWrite, auditedWrites } from "../../core/history/audit.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
-import { stuckIn } from "../../core/history/notes.ts";
+import { divergenceIn, stuckIn } from "../../core/history/notes.ts";
 import { RECOVERY_WAIT_MS } from "../../core/history/recovery-status.ts";
 import { NEMESIS, type NodeId, NS_PER_MS } from "../../core/ids.ts";
 import type { Audit } from "../../core/plans/plan.ts";
@@ -15,6 +15,8 @@ import type { RunOptions } from "./run-options.ts";
 /** Beyond the time that the system may take to start. */
 const RESTART_MS = 30_000;
 const POLL_MS = 500;
+/** In virtual time each read costs CPU. There, the waits between two reads of a replica double, and a key gets few repairs. */
+const STEPPED = { firstPollMs: 50, longestPollMs: 4_000, repairs: 2 } as const;
 /** The time for ordinary reads of missing keys, between two reads of a replica. */
 const READ_REPAIR_MS = 2_000;
 /** Markers count down from here, below the values of all other writes. */
@@ -30,7 +32,7 @@ export async function auditReplicas(options: Options, journal: Journal): Promise
   const { audit, cluster, clientNodes = cluster.nodes, interrupt, log } = options;
   const history = journal.history();
   const writes = auditedWrites(options.auditedPart?.(history) ?? history, audit.operation);
-  if (interrupt.aborted || writes.length === 0 || stuckIn(history)) return;
+  if (interrupt.aborted || writes.length === 0 || stuckIn(history) || divergenceIn(history)) return;
   options.onPhase("final");
   if (finalPhaseIndex(history) === Infinity) journal.note({ note: "final-phase" });
   const nextMarker = markersAfter(writes);
@@ -48,6 +50,8 @@ export async function auditReplicas(options: Options, journal: Journal): Promise
     audit.restarts &&
     audit.timeoutMs >= RECOVERY_WAIT_MS &&
     (await acceptsWrites());
+  /** The writes that every node so far has lacked, even after its wait. Null before the first node. */
+  let lost: ReadonlySet<AuditedWrite> | null = null;
   for (const node of clientNodes) {
     // A node that detects corruption rightly refuses to start.
     if (cluster.processes.isCorrupted(node)) continue;
@@ -62,7 +66,12 @@ export async function auditReplicas(options: Options, journal: Journal): Promise
             throw new Error("its restart timed out");
           },
         );
-      const { isMarked, ranges } = await awaitCatchUp(options, node, writes, nextMarker);
+      const { copies, isMarked } = await awaitCatchUp(options, node, writes, nextMarker, lost);
+      const holes: readonly Copy[] = copies.filter(
+        (it) => it.state === "hole" && (lost?.has(it.write) ?? true),
+      );
+      lost = new Set(holes.map(({ write }) => write));
+      const ranges = rangesOf(copies);
       // A follower may refuse writes by design, so the other nodes get a try.
       const isReadOnly = mustRecover && !isMarked && !(await acceptsWrites()) && !interrupt.aborted;
       journal.note({ note: "audit", node, ranges, ...(isReadOnly && { isReadOnly }) });
@@ -103,13 +112,18 @@ async function awaitCatchUp(
   node: NodeId,
   writes: readonly AuditedWrite[],
   nextMarker: ReturnType<typeof markersAfter>,
-): Promise<{ readonly ranges: AuditRange[]; readonly isMarked: boolean }> {
+  lost: ReadonlySet<AuditedWrite> | null,
+): Promise<{ readonly copies: readonly Copy[]; readonly isMarked: boolean }> {
   const { audit, clock, interrupt } = options;
   const unmarked = new Set(audit.operation === "add" ? writes.map(({ key }) => key) : [null]);
   const markers: AuditedWrite[] = [];
   let fewestMissing = Infinity;
   let progressNs = clock.now();
-  for (; ; await sleep(clock, POLL_MS, interrupt)) {
+  const { isStepped } = options.cluster;
+  const pollMs = (round: number): number =>
+    isStepped ? Math.min(STEPPED.longestPollMs, STEPPED.firstPollMs * 2 ** round) : POLL_MS;
+  const repairs = new Map<Json, number>();
+  for (let round = 0; ; await sleep(clock, pollMs(round++), interrupt)) {
     const isLastTry = clock.now() - progressNs >= audit.timeoutMs * NS_PER_MS;
     for (const set of unmarked) {
       const { key, value } = nextMarker(set);
@@ -125,19 +139,31 @@ async function awaitCatchUp(
     if (copies === null) continue;
     const missing = copies.filter(({ state }) => state !== "present" && state !== "elsewhere");
     const hasGained = missing.length < fewestMissing;
-    if (missing.length + unmarked.size === 0 || (isLastTry && !hasGained))
-      return { ranges: rangesOf(copies.slice(0, writes.length)), isMarked: markers.length > 0 };
+    // The cluster has already had a whole wait to repair those. Another one would cost a simulation much CPU.
+    const awaited = missing.filter(
+      (it) => !(isStepped && it.state === "hole" && lost?.has(it.write)),
+    );
+    if (awaited.length + unmarked.size === 0 || (isLastTry && !hasGained))
+      return { copies: copies.slice(0, writes.length), isMarked: markers.length > 0 };
     if (hasGained) [fewestMissing, progressNs] = [missing.length, clock.now()];
-    await triggerReadRepair(options, node, missing);
+    await triggerReadRepair(options, node, missing, repairs);
   }
 }
 
-/** Some systems repair a key when a client reads it. */
-async function triggerReadRepair(options: Options, node: NodeId, missing: readonly Copy[]) {
+/** Some systems repair a key when a client reads it. @param repairs counts the reads of each key. */
+async function triggerReadRepair(
+  options: Options,
+  node: NodeId,
+  missing: readonly Copy[],
+  repairs: Map<Json, number>,
+) {
   const endNs = options.clock.now() + READ_REPAIR_MS * NS_PER_MS;
   const keys = missing.filter(({ state }) => state !== "behind").map(({ write }) => write.key);
   for (const key of new Set(keys)) {
     if (options.clock.now() >= endNs) return;
+    const count = repairs.get(key) ?? 0;
+    if (options.cluster.isStepped && count >= STEPPED.repairs) continue;
+    repairs.set(key, count + 1);
     await invokeUnrecorded(options, node, { f: "read", key, value: null });
   }
 }

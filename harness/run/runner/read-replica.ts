@@ -63,7 +63,7 @@ export function rangesOf(copies: readonly Copy[]): AuditRange[] {
   return ranges;
 }
 
-async function readKeys(
+export async function readKeys(
   { cluster, interrupt, openSession }: ReplicaAccess,
   node: NodeId,
   keys: readonly string[],

@@ -127,7 +127,10 @@ async function drive(options: RunOptions, journal: Journal): Promise<void> {
     cluster.allowStallsFor?.(0);
     if (clients && memoryShort?.aborted) await endEarly(options, journal, interpreter, clients);
     const isOver = (): boolean => interpreter.isHalted || stop.aborted || Boolean(options.liveness);
-    const hasWaited = await awaitConnections(cluster, recoveryMs, { clock, isOver });
+    // The gate has seen every stepped node work again, and an idle second costs as much CPU as a busy one.
+    const isSettled = cluster.isStepped && options.gate;
+    const hasWaited =
+      !isSettled && (await awaitConnections(cluster, recoveryMs, { clock, isOver }));
     const limits = { recoveryWaitMs: Math.max(recoveryWaitMs, hasWaited ? recoveryMs : 0) };
     if (clients) await recoverIfNeeded(options, journal, interpreter, clients);
     if (clients)

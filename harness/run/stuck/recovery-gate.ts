@@ -5,6 +5,7 @@ import { mayBeByDesign } from "../../core/history/served.ts";
 import { type NodeId, NS_PER_MS, NS_PER_S, type Process, type TimeNs } from "../../core/ids.ts";
 import { groupOfProcess } from "../../core/plans/client-groups.ts";
 import { hasRealPrograms, mayHaveGaps } from "../../core/plans/plan.ts";
+import type { Clock } from "../../core/time/clock.ts";
 import { membersOf } from "../../core/values/json.ts";
 import { hasTrait } from "../../nemesis/faults/registry.ts";
 import { traitsOf } from "../../system/node-traits.ts";
@@ -16,6 +17,7 @@ import { AwaitedOperations } from "./awaited-operations.ts";
 import { FormerAnswers } from "./former-answers.ts";
 import { HealthyAnswers } from "./healthy-answers.ts";
 import { type Access, Markers } from "./markers.ts";
+import { ReplicaComparison } from "./replica-comparison.ts";
 
 const TIMEOUT_MS = 60_000;
 /** A longer wait is announced. A hunt waits this long for a node that need not come back. */
@@ -24,13 +26,13 @@ const BRIEF_MS = 8_000;
 const LEARNING_NS = 300 * NS_PER_MS;
 const POLL_NS = 10 * NS_PER_MS;
 
-type Options = Access & { journal(): Journal; log(message: string): void };
+type Options = Access & { clock: Clock; journal(): Journal; log(message: string): void };
 
 /** Holds the next fault back until every node works again, because that fault could revive a stuck node. */
 export class RecoveryGate {
   /** Whether the run can have a stuck node. If not, the gate only spaces the episodes of a hunt. */
   readonly isStrict: boolean;
-  /** When a wait ran out. No fault follows. */
+  /** When a wait ran out, or replicas were found to differ. No fault follows. */
   stuckNs: TimeNs | null = null;
   /** The waits of a single run, until each fault was tried. All waits of a simulated built-in system. */
   extensionNs = 0;
@@ -45,6 +47,8 @@ export class RecoveryGate {
   readonly #options: Options;
   readonly #answers: Answers;
   readonly #markers: Markers;
+  readonly #comparison: ReplicaComparison | null;
+  #comparisonState: "due" | "running" | "done" = "done";
   /** The clients whose latest request was sent after the latest fault, and the node that got it first. */
   readonly #fresh = new Map<Process, NodeId | null>();
   readonly #active = new Set<string>();
@@ -67,6 +71,11 @@ export class RecoveryGate {
     const Rules = this.#isFormerPlan ? FormerAnswers : HealthyAnswers;
     this.#answers = new Answers(new Rules(options.clientNodes.length));
     this.#markers = new Markers(testCase);
+    const { audit } = plan;
+    const compares =
+      audit?.betweenEpisodes && audit.operation === "write" && !audit.repairsOnRequest;
+    this.#comparison =
+      compares && this.isStrict ? new ReplicaComparison(plan, audit.timeoutMs) : null;
     this.#untried = new Set(plan.phases || plan.schedule ? [] : plan.faults);
     const members = traitsOf(system).administration?.membersAtStart(plan.nodes, plan.settings);
     this.#members = new Set(members ?? plan.nodes);
@@ -75,6 +84,7 @@ export class RecoveryGate {
   onOp(op: Op): void {
     const { plan } = this.#case;
     this.awaited.onOp(op);
+    this.#comparison?.onOp(op);
     if (!this.isStrict && !plan.phases) return;
     if (typeof op.process !== "number") this.#onFault(faultRecord(op), op.time);
     else if (op.type === "invoke") this.#fresh.set(op.process, null);
@@ -101,7 +111,7 @@ export class RecoveryGate {
   heldUntilNs(nowNs: TimeNs): TimeNs | null {
     if (this.stuckNs !== null) return Infinity;
     if (this.#markers.operation && nowNs < LEARNING_NS) return LEARNING_NS;
-    if (this.awaited.holds(nowNs)) return nowNs + POLL_NS;
+    if (this.awaited.holds(nowNs) || this.#comparisonState === "running") return nowNs + POLL_NS;
     const wait = this.wait ?? { fromNs: nowNs, lastNs: nowNs };
     const missing = this.#missing(wait.fromNs, nowNs);
     const { plan, system } = this.#case;
@@ -109,7 +119,7 @@ export class RecoveryGate {
     if (isCheap || this.#untried.size > 0) this.extensionNs += nowNs - wait.lastNs;
     wait.lastNs = nowNs;
     this.wait = missing.length > 0 ? wait : null;
-    if (missing.length === 0) return null;
+    if (missing.length === 0) return this.#startComparison() ? nowNs + POLL_NS : null;
     if (!this.#probe(nowNs, Math.min(NS_PER_S, (nowNs - wait.fromNs) / 4))) return nowNs + POLL_NS;
     const slowMs = (system.failoverMs ?? 0) + (system.rejoinMs ?? 0);
     const mostMs = this.#hasOwnCheck && !plan.audit ? TIMEOUT_MS : Infinity;
@@ -126,6 +136,26 @@ export class RecoveryGate {
       this.#options.log(`Waiting up to ${limitMs / 1_000} s for ${who} to come back.`);
     }
     return nowNs + POLL_NS;
+  }
+
+  /** @returns whether one was due. */
+  #startComparison(): boolean {
+    if (!this.#comparison || this.#comparisonState !== "due" || this.#active.size > 0) return false;
+    const { clientNodes, cluster, journal } = this.#options;
+    const marked = clientNodes.filter((node) => {
+      const { hasWorked, isBack } = this.#answers.part("replica", node);
+      return hasWorked && isBack && this.#isOwed(node) && !cluster.processes.isCorrupted(node);
+    });
+    const { sinceNs } = this.#answers;
+    this.#comparisonState = "running";
+    void this.#comparison.compare(marked, this.#options).then((divergence) => {
+      this.#comparisonState = "done";
+      // A fault of another lane may have come meanwhile.
+      if (!divergence || this.#answers.sinceNs !== sinceNs || this.#active.size > 0) return;
+      journal().note(divergence);
+      this.stuckNs = journal().history().endNs;
+    });
+    return true;
   }
 
   #onFault(record: FaultRecord | null, nowNs: TimeNs): void {
@@ -147,6 +177,7 @@ export class RecoveryGate {
         if (views.every((it) => [it].flat().includes(node))) this.#members.add(node);
     }
     this.#answers.reset(nowNs);
+    if (this.#comparisonState === "done") this.#comparisonState = "due";
     this.#fresh.clear();
     this.#markers.acknowledged = [];
     this.wait = null;

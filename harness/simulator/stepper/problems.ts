@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { basename } from "node:path";
 import { assertNever } from "../../core/assert.ts";
-import { HarnessError, UsageError } from "../../core/errors.ts";
+import { HarnessError, SpinError, UsageError } from "../../core/errors.ts";
 import { WATCHDOG_VARIABLE } from "../engine/watchdog.ts";
 import { outside, Refusal } from "../nodejs/sim-process.ts";
 import { PROBLEMS, type Report } from "./protocol.ts";
@@ -48,7 +48,7 @@ export function problemOf(
       const hint = `The simulator runs one thread at a time, so a loop that waits for another thread must make a system call or read a clock. If the work is just slow, raise ${WATCHDOG_VARIABLE}. Otherwise, run this system with --on docker.`;
       return {
         kind: "fatal",
-        error: new UsageError(`${subject} spins: it ${what}, ${place}`, { hint }),
+        error: new SpinError(`${subject} spins: it ${what}, ${place}`, { hint }),
       };
     }
     case "blocks": {

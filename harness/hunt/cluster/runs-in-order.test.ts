@@ -1,0 +1,70 @@
+import { setImmediate } from "node:timers/promises";
+import { expect, test } from "vitest";
+import { UsageError } from "../../core/errors.ts";
+import { unfinishedRun } from "./cluster-run.ts";
+import { huntRunsInOrder } from "./runs-in-order.ts";
+
+const SPUN = { ...unfinishedRun(new UsageError("a thread spins")), isSkipped: true };
+
+/** @param turnsOf the turns of the event loop that a seed takes. */
+async function hunted({ resultOf = (_) => true, turnsOf = (_) => 1, ...options }) {
+  const [events, budget] = [[], new AbortController()];
+  let [count, running, mostRunning] = [0, 0, 0];
+  await huntRunsInOrder({
+    ...{ jobs: 2, keepGoing: false, seedCount: 6, budget: budget.signal, ...options },
+    search: {
+      next() {
+        events.push(`plan ${++count}`);
+        return { plan: { seed: count }, isFirst: count === 1 };
+      },
+      learn: ({ plan }) => events.push(`learn ${plan.seed}`),
+      abandon() {},
+    },
+    elapsedMs: () => 0,
+    interrupt: new AbortController().signal,
+    onStart: ({ plan }) => plan.seed === options.lastSeed && budget.abort(),
+    onResult: ({ plan }, { summary, wasInterrupted }) =>
+      events.push(`${summary.valid} ${plan.seed}${wasInterrupted ? " cut" : ""}`),
+    async runner({ seed }, { interrupt }) {
+      mostRunning = Math.max(mostRunning, ++running);
+      for (let turn = 0; turn < turnsOf(seed); turn++) await setImmediate();
+      running--;
+      const valid = resultOf(seed);
+      if (typeof valid === "object") return valid;
+      return { summary: { valid }, observation: { workMs: 1 }, wasInterrupted: interrupt.aborted };
+    },
+  });
+  const results = events.filter((it) => !/^(plan|learn)/.test(it)).join(", ");
+  return { events, mostRunning, results };
+}
+
+test("plans and learns in one order, whichever run is faster", async () => {
+  const even = await hunted({});
+  expect(even.mostRunning).toBe(2);
+  expect(even.events.slice(0, 6).join()).toBe("plan 1,plan 2,plan 3,learn 1,true 1,plan 4");
+  for (const turnsOf of [(seed) => 20 - 3 * seed, (seed) => (seed % 2 ? 30 : 1)])
+    expect((await hunted({ turnsOf })).events).toEqual(even.events);
+});
+
+test("reports the lowest failing seed, even if a later one fails sooner", async () => {
+  const options = { resultOf: (seed) => seed === 1, turnsOf: (seed) => (seed === 2 ? 30 : 1) };
+  expect((await hunted(options)).results).toBe("true 1, false 2");
+  expect((await hunted({ ...options, keepGoing: true })).results).toContain("false 6");
+});
+
+test("the budget spares the first run, and a failing run that it cut short is repeated", async () => {
+  expect((await hunted({ lastSeed: 2 })).results).toBe("true 1");
+  const resultOf = (seed) => seed === 1;
+  expect((await hunted({ lastSeed: 2, resultOf })).results).toBe("true 1, false 2");
+});
+
+test("goes on after seeds that spin, unless the first three do", async () => {
+  const { results } = await hunted({ resultOf: (seed) => seed === 2 || seed === 6 || SPUN });
+  expect(results).toBe("unknown 1, true 2, unknown 3, unknown 4, unknown 5, true 6");
+  await expect(hunted({ resultOf: () => SPUN })).rejects.toThrow("a thread spins");
+});
+
+test("a first cluster that does not start is an error", async () => {
+  const resultOf = () => unfinishedRun(new UsageError("no such program"));
+  await expect(hunted({ resultOf })).rejects.toThrow("no such program");
+});

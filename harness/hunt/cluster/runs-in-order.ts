@@ -1,0 +1,105 @@
+import { rmSync } from "node:fs";
+import type { ClusterRun } from "./cluster-run.ts";
+import { errorOf, MAX_SPOILED_RUNS, type RunsOptions } from "./hunt-runs.ts";
+import type { PlannedRun, Search } from "./search.ts";
+
+export interface OrderedRunsOptions extends Omit<RunsOptions, "search" | "timeLimitMs"> {
+  readonly search: Pick<Search, "abandon" | "learn" | "next">;
+  /** Fires when the budget is spent. */
+  readonly budget: AbortSignal;
+}
+
+interface Task {
+  readonly planned: PlannedRun;
+  /** Null if the run has no result, because the hunt ended first. */
+  readonly result: Promise<ClusterRun | null>;
+}
+
+/** The search plans in virtual time alone. */
+const NO_DEADLINE = { leftMs: Infinity, overheadMs: 0 };
+
+/**
+ * Keeps `jobs` simulations busy. The search learns in the order of seeds, and stays a fixed number of plans ahead, so no
+ * plan depends on which run was faster. The budget only ends the hunt, and never its first run.
+ * @throws if the first cluster does not start.
+ */
+export async function huntRunsInOrder(options: OrderedRunsOptions): Promise<void> {
+  const { budget, elapsedMs, jobs, keepGoing, search, seedCount } = options;
+  const stop = new AbortController();
+  const interrupt = AbortSignal.any([options.interrupt, stop.signal]);
+  const inTurn = limitedTo(jobs);
+  const tasks: Task[] = [];
+  let [plannedCount, spoiledRuns, hasResult] = [0, 0, false];
+  const planAhead = (): void => {
+    // With the extra plans, one long run does not leave the other jobs idle.
+    while (tasks.length < 2 * jobs - 1 && plannedCount < (seedCount ?? Infinity)) {
+      if (interrupt.aborted || (budget.aborted && plannedCount > 0)) return;
+      const planned = search.next(NO_DEADLINE);
+      const result = inTurn(() => simulate(planned, { ...options, interrupt }));
+      // The error is thrown when its run is next in order.
+      result.catch(() => {});
+      tasks.push({ planned, result });
+      plannedCount++;
+    }
+  };
+  try {
+    for (planAhead(); tasks.length > 0; planAhead()) {
+      const { planned, result } = tasks.shift() as Task;
+      const run = await result;
+      if (run === null || stop.signal.aborted) {
+        search.abandon(planned);
+        discard(run);
+        continue;
+      }
+      const { error, isSkipped, summary } = run;
+      spoiledRuns = error || run.hasProblems ? spoiledRuns + 1 : 0;
+      const isOver = spoiledRuns >= MAX_SPOILED_RUNS && !(isSkipped && hasResult);
+      if (error && !hasResult && (isOver || !isSkipped)) throw errorOf(error);
+      hasResult ||= !isSkipped;
+      if (run.observation.workMs > 0) search.learn(planned, run.observation, elapsedMs());
+      else search.abandon(planned);
+      options.onResult(planned, run);
+      if (isOver || (summary.valid === false && !keepGoing)) stop.abort();
+    }
+  } finally {
+    stop.abort();
+    await Promise.allSettled(tasks.map(({ result }) => result.then(discard)));
+  }
+}
+
+async function simulate(
+  planned: PlannedRun,
+  { budget, interrupt, onStart, runner }: OrderedRunsOptions,
+): Promise<ClusterRun | null> {
+  const ending = planned.isFirst ? interrupt : AbortSignal.any([interrupt, budget]);
+  if (ending.aborted) return null;
+  onStart(planned);
+  const run = await runner(planned.plan, { interrupt: ending });
+  if (!ending.aborted || !(run.wasInterrupted || run.error)) return run;
+  const hasFailed = run.summary.valid === false;
+  if (hasFailed && interrupt.aborted) return run;
+  discard(run);
+  // A replay executes the whole plan, so it must find the whole run's history and hash.
+  return hasFailed ? runner(planned.plan, { interrupt }) : null;
+}
+
+function discard(run: ClusterRun | null): void {
+  if (run?.folder) rmSync(run.folder, { recursive: true, force: true });
+}
+
+/** Starts the given functions in order, with at most `count` at a time. */
+function limitedTo(count: number) {
+  const waiting: (() => void)[] = [];
+  let free = count;
+  return async <T>(work: () => Promise<T>): Promise<T> => {
+    if (free > 0) free--;
+    else await new Promise<void>((resolve) => waiting.push(resolve));
+    try {
+      return await work();
+    } finally {
+      const next = waiting.shift();
+      if (next) next();
+      else free++;
+    }
+  };
+}
