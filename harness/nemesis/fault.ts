@@ -44,6 +44,7 @@ export interface AimedSystem extends Pick<Plan, "nodes" | "roles"> {
   /** The names of the maintenance operations. */
   readonly operations?: readonly string[];
   readonly ioSites?: boolean | undefined;
+  readonly isSimulated?: boolean;
 }
 
 /** A type of fault: its targets, and how it is injected and healed. The built-in faults are in `faults/`. */

@@ -226,8 +226,8 @@ export const COMMON = {
     ),
     ioSites: option(
       BOOLEAN,
-      "on Docker: list the syncs and renames that servers make, by file pattern",
-      { defaultText: "on with the crash-point fault" },
+      "list the calls with which servers change their disks, by file pattern",
+      { defaultText: "on with the faults crash-point and power-loss" },
     ),
     unboundedCorruption: toggle(
       "let the corruption and byzantine faults hit any data on any number of nodes, which no system is guaranteed to survive",

@@ -6,7 +6,7 @@ import { rolesOf } from "../cluster/server/roles.ts";
 import { UsageError } from "../core/errors.ts";
 import { assertPackages } from "../core/optional-packages.ts";
 import type { Settings, System } from "../system/system.ts";
-import { SERVICE_CAPABILITIES, STEPPED_CAPABILITIES } from "./cluster/service-faults.ts";
+import { SERVICE_CAPABILITIES } from "./cluster/service-faults.ts";
 import {
   type SimOutputs,
   type SimSetup,
@@ -15,6 +15,7 @@ import {
   setUpSim,
 } from "./cluster/set-up-programs.ts";
 import { SIM_CAPABILITIES } from "./cluster/sim-node-faults.ts";
+import { STEPPED_CAPABILITIES } from "./cluster/stepped-faults.ts";
 import { World } from "./engine/world.ts";
 import { hasSteppedRoles } from "./engines.ts";
 import { MAELSTROM_CAPABILITIES } from "./maelstrom/maelstrom-faults.ts";

@@ -144,6 +144,14 @@ export const CRASH_MOMENTS = [
   "after-fsync",
   "before-rename",
   "after-rename",
+  "before-write",
+  "after-write",
+  "before-truncate",
+  "after-truncate",
+  "before-create",
+  "after-create",
+  "before-unlink",
+  "after-unlink",
 ] as const;
 
 export const CRASH_KINDS = ["power-loss", "kill"] as const;
@@ -155,6 +163,8 @@ export interface CrashPoint {
   readonly nth: number;
   /** A pattern for `matchesFile`. Default: any file. */
   readonly file?: string;
+  /** Only under a stepper: calls count from the injection, but none reaches the point before this time. Default: 0. */
+  readonly afterMs?: number;
 }
 
 export const FILE_CORRUPTION_KINDS = ["bit-flip", "misdirected", "truncate", "wipe"] as const;

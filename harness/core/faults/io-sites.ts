@@ -1,8 +1,19 @@
 import { z } from "zod";
 
-/** An I/O site: the syncs or the renames that servers made on the files of one pattern. */
+/** The kinds of calls that change a disk. The stepper's `enum disk_call` has the same order. */
+export const DISK_CALLS = ["fsync", "rename", "write", "truncate", "create", "unlink"] as const;
+export type DiskCall = (typeof DISK_CALLS)[number];
+
+export const ONLY_SYNCS_AND_RENAMES = "a container can crash only at an fsync or a rename";
+
+/** @param at a call, or a moment such as `before-fsync`. */
+export function isSyncOrRename(at: string): boolean {
+  return at.endsWith("fsync") || at.endsWith("rename");
+}
+
+/** An I/O site: the calls of one kind that servers made on the files of one pattern. */
 export const ioSiteSchema = z.object({
-  call: z.enum(["fsync", "rename"]),
+  call: z.enum(DISK_CALLS),
   /** A pattern for the `file` option, relative to the data folder. For a rename, it matches the new name. */
   file: z.string(),
   nodes: z.array(z.string()).readonly(),
@@ -12,6 +23,58 @@ export const ioSiteSchema = z.object({
   crashes: z.number(),
 });
 export type IoSite = Readonly<z.infer<typeof ioSiteSchema>>;
+
+/** Further files count as one site. A server may name its files after keys. */
+const MAX_SITES = 200;
+const MAX_KNOWN_FILES = 4_096;
+
+type Counted = { -readonly [Key in keyof IoSite]: IoSite[Key] } & {
+  calls: Record<StartPhase, number>;
+};
+export type StartPhase = keyof IoSite["calls"];
+
+/** Counts the calls of a whole cluster by site. Files are relative to the data folder. */
+export class IoSites {
+  readonly #sites = new Map<string, Counted>();
+  readonly #patterns = new Map<string, string>();
+
+  get all(): readonly IoSite[] {
+    return [...this.#sites]
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .map(([, it]) => ({ ...it, calls: { ...it.calls } }));
+  }
+
+  countCall(call: DiskCall, file: string, node: string, phase: StartPhase): void {
+    // A first start can create hundreds of files, which must leave room for the later sites.
+    const site = this.#siteOf(call, file, phase === "firstStart" ? MAX_SITES / 2 : MAX_SITES);
+    site.calls[phase]++;
+    if (!site.nodes.includes(node)) site.nodes = [...site.nodes, node].sort();
+  }
+
+  /** Returns the site. */
+  countCrash(call: DiskCall, file: string): Pick<IoSite, "call" | "file"> {
+    const site = this.#siteOf(call, file, MAX_SITES);
+    site.crashes++;
+    return { call, file: site.file };
+  }
+
+  #siteOf(call: DiskCall, path: string, maxSites: number): Counted {
+    if (this.#patterns.size > MAX_KNOWN_FILES) this.#patterns.clear();
+    const pattern = this.#patterns.get(path) ?? filePatternOf(path);
+    this.#patterns.set(path, pattern);
+    const file =
+      this.#sites.size < maxSites || this.#sites.has(`${call} ${pattern}`) ? pattern : "**";
+    const site = this.#sites.get(`${call} ${file}`) ?? {
+      call,
+      file,
+      nodes: [],
+      calls: { firstStart: 0, restart: 0, running: 0 },
+      crashes: 0,
+    };
+    this.#sites.set(`${call} ${file}`, site);
+    return site;
+  }
+}
 
 /** Replaces numbers, hashes and random names with `*`, and also the separators of a fault list. */
 export function filePatternOf(file: string): string {

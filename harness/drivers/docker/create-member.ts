@@ -6,7 +6,7 @@ import type { ByzantineNodes } from "../../cluster/common/byzantine-nodes.ts";
 import { askRealtime } from "../../cluster/common/node-requests.ts";
 import { newOutputFolder, SDK_FILE, sdkVariables } from "../../cluster/common/sdk-output.ts";
 import { writeNodeCommand } from "../../cluster/server/command-file.ts";
-import type { IoSite } from "../../core/faults/io-sites.ts";
+import type { IoSites } from "../../core/faults/io-sites.ts";
 import { stderrFileOf } from "../common/node-notes.ts";
 import type { CommonSettings } from "../common/real-cluster.ts";
 import { CLIENT_PORT, PEER_PORT } from "../containers/container-cluster.ts";
@@ -33,7 +33,7 @@ export interface MemberSpec extends ContainerNodeOptions, Pick<DockerNodeOptions
   readonly pod: Pod;
   readonly peerPort: number;
   readonly resources: RunResources;
-  readonly sites: Map<string, IoSite>;
+  readonly sites: IoSites;
   readonly control: Session;
   readonly byzantine: ByzantineNodes;
   readonly clientFaults: DockerMember["clientFaults"];

@@ -6,7 +6,7 @@ import { type PlacedEndpoint, reachedAt } from "../../cluster/server/endpoint.ts
 import { startInOrder } from "../../cluster/server/roles.ts";
 import { assert } from "../../core/assert.ts";
 import { HarnessError } from "../../core/errors.ts";
-import type { IoSite } from "../../core/faults/io-sites.ts";
+import { type IoSite, IoSites } from "../../core/faults/io-sites.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { within } from "../common/within.ts";
 import { ContainerCluster } from "../containers/container-cluster.ts";
@@ -35,7 +35,7 @@ class DockerCluster extends ContainerCluster<DockerMember, DockerClusterOptions>
   readonly driver = "docker";
   protected readonly controls: FaultControls;
   readonly #runId = randomUUID().replaceAll("-", "").slice(0, RUN_ID_CHARS);
-  readonly #sites = new Map<string, IoSite>();
+  readonly #sites = new IoSites();
   #isForwarded = false;
   #reaper: Reaper | null = null;
   #starting: Promise<void> | null = null;
@@ -73,8 +73,7 @@ class DockerCluster extends ContainerCluster<DockerMember, DockerClusterOptions>
   }
 
   ioSites(): readonly IoSite[] | null {
-    if (!this.options.watchesIo) return null;
-    return [...this.#sites].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, site]) => site);
+    return this.options.watchesIo ? this.#sites.all : null;
   }
 
   protected endpointOf(id: NodeId): PlacedEndpoint {

@@ -44,6 +44,11 @@ export interface AimedFault<Fault = AcceptedFaultName, Target extends string = s
   readonly nth?: number;
   /** For `crash-point` and `corruption`: a pattern for files in a server's data folder, such as `"wal/*.log"`. Default: any file. */
   readonly file?: string;
+  /** For `crash-point`: restart the node at once, and crash it again at this moment of its recovery. `any` lets Faultline choose. Default: none if `at` is given. */
+  readonly again?: (typeof CRASH_MOMENTS)[number] | "any";
+  /** For `again`: as `nth` and `file` are for `at`. */
+  readonly againNth?: number;
+  readonly againFile?: string;
   /** For `crash-point`: how long the call waits before the crash while other threads go on, such as `"300ms"`. Default: none if `at` is given. */
   readonly stall?: string;
   /** For `crash-point`: restart the node, and crash it while it catches up. `failover` kills the leader before that restart. */
@@ -79,6 +84,9 @@ const OWN_OPTIONS = [
   "at",
   "nth",
   "file",
+  "again",
+  "againNth",
+  "againFile",
   "stall",
   "during",
   "with",

@@ -47,9 +47,9 @@ const BOUNDED: ProcessFault = {
     isOpaque === false
       ? { problem: "only servers take file and data", hint: "Remove the option." }
       : null,
-  // Only Docker corrupts the files of servers.
-  chooseOptions: (_, stream, { driver }) =>
-    driver === "docker" && stream.chance(4, 5) ? { data: "new" } : {},
+  // Only Docker and steppers corrupt the files of servers.
+  chooseOptions: (_, stream, { driver, isStepped }) =>
+    (driver === "docker" || isStepped) && stream.chance(4, 5) ? { data: "new" } : {},
   inject: (cluster, node, seed, options) => corrupt(cluster, node, seed, "found-out", options),
 };
 

@@ -1,3 +1,4 @@
+import { lostDataText } from "../../core/faults/lost-data.ts";
 import { KILLING_FAULT, processFault } from "../processes/process-fault.ts";
 
 export const powerLoss = processFault({
@@ -8,5 +9,6 @@ export const powerLoss = processFault({
   injectedLabel: "powered off",
   awaitsWrites: true,
   isCrash: true,
+  describe: lostDataText,
   inject: ({ processes }, node) => processes.losePower(node),
 });

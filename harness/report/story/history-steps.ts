@@ -7,6 +7,7 @@ import {
   faultRecord,
   faultRecords,
 } from "../../core/faults/faults.ts";
+import { LOSS_CLAUSE, lostDataLines } from "../../core/faults/lost-data.ts";
 import { momentText } from "../../core/faults/schedule.ts";
 import { causeIn, outputIn } from "../../core/history/crash-cause.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
@@ -15,6 +16,7 @@ import { messageIn } from "../../core/history/log-record.ts";
 import { crashLoggedAt, harnessNote } from "../../core/history/notes.ts";
 import type { Op } from "../../core/history/op.ts";
 import { durationText } from "../../core/text/numbers.ts";
+import { membersOf } from "../../core/values/json.ts";
 import type { ReportFinding } from "../facts/report-findings.ts";
 import type { RunData } from "../run-data.ts";
 import { callText, nodeOf, resultText } from "../text/operations.ts";
@@ -123,7 +125,8 @@ function likelyFaults(data: RunData, finding: ReportFinding, fromUs: number) {
 function faultSteps(data: RunData, faults: Faults, untilUs: number) {
   const records = faultRecords(data.history);
   return faults.flatMap(({ description, fault, fromNs, nodes, toNs }): readonly Step[] => {
-    const [name, what] = [displayFaultName(fault), description.replace(`${nodes[0]}: `, "")];
+    const told = description.replace(`${nodes[0]}: `, "").replaceAll(LOSS_CLAUSE, "");
+    const [name, what] = [displayFaultName(fault), told];
     const [start, end] = VERBS.get(fault) ?? [
       what.includes(name) ? what : `${name}: ${what}`,
       isMomentary(fault) ? "took" : "for",
@@ -148,7 +151,17 @@ function faultSteps(data: RunData, faults: Faults, untilUs: number) {
     const back = hasReturned
       ? [stepAt(toNs, who, "the clock returns to the correct time", "fault", WEIGHTS.fault)]
       : [];
-    return [{ ...step, remarks: moment }, ...back];
+    return [{ ...step, remarks: [...moment, ...lossRemarks(record)] }, ...back];
+  });
+}
+
+/** What each stepped node lost, for each of its crashes. */
+function lossRemarks(record: FaultRecord | undefined): Step["remarks"] {
+  const byNode = Object.entries(membersOf(record?.evidence));
+  return byNode.flatMap(([node, own]) => {
+    const who = byNode.length > 1 ? `${node} ` : "";
+    const later = lostDataLines(membersOf(own).again).map((it) => `in its restart, ${it}`);
+    return [...lostDataLines(own), ...later].map((it) => ({ text: who + it, ...NO_CODE }));
   });
 }
 

@@ -13,6 +13,7 @@ import {
 } from "../facts/availability-stats.ts";
 import { rolesText } from "../facts/node-groups.ts";
 import { triedBugs } from "../facts/tried-bugs.ts";
+import { unsyncedText } from "../facts/unsynced-nodes.ts";
 import type { RunData } from "../run-data.ts";
 import { blockingText } from "../text/blocking.ts";
 import { figureText, labelText } from "../text/labels.ts";
@@ -30,6 +31,7 @@ export function effortLines(data: RunData): readonly Line[] {
     ...(roles === null ? [] : [{ label: "nodes", text: roles, rows: 2, spare: true }]),
     ...faultLines(data),
     ...ioSiteLines(data),
+    ...unsyncedLines(data),
     { label: "operations", text: `${countText(total.invoked)}: ${counts}` },
     { label: "availability", text: availabilityText(data) },
     ...byTypeLines(data),
@@ -48,8 +50,9 @@ function detectionLine(data: RunData): readonly Line[] {
   return [{ label: "detection", text, rows: 2, spare: true }];
 }
 
-function ioSiteLines({ verdict: { ioSites } }: RunData): readonly Line[] {
-  if (ioSites === undefined) return [];
+function ioSiteLines({ plan, verdict: { ioSites } }: RunData): readonly Line[] {
+  // A stepper always records them.
+  if (ioSites === undefined || (plan?.stepper && !plan.ioSites)) return [];
   const crashed = ioSites.filter(({ crashes }) => crashes > 0).length;
   const names = ioSites
     .toSorted((a, b) => b.crashes - a.crashes || b.calls.running - a.calls.running)
@@ -63,6 +66,11 @@ function ioSiteLines({ verdict: { ioSites } }: RunData): readonly Line[] {
       spare: true,
     },
   ];
+}
+
+function unsyncedLines(data: RunData): readonly Line[] {
+  const text = unsyncedText(data);
+  return text === null ? [] : [{ label: "no syncs", text, rows: 3 }];
 }
 
 function blockingLines({ verdict }: RunData): readonly Line[] {

@@ -75,11 +75,12 @@ export function faultsOf(
     hasLeaders: system.hasLeaders,
     isOpaque: traitsOf(system).isOpaque,
     operations,
-    ioSites: flags.ioSites,
+    ioSites: flags.on === "sim" || flags.ioSites,
+    isSimulated: flags.on === "sim",
   });
   if (flags.ioSites && capabilities["crash-point"] !== null)
     throw new UsageError(`--io-sites is not available here: ${capabilities["crash-point"]}`, {
-      hint: "Use it with --on docker, for a server with a data folder.",
+      hint: "Use it for a server with a data folder, with --on docker or --on sim.",
     });
   return {
     faults,
@@ -216,7 +217,9 @@ function recordsIoSites(
   aims: NonNullable<Plan["aimedFaults"]>,
 ): boolean {
   const { server } = traitsOf(system);
-  if (server === null || !faults.includes("crash-point")) return false;
+  // The summary of a power loss says if a node never synced.
+  if (server === null || !faults.some((it) => it === "crash-point" || it === "power-loss"))
+    return false;
   const mayNeedSetuid =
     !isBuiltIn(system) &&
     rolesOf(server).some(
@@ -224,7 +227,7 @@ function recordsIoSites(
     );
   const isNeeded = aims.some(
     ({ fault, options = {} }) =>
-      fault === "crash-point" && (options.file ?? options.stall ?? options.during),
+      fault === "crash-point" && (options.file ?? options.stall ?? options.during ?? options.again),
   );
   return isNeeded || !mayNeedSetuid;
 }

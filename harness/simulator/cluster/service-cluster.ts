@@ -7,6 +7,7 @@ import { type FaultControls, faultControls } from "../../cluster/fault-table.ts"
 import { ClientFaults } from "../../cluster/proxy/client-faults.ts";
 import { onceNodeOf, portsOf, roleOf, startInOrder } from "../../cluster/server/roles.ts";
 import { HarnessError } from "../../core/errors.ts";
+import { type IoSite, IoSites } from "../../core/faults/io-sites.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { deriveSeed } from "../../core/random.ts";
 import type { NotTested } from "../../core/verdicts/not-tested.ts";
@@ -23,13 +24,7 @@ import { SteppedClients } from "../stepper/client-programs.ts";
 import { SteppedNode } from "../stepper/stepped-node.ts";
 import { Tcp } from "../tcp/tcp.ts";
 import { IoEvents } from "../traffic/io-events.ts";
-import {
-  ENDINGS,
-  restart,
-  SERVICE_FAULTS,
-  type ServiceTarget,
-  STEPPED_FAULTS,
-} from "./service-faults.ts";
+import { ENDINGS, restart, SERVICE_FAULTS, type ServiceTarget } from "./service-faults.ts";
 import { ServiceMember } from "./service-member.ts";
 import {
   clientProcessOf,
@@ -37,6 +32,7 @@ import {
   type ServiceClusterOptions,
 } from "./service-processes.ts";
 import { verifiedLinks } from "./shared-faults.ts";
+import { STEPPED_FAULTS, stallDisk } from "./stepped-faults.ts";
 
 const START_HINT =
   "Check the command, the port and `ready` of its definition. A simulated node gets only the variables in `env`.";
@@ -68,6 +64,7 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
     halt: (name, how) => this.member(name).node.end(ENDINGS[how]),
     notify: (run) => void this.#client.schedule(0, "trap", run),
   });
+  readonly #sites = new IoSites();
   readonly #clientFaults: ClientFaults | null;
   #play: PlayOptions = {};
   #isStopped = false;
@@ -110,7 +107,14 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
       tcp: this.#tcp,
       realSetup: () => this.#play.realSetup,
     };
-    const shared = { ...options, hooks, client: this.#client, incidentLog, sessions };
+    const shared = {
+      ...options,
+      hooks,
+      client: this.#client,
+      incidentLog,
+      sessions,
+      sites: this.#sites,
+    };
     for (const name of this.hosts) this.members.set(name, new ServiceMember(name, shared));
     const links = verifiedLinks(nodes, this.#tcp.links, () => this.#tcp.links.heldPackets);
     this.controls = faultControls(this.isStepped ? STEPPED_FAULTS : SERVICE_FAULTS, {
@@ -119,10 +123,12 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
       restart: (name) => restart(this.#targetOf(name)),
       state: (name) => this.member(name).node.state,
       untilWriting: (names, wait) => {
-        const nodes = names.map((name) => this.member(name).node);
-        const disks = nodes.flatMap((node) => (node instanceof ServiceNode ? node.disk : []));
+        const disks = names.map((name) => this.member(name).node.disk);
         return untilWriting(world.clock, disks, wait);
       },
+      ...(this.isStepped && {
+        stallDisk: async (name, afterSyncs) => stallDisk(this.#targetOf(name), afterSyncs),
+      }),
     });
   }
 
@@ -160,6 +166,8 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
       const { refusal } = this.member(name).node.output;
       throw refusal ?? new HarnessError(`${name} did not start: ${problem}`, { hint: START_HINT });
     });
+    for (const { node } of nodes.map((name) => this.member(name)))
+      if (this.#options.hasCorruption && node instanceof SteppedNode) node.markInitialData();
   }
 
   runOnce(role: string): Promise<void> {
@@ -187,6 +195,10 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
   limits(): readonly NotTested[] {
     const usesSqlite = [...this.members.values()].some(({ node }) => hasDatabases(node.machine));
     return usesSqlite ? [SQLITE_LIMIT] : [];
+  }
+
+  ioSites(): readonly IoSite[] | null {
+    return this.isStepped ? this.#sites.all : null;
   }
 
   watchIo(listener: IoListener): void {
@@ -223,6 +235,8 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
       tcp,
       network: tcp.links,
       start,
+      sites: this.#sites,
+      notify: (run) => void this.#client.schedule(0, "trap", run),
       clientFaults: this.#clientFaults,
     };
   }

@@ -5,9 +5,10 @@ import {
   type FaultTable,
   type PartitionedLinks,
 } from "../../cluster/fault-table.ts";
-import { type ClientFaultTarget, clientFaultHandlers } from "../../cluster/proxy/client-faults.ts";
+import type { ClientFaultTarget } from "../../cluster/proxy/client-faults.ts";
 import { assert } from "../../core/assert.ts";
 import { serverDiskFaults } from "../../core/faults/faults.ts";
+import type { IoSites } from "../../core/faults/io-sites.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import { deriveSeed } from "../../core/random.ts";
 import type { Clock } from "../../core/time/clock.ts";
@@ -30,6 +31,9 @@ export interface ServiceTarget extends SimTarget, ClientFaultTarget {
   readonly clock: Clock;
   readonly tcp: Tcp;
   readonly member: ServiceMember;
+  readonly sites: IoSites;
+  /** Runs `run` in an event of the clients. An event of a node must not settle their promises. */
+  notify(run: () => void): void;
   /** Starts the node and waits until it is ready. Returns null, or what went wrong. */
   start(): Promise<string | null>;
 }
@@ -60,7 +64,7 @@ export const SERVICE_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
   },
   "power-loss": {
     inject(target) {
-      assert(target.node instanceof ServiceNode, "a stepped node has no simulated disk");
+      assert(target.node instanceof ServiceNode, "a stepped node has its own handler");
       const { disk, incarnation, machine, name } = target.node;
       const loss = target.node.beforeStop("power-loss");
       const { holds } = end(target, ENDINGS["power-loss"]);
@@ -97,7 +101,7 @@ export const SERVICE_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
     },
     async heal(target) {
       if (target.node instanceof ServiceNode) target.node.disk.isFull = false;
-      if (target.member.isDownForDisk) return restart(target);
+      if (target.member.downFor === "disk-full") return restart(target);
       return { holds: true, evidence: { full: false, restarted: false } };
     },
   },
@@ -107,21 +111,7 @@ export const SERVICE_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
   ...serverDiskFaults("needs a real disk; use --on docker, or use power-loss in the simulator"),
 };
 
-const NO_DISK_FAULTS = "the simulator has no disk faults for binaries; use --on docker";
-
-/** The faults of a system with stepped nodes. */
-export const STEPPED_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
-  ...SERVICE_FAULTS,
-  ...clientFaultHandlers(),
-  ...serverDiskFaults(NO_DISK_FAULTS),
-  "power-loss": NO_DISK_FAULTS,
-  "disk-full": NO_DISK_FAULTS,
-  corruption: NO_DISK_FAULTS,
-  memory: "a simulated machine has a fixed size; use --on docker",
-};
-
 export const SERVICE_CAPABILITIES = capabilitiesOf(SERVICE_FAULTS);
-export const STEPPED_CAPABILITIES = capabilitiesOf(STEPPED_FAULTS);
 
 /** A node that runs but is not ready may be waiting for others that are still down. */
 export async function restart({ id, node, start }: ServiceTarget): Promise<Verification> {
@@ -134,7 +124,7 @@ export async function restart({ id, node, start }: ServiceTarget): Promise<Verif
   return { holds: false, evidence: { error: `${id} did not start: ${problem}`, ...exit } };
 }
 
-function end({ member, node }: ServiceTarget, ending: Ending): Verification {
+export function end({ member, node }: ServiceTarget, ending: Ending): Verification {
   void member.expectEnd();
   node.end(ending);
   return isIn(node, "down");

@@ -4,6 +4,7 @@ import type { PlacedEndpoint } from "../../cluster/server/endpoint.ts";
 import { onceFailure, onceTimeoutMsOf } from "../../cluster/server/once-roles.ts";
 import { roleOf } from "../../cluster/server/roles.ts";
 import { ServerAdapter } from "../../cluster/server/server-adapter.ts";
+import type { IoSites } from "../../core/faults/io-sites.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
 import type { Message } from "../../node/message.ts";
@@ -23,14 +24,15 @@ interface Shared extends ServiceClusterOptions {
   readonly client: SimProcess;
   readonly sessions: Sessions;
   readonly incidentLog: IncidentLog;
+  readonly sites: IoSites;
 }
 
 /** The life cycle of one simulated node: its starts, its readiness for requests, and its exits. */
 export class ServiceMember {
   readonly node: ServerNode;
   isReady = false;
-  /** Whether the node exited while its disk was full. */
-  isDownForDisk = false;
+  /** The fault of its disk that was active when the node exited. */
+  downFor: "disk-error" | "disk-full" | null = null;
   readonly #shared: Shared;
   readonly #endpoint: PlacedEndpoint;
   /** Null while the node is down. */
@@ -49,6 +51,10 @@ export class ServiceMember {
       onEnd: (ending) => this.#onEnd(ending),
       onRefusal: incident("refusal"),
       reportDeparture: incident("departure"),
+      onDiskCall: ({ call, path }) => {
+        const start = this.node.incarnation === 1 ? "firstStart" : "restart";
+        shared.sites.countCall(call, path, name, this.isReady ? "running" : start);
+      },
     });
     this.node = node;
     this.#endpoint = endpoint;
@@ -93,7 +99,7 @@ export class ServiceMember {
   /** Declares that a fault is stopping the node. Resolves when it has exited. */
   expectEnd(): Promise<Ending> {
     this.#isStopping = true;
-    this.isDownForDisk = false;
+    this.downFor = null;
     return this.#ended;
   }
 
@@ -102,7 +108,7 @@ export class ServiceMember {
       this.#onEnded = resolve;
     });
     this.#isStopping = false;
-    this.isDownForDisk = false;
+    this.downFor = null;
     this.node.start();
   }
 
@@ -112,8 +118,8 @@ export class ServiceMember {
     const { isReady, node } = this;
     const [adapter, onEnded] = [this.#adapter, this.#onEnded];
     const isUnplanned = ending.by === "itself" && !this.#isStopping;
-    this.isDownForDisk = isUnplanned && node instanceof ServiceNode && node.disk.isFull;
-    const cause = this.isDownForDisk ? "disk-full" : null;
+    const cause = isUnplanned ? diskFaultOf(node) : null;
+    this.downFor = cause;
     const output = node.output.describe();
     this.#adapter = null;
     this.isReady = false;
@@ -127,4 +133,9 @@ export class ServiceMember {
     if (ending.by === "itself" || running?.isClient === false) client.schedule(0, "exit", notify);
     else notify();
   }
+}
+
+function diskFaultOf(node: ServerNode): ServiceMember["downFor"] {
+  if (!(node instanceof ServiceNode) && node.disk.calls.hasFailedCalls) return "disk-error";
+  return node.disk.isFull ? "disk-full" : null;
 }

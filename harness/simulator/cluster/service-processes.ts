@@ -18,7 +18,11 @@ import type { World } from "../engine/world.ts";
 import { DATA_FOLDER, ServiceNode, type ServiceNodeOptions } from "../nodejs/service-node.ts";
 import { CLIENT, outside, SimProcess, type Simulation } from "../nodejs/sim-process.ts";
 import type { Engine, EngineOptions, SimulatedServer } from "../servers/server.ts";
-import { type SteppedLaunch, SteppedNode } from "../stepper/stepped-node.ts";
+import {
+  type SteppedLaunch,
+  SteppedNode,
+  type SteppedNodeOptions,
+} from "../stepper/stepped-node.ts";
 import { projectOf } from "../stepper/stepped-roles.ts";
 import { threadingOf } from "../stepper/threading.ts";
 import type { Tcp } from "../tcp/tcp.ts";
@@ -50,6 +54,8 @@ export interface ServiceClusterOptions {
   readonly stepped?: ReadonlySet<Role>;
   /** Whether clients connect through a proxy, which faults between clients and nodes need. */
   readonly hasClientProxy?: boolean;
+  /** Whether a fault may corrupt the files of stepped nodes. */
+  readonly hasCorruption?: boolean;
   /** The working directory of the nodes. */
   readonly folder: string;
   readonly seed: Seed;
@@ -68,6 +74,7 @@ export interface NodeHooks
   readonly tcp: Tcp;
   readonly realSetup: () => RealSetup | null | undefined;
   readonly reportDeparture: (message: string) => void;
+  readonly onDiskCall: NonNullable<SteppedNodeOptions["onDiskCall"]>;
 }
 
 /** The machine of a node, and the address at which clients reach it. */

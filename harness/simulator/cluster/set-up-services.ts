@@ -114,6 +114,7 @@ function clusterOf(
       plan.stepper?.roles.map((it) => server.roles?.[it] ?? server.onceRoles?.[it] ?? server),
     ),
     hasClientProxy: plan.faults.some(isClientFault),
+    hasCorruption: plan.faults.includes("corruption"),
     observer,
     folder: server.folder ?? process.cwd(),
     seed: deriveSeed(plan.noiseSeed, "cluster"),

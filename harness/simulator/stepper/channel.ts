@@ -45,6 +45,11 @@ export class Channel {
     this.#unsent.push(words(COMMAND[command], id, data.length), data);
   }
 
+  /** Sends this frame at once, ahead of those that are posted. */
+  send({ command, data = NOTHING, id = 0 }: Frame): void {
+    this.#socket.write(Buffer.concat([words(COMMAND[command], id, data.length), data]));
+  }
+
   flush(): void {
     this.#socket.write(Buffer.concat(this.#unsent));
     this.#unsent = [];

@@ -20,6 +20,9 @@ export const COMMAND = {
   received: 17,
   broken: 18,
   room: 19,
+  holdDisk: 20,
+  answerDisk: 21,
+  fillDisk: 22,
   listThreads: 40,
   breakAt: 41,
 } as const;
@@ -38,6 +41,7 @@ export const REPORTS = [
   "consumed",
   "keepAlive",
   "closed",
+  "disk",
   "thread",
   "stopped",
 ] as const;

@@ -2,6 +2,8 @@ import { posix } from "node:path";
 import { StringDecoder } from "node:string_decoder";
 import type { ProcessState } from "../../cluster/cluster.ts";
 import { sdkVariables } from "../../cluster/common/sdk-output.ts";
+import { blockHashesIn } from "../../cluster/server/data-files/corruption.ts";
+import { assert } from "../../core/assert.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { deriveSeed, drawBelow, type Seed } from "../../core/random.ts";
@@ -10,6 +12,9 @@ import { SimClock } from "../engine/sim-clock.ts";
 import { LastOutput } from "../nodejs/last-output.ts";
 import { outside, type Simulation } from "../nodejs/sim-process.ts";
 import type { Tcp } from "../tcp/tcp.ts";
+import type { Call } from "./disk/events.ts";
+import type { LossEvidence } from "./disk/loss-evidence.ts";
+import type { SteppedDisk } from "./disk/stepped-disk.ts";
 import { LIMITS } from "./limits.ts";
 import {
   type HostCommand,
@@ -22,7 +27,7 @@ import type { Problem } from "./problems.ts";
 import type { Stream } from "./protocol.ts";
 import { Stepper } from "./stepper.ts";
 import type { Threading } from "./threading.ts";
-import { STEPPER_FOLDER } from "./view.ts";
+import { ScratchFolders, STEPPER_FOLDER } from "./view.ts";
 
 /** The time until a process runs. Its own start then takes as long as its calls and waits do. */
 const START_US = { least: 1_000, spread: 20_000 } as const;
@@ -51,6 +56,7 @@ export interface SteppedNodeOptions {
   readonly launch: () => SteppedLaunch;
   readonly observer: ServiceObserver;
   readonly onEnd: (ending: Ending) => void;
+  readonly onDiskCall?: (call: Call) => void;
   /** Called once for each refusal on which the program's behavior may depend, although the program went on. */
   readonly onRefusal: (message: string) => void;
   readonly reportDeparture: (message: string) => void;
@@ -65,9 +71,12 @@ export class SteppedNode {
   /** How the latest incarnation ended. */
   ending: Ending | undefined;
   readonly output: LastOutput;
+  /** The hashes of the blocks that the node had before the clients started, for corruption. */
+  initialData: ReadonlySet<string> = new Set();
   readonly #options: SteppedNodeOptions;
   readonly #decoders = new Map<Stream, StringDecoder>();
   #stepper: Stepper | null = null;
+  #scratch: ScratchFolders | null = null;
 
   constructor(options: SteppedNodeOptions) {
     const { dataFolder, name, observer, seed, simulation } = options;
@@ -87,6 +96,11 @@ export class SteppedNode {
 
   get state(): ProcessState {
     return this.#stepper?.state ?? "down";
+  }
+
+  get disk(): SteppedDisk {
+    assert(this.#stepper !== null, `${this.name} is prepared`);
+    return this.#stepper.disk;
   }
 
   /** Creates the machine. Call this before virtual time starts. @throws UsageError if the program does not exist. */
@@ -122,6 +136,15 @@ export class SteppedNode {
       onEnd: (ending) => this.#onEnd(ending),
       onProblem: (problem) => this.#onProblem(problem),
     });
+    const { disk, root } = this.#stepper;
+    this.#scratch = outside(() => new ScratchFolders(root, dataFolder));
+    const { observer } = this.machine;
+    disk.listeners.add({
+      onCall: (call) => {
+        this.#options.onDiskCall?.(call);
+        observer.onDiskCall?.(this.name, disk.textOf(call));
+      },
+    });
   }
 
   async dispose(): Promise<void> {
@@ -144,6 +167,18 @@ export class SteppedNode {
   end(ending: Ending): void {
     if (ending.by === "power") this.#options.tcp?.powerOff(this.name);
     this.#stepper?.kill(ending);
+  }
+
+  /** Takes the unsynced changes from a node that is down, and all its files outside the data folder. */
+  losePower(seed: Seed, keepsJournal?: boolean): LossEvidence {
+    outside(() => this.#scratch?.clear());
+    const loss = this.disk.losePower(seed, keepsJournal);
+    this.machine.observer.onPowerLost?.(this.name, loss.lostWrites, loss.keptWrites);
+    return loss;
+  }
+
+  markInitialData(): void {
+    this.initialData = outside(() => blockHashesIn(this.disk.folder));
   }
 
   /** Adds to stdin. Null ends it. */

@@ -14,10 +14,19 @@ import { stepperFiles } from "./build.ts";
 import { Channel } from "./channel.ts";
 import { Connections } from "./connections.ts";
 import { type Debuggee, debuggeeOf } from "./debuggee.ts";
+import { SteppedDisk } from "./disk/stepped-disk.ts";
 import { LIMITS } from "./limits.ts";
 import type { PlacedCommand } from "./placement.ts";
 import { limitProblem, outsideHostProblem, type Problem, problemOf } from "./problems.ts";
-import { type Report, STREAMS, type Stream, strings, wordOfIp, words } from "./protocol.ts";
+import {
+  type Frame,
+  type Report,
+  STREAMS,
+  type Stream,
+  strings,
+  wordOfIp,
+  words,
+} from "./protocol.ts";
 import { PLAIN_THREADING, type Threading } from "./threading.ts";
 import { type View, viewFrames } from "./view.ts";
 
@@ -62,6 +71,7 @@ interface Life extends SocketOwner {
  * which the programs run until all their threads wait.
  */
 export class Stepper {
+  readonly disk: SteppedDisk;
   /** Until when threads are stalled, if the threading has stalls. */
   stallsUntilUs = 0;
   readonly #options: StepperOptions;
@@ -83,6 +93,17 @@ export class Stepper {
     this.#channel = new Channel(program);
     try {
       outside(() => this.#setUp(readFileSync(vdso)));
+      this.disk = new SteppedDisk({
+        world: options.world,
+        node: options.machine.node,
+        dataFolder: options.view.dataFolder,
+        root: this.root,
+        post: (frame) => this.#post(frame),
+        exchange: (frame) => {
+          this.#channel.send(frame);
+          this.#answer();
+        },
+      });
     } catch (thrown) {
       this.close();
       throw thrown;
@@ -123,16 +144,13 @@ export class Stepper {
 
   /** Adds to stdin. Null ends it. */
   write(data: Buffer | null): void {
-    if (this.#life === null || data?.length === 0) return;
-    this.#channel.post({ command: "input", ...(data && { data }) });
-    this.#wakeAt(this.#options.world.nowUs);
+    if (this.#life !== null && data?.length !== 0)
+      this.#post({ command: "input", ...(data && { data }) });
   }
 
   /** Signals the first process. */
   signal(name: NodeJS.Signals): void {
-    if (this.#life === null) return;
-    this.#channel.post({ command: "signal", id: constants.signals[name] });
-    this.#wakeAt(this.#options.world.nowUs);
+    if (this.#life !== null) this.#post({ command: "signal", id: constants.signals[name] });
   }
 
   /** A paused machine gets no turns, while its clock and its TCP go on. */
@@ -150,6 +168,7 @@ export class Stepper {
     if (life === null) return;
     this.#channel.post({ command: "kill" });
     const reports = this.#ask();
+    for (const it of reports) if (it.type === "disk") this.disk.onReport(it);
     // After a power loss, the peers hear nothing.
     if (ending.by !== "power")
       for (const it of reports) if (it.type === "closed") life.connections?.onReport(it);
@@ -179,7 +198,7 @@ export class Stepper {
     this.#channel.post({ command: "configure", data: Buffer.concat([numbers, hostName]) });
     this.#channel.post({ command: "loadVdso", data: vdso });
     for (const frame of viewFrames(view, processors)) this.#channel.post(frame);
-    this.#channel.post({ command: "enterRoot" });
+    this.#channel.post({ command: "enterRoot", data: strings(view.dataFolder) });
     const [first] = this.#ask();
     if (first?.type === "idle") return;
     const problem = first && problemOf(first, this.#name, this.#options.hostPathOf);
@@ -205,10 +224,19 @@ export class Stepper {
   /** Sends the posted commands, and waits for the answer. The stepper's own watchdog bounds that wait. */
   #ask(): readonly Report[] {
     this.#channel.flush();
+    return this.#answer();
+  }
+
+  #answer(): readonly Report[] {
     for (;;) {
       const reports = this.#channel.answer(PATIENCE_MS);
       if (reports) return reports;
     }
+  }
+
+  #post(frame: Frame): void {
+    this.#channel.post(frame);
+    this.#wakeAt(this.#options.world.nowUs);
   }
 
   #wakeAt(atUs: number): void {
@@ -266,6 +294,7 @@ export class Stepper {
         this.#wakeAt(dueUsOf(report));
       } else if (type === "exited") ending = endingOf(id);
       else if (type === "problem") onProblem(problemOf(report, this.#name, hostPathOf));
+      else if (type === "disk") this.disk.onReport(report);
       else if (type === "calls") machine.observer.onCalls?.(this.#name, callsIn(data));
       else if (life.connections) life.connections.onReport(report);
       else if (type === "connect") this.#refuseConnection(id);
@@ -283,8 +312,7 @@ export class Stepper {
   }
 
   #refuseConnection(id: number): void {
-    this.#channel.post({ command: "broken", id, data: words(constants.errno.ECONNREFUSED) });
-    this.#wakeAt(this.#options.world.nowUs);
+    this.#post({ command: "broken", id, data: words(constants.errno.ECONNREFUSED) });
   }
 
   #end(life: Life, ending: Ending): void {
@@ -293,6 +321,7 @@ export class Stepper {
     this.#clearTurn();
     for (const release of life.releases) release(ending);
     this.#options.onEnd(ending);
+    this.disk.onNodeEnded();
   }
 
   #vanished(): HarnessError {

@@ -1,6 +1,6 @@
 // What a stepped program sees of the files: the host read-only, and folders of its own in memory.
 
-import { lstatSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { lstatSync, readdirSync, readFileSync, readlinkSync, rmSync } from "node:fs";
 import { posix } from "node:path";
 import { LIMITS } from "./limits.ts";
 import { HOME, machineFiles } from "./machine-files.ts";
@@ -40,6 +40,24 @@ export interface View {
 /** Whether a stepped program sees this path of the host only if it is among the binds of its view. */
 export function isHidden(path: string): boolean {
   return SCRATCH_FOLDERS.some((folder) => path.startsWith(`${folder}/`));
+}
+
+/** The writable folders apart from the data folder. They are in memory, so a power loss empties them. */
+export class ScratchFolders {
+  /** The entries that the view has placed in each folder. */
+  readonly #placed: ReadonlyMap<string, readonly string[]>;
+
+  /** Call this before the first start. @param root where this process finds the node's root folder. */
+  constructor(root: string, dataFolder: string) {
+    const folders = SCRATCH_FOLDERS.filter((it) => it !== dataFolder).map((it) => root + it);
+    this.#placed = new Map(folders.map((it) => [it, entriesOf(it)]));
+  }
+
+  clear(): void {
+    for (const [folder, placed] of this.#placed)
+      for (const name of entriesOf(folder).filter((it) => !placed.includes(it)))
+        rmSync(posix.join(folder, name), { recursive: true, force: true });
+  }
 }
 
 /** The commands that build a view. */

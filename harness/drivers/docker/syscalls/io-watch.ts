@@ -1,14 +1,17 @@
 import { posix } from "node:path";
 import type { CrashPoint } from "../../../core/faults/fault-types.ts";
-import { filePatternOf, type IoSite, matchesFile } from "../../../core/faults/io-sites.ts";
+import {
+  type IoSite,
+  type IoSites,
+  matchesFile,
+  type StartPhase,
+} from "../../../core/faults/io-sites.ts";
 import type { DockerNode } from "../docker-node.ts";
 import type { NodeContainer } from "../node-container.ts";
 import { IoAgent, type IoCall } from "./io-agent.ts";
 import { SlowSyncs } from "./slow-syncs.ts";
 import type { StraceSpec } from "./strace.ts";
 
-/** Further files count as one site. A server may name its files after keys. */
-const MAX_SITES = 200;
 /** Docker reports exits with a delay. */
 const EXIT_REPORT_MS = 10_000;
 
@@ -16,7 +19,7 @@ export interface IoWatchSpec extends StraceSpec {
   readonly node: DockerNode;
   readonly dataFolder: string;
   /** The sites of the whole cluster. */
-  readonly sites: Map<string, IoSite>;
+  readonly sites: IoSites;
   readonly onLost: (how: string) => void;
 }
 
@@ -24,9 +27,8 @@ export interface IoWatchSpec extends StraceSpec {
 export interface HeldCall {
   readonly point: CrashPoint;
   readonly call: string;
-  readonly site: Pick<IoSite, "call" | "file">;
-  /** Stops all other threads too, and counts the crash. False if the node has exited. */
-  stopNode(): Promise<boolean>;
+  /** Stops all other threads too, and counts the crash at its site. Null if the node has exited. */
+  stopNode(): Promise<Pick<IoSite, "call" | "file"> | null>;
 }
 
 interface Trap {
@@ -54,13 +56,10 @@ export class IoWatch {
     const helper = { ...this.#spec, name: `${name}-${incarnation}` };
     this.#slow = null;
     const mode = this.#trap ? "hold" : "watch";
-    let phase: keyof IoSite["calls"] = incarnation === 1 ? "firstStart" : "restart";
+    let phase: StartPhase = incarnation === 1 ? "firstStart" : "restart";
     this.#agent = await IoAgent.start(helper, container.container.id, mode, (call, agent) => {
       if (node.state !== "down") phase = "running";
-      // A first start can create hundreds of files, which must leave room for the later sites.
-      const site = this.#siteOf(call, phase === "firstStart" ? MAX_SITES / 2 : MAX_SITES);
-      const calls = { ...site.calls, [phase]: site.calls[phase] + 1 };
-      this.#store({ ...site, calls, nodes: [...new Set([...site.nodes, node.id])].sort() });
+      this.#spec.sites.countCall(kindOf(call), this.#fileOf(call), node.id, phase);
       if (call.id !== "") this.#handled = this.#handled.then(() => this.#onHeld(call, agent));
     });
     void this.#agent.ended.then(async (problem) => {
@@ -107,12 +106,12 @@ export class IoWatch {
 
   async #onHeld(call: IoCall, agent: IoAgent): Promise<void> {
     const trap = this.#trap;
-    const site = this.#siteOf(call);
+    const kind = kindOf(call);
     const isAt = ({ at, file = "**" }: CrashPoint): boolean =>
-      at.endsWith(site.call) &&
+      at.endsWith(kind) &&
       [this.#fileOf(call), call.paths.at(-1) ?? ""].some((path) => matchesFile(file, path));
     // A stalled disk completes no sync. A checkpoint could otherwise save the data of a stalled log.
-    if (trap?.reached && (site.call === "fsync" || isAt(trap.reached))) return;
+    if (trap?.reached && (kind === "fsync" || isAt(trap.reached))) return;
     const [point, remaining = 0] = [...(trap?.remaining ?? [])].find(([it]) => isAt(it)) ?? [];
     if (!trap || trap.reached || !point) return void this.#pass(call, agent);
     trap.remaining.set(point, remaining - 1);
@@ -123,13 +122,10 @@ export class IoWatch {
     trap.onReached({
       point,
       call: textOf(call),
-      site: { call: site.call, file: site.file },
       stopNode: async () => {
         const isStopped = await agent.send("stop");
         this.#trap = null;
-        const latest = this.#siteOf(call);
-        if (isStopped) this.#store({ ...latest, crashes: latest.crashes + 1 });
-        return isStopped;
+        return isStopped ? this.#spec.sites.countCrash(kind, this.#fileOf(call)) : null;
       },
     });
   }
@@ -145,19 +141,10 @@ export class IoWatch {
     const relative = posix.relative(this.#spec.dataFolder, path) || ".";
     return relative.split("/")[0] === ".." ? path : relative;
   }
+}
 
-  #siteOf(ioCall: IoCall, maxSites = MAX_SITES): IoSite {
-    const { sites } = this.#spec;
-    const call = ioCall.name === "rename" ? "rename" : "fsync";
-    const pattern = filePatternOf(this.#fileOf(ioCall));
-    const file = sites.size < maxSites || sites.has(`${call} ${pattern}`) ? pattern : "**";
-    const calls = { firstStart: 0, restart: 0, running: 0 };
-    return sites.get(`${call} ${file}`) ?? { call, file, nodes: [], calls, crashes: 0 };
-  }
-
-  #store(site: IoSite): void {
-    this.#spec.sites.set(`${site.call} ${site.file}`, site);
-  }
+function kindOf({ name }: IoCall): IoSite["call"] {
+  return name === "rename" ? "rename" : "fsync";
 }
 
 function textOf({ name, paths }: IoCall): string {

@@ -1,8 +1,17 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Verification } from "../../../cluster/cluster.ts";
 import { SerialQueue } from "../../../cluster/common/serial-queue.ts";
+import { STALE_MS } from "../../../cluster/server/data-files/snapshot.ts";
+import {
+  AFTER_ERROR_MS,
+  CALL_TIMEOUT_MS,
+  keepsMetadata,
+  notReached,
+  pointsText,
+} from "../../../cluster/server/disk-faults.ts";
 import { HarnessError } from "../../../core/errors.ts";
 import type { CrashPoint, InjectionOf, NodeFault } from "../../../core/faults/fault-types.ts";
+import { isSyncOrRename, ONLY_SYNCS_AND_RENAMES } from "../../../core/faults/io-sites.ts";
 import type { Seed } from "../../../core/random.ts";
 import type { JsonObject } from "../../../core/values/json.ts";
 import type { DockerNode } from "../docker-node.ts";
@@ -19,14 +28,8 @@ const CALLS = {
   write: ["write", "writev", "pwrite64", "pwritev", "pwritev2"],
 } as const;
 
-/** How long a node fault waits for the first call. Servers that sync in the background do so about once a second. */
-const CALL_TIMEOUT_MS = 2_000;
-/** How long a server runs on after a disk error has been healed. */
-const AFTER_ERROR_MS = 1_000;
 /** Docker reports exits with a delay. */
 const EXIT_REPORT_MS = 2_000;
-/** How much older than the rest of its file a stale chunk is. */
-const STALE_MS = 1_000;
 
 /** The faults of a third-party server's disk that depend on what the server does with it. */
 export class ServerDisk {
@@ -63,18 +66,15 @@ export class ServerDisk {
 
   /** Stops the first process that reaches one of the points, and cuts the power. The evidence names the call. */
   async crashAt(crash: Crash): Promise<Verification> {
-    const { points, startsNode, withinMs } = crash;
+    const { points } = crash;
+    if (!points.every(({ at }) => isSyncOrRename(at)))
+      return { holds: false, evidence: null, unsupported: ONLY_SYNCS_AND_RENAMES };
     this.#assertUntraced();
     const mayKeepMetadata = crash.by !== "kill" && points.some(keepsMetadata);
     if (mayKeepMetadata) await this.#disk.setFlushOnRename(false);
     const crashed = await (this.#io ? this.#crashHeld(this.#io, crash) : this.#crashTraced(crash));
     if (mayKeepMetadata && !crashed?.holds) await this.#disk.setFlushOnRename(true);
-    const calls = points.map(({ at }) => at.split("-")[1]).join(" or ");
-    const file = points[0]?.file === undefined ? "" : ` on ${points[0].file}`;
-    const what = `did not reach the chosen ${calls} call${file}`;
-    return (
-      crashed ?? this.#notReached(startsNode ? `${what} during its restart or` : what, withinMs)
-    );
+    return crashed ?? this.#notReached(pointsText(crash), crash.withinMs);
   }
 
   async #crashHeld(io: IoWatch, crash: Crash): Promise<Verification | null> {
@@ -86,9 +86,10 @@ export class ServerDisk {
       else await sleep(withinMs, undefined, { signal });
     });
     if (held === null) return failedStart;
-    const { call, point, site, stopNode } = held;
+    const { call, point, stopNode } = held;
     if (stallMs > 0) await sleep(stallMs);
-    if (!(await stopNode()))
+    const site = await stopNode();
+    if (site === null)
       return { holds: false, evidence: { call, error: "the node exited while its call was held" } };
     return this.#crashStopped(crash, point, { call, site, stallMs });
   }
@@ -118,7 +119,7 @@ export class ServerDisk {
     seen: JsonObject,
   ): Promise<Verification> {
     await onReached?.();
-    const { evidence, holds } = await this.#node.crash(by, keepsMetadata(point));
+    const { evidence, holds } = await this.#node.crash(by, keepsMetadata(point) === true);
     return {
       holds,
       evidence: { ...point, ...seen, [by === "kill" ? "kill" : "powerLoss"]: evidence },
@@ -232,18 +233,8 @@ export class ServerDisk {
   }
 
   #notReached(what: string, withinMs: number): Verification {
-    const { id, state } = this.#node;
-    const unsupported = `${id} ${what} within ${withinMs / 1_000} s`;
-    return { holds: false, evidence: { calls: 0, state }, unsupported };
+    return notReached(this.#node.id, this.#node.state, what, withinMs);
   }
-}
-
-/**
- * A journal can commit at any time, and then keeps names without the data behind them. That is the worst case between a
- * rename and a sync. At the other points, the worst case is that the journal commits nothing.
- */
-function keepsMetadata({ at }: CrashPoint): boolean {
-  return at === "after-rename" || at === "before-fsync";
 }
 
 /** Several points are Faultline's own choice, for which any of the next calls will do. One point is counted exactly. */

@@ -12,9 +12,10 @@ import type { Nemesis } from "../../package.ts";
 import { KILLING_FAULT } from "../../processes/process-fault.ts";
 import { type ProcessFault, ProcessNemesis } from "../../processes/process-nemesis.ts";
 import { findLeaders, NO_LEADER } from "../../targets.ts";
-import { crashOptionsSchema, pointsOf, timeoutMsOf } from "./crash-options.ts";
+import { crashOptionsSchema, secondAimOf, timeoutMsOf } from "./crash-options.ts";
+import { NodeCrashes } from "./node-crashes.ts";
 
-export const NEEDS_IO_SITES = "file, stall and during need a run that records I/O sites";
+export const NEEDS_IO_SITES = "file, stall, during and again need a run that records I/O sites";
 
 /** How long a node stays down before a restart with a crash point, so that it has writes to catch up on. */
 const LAG_MS = 2_000;
@@ -26,6 +27,7 @@ export class CrashNemesis implements Nemesis {
   readonly #fault: ProcessFault;
   readonly #context: NemesisContext;
   readonly #clock: Clock;
+  readonly #crashes: NodeCrashes;
   readonly #targets: ProcessNemesis;
   readonly #oldLeaders: ProcessNemesis;
   readonly #companions: ProcessNemesis;
@@ -37,12 +39,18 @@ export class CrashNemesis implements Nemesis {
     this.#fault = fault;
     this.#context = context;
     this.#clock = context.clock ?? createRealClock();
+    this.#crashes = new NodeCrashes(context.cluster);
     const killing = (injectedLabel: string, healedLabel: string) =>
       new ProcessNemesis({ ...fault, ...KILLING_FAULT, injectedLabel, healedLabel }, context);
     this.#oldLeaders = killing("before its restart, killed the leader", "also restarted");
     this.#companions = killing("at the same moment, killed", "then restarted");
     this.#targets = new ProcessNemesis(
-      { ...fault, inject: (_, node, seed, options) => this.#crash(node, seed, options) },
+      {
+        ...fault,
+        inject: (_, node, seed, options) => this.#crash(node, seed, options),
+        heal: async (cluster, node) =>
+          this.#crashes.takeFailedStart(node) ?? fault.heal(cluster, node),
+      },
       context,
     );
   }
@@ -50,7 +58,7 @@ export class CrashNemesis implements Nemesis {
   async invoke(f: string, value: Json): Promise<FaultRecord> {
     const { stop } = this.#fault;
     if (f === stop) return this.#heal(value);
-    const record = await this.#targets.invoke(f, value);
+    const record = this.#crashes.withReachedPoints(await this.#targets.invoke(f, value));
     const kills = this.#kills.splice(0);
     if (record.outcome !== "skipped" || kills.length === 0) return merged(record, kills);
     // No heal follows a skipped fault.
@@ -61,7 +69,7 @@ export class CrashNemesis implements Nemesis {
     const { cluster } = this.#context;
     const options = crashOptionsSchema.parse(given);
     const { during, file, stall = 0 } = options;
-    if ((during || file || stall) && !cluster.ioSites?.())
+    if ((during || file || stall || secondAimOf(options)) && !cluster.ioSites?.())
       return { holds: false, evidence: null, unsupported: NEEDS_IO_SITES };
     if (during) {
       const killed = await cluster.processes.kill(node);
@@ -73,9 +81,7 @@ export class CrashNemesis implements Nemesis {
     const companions = await Promise.all(
       options.with?.split("+").map((it) => this.#nodesOf(it)) ?? [],
     );
-    const crashed = await cluster.nodeFaults.inject(node, {
-      kind: "crash-point",
-      points: pointsOf(options, seed),
+    const crashed = await this.#crashes.crash(node, seed, options, {
       withinMs: timeoutMsOf(options),
       by: options.by,
       stallMs: stall,

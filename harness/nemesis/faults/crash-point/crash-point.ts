@@ -1,20 +1,17 @@
-import { z } from "zod";
+import { isSyncOrRename, ONLY_SYNCS_AND_RENAMES } from "../../../core/faults/io-sites.ts";
+import { lostDataText } from "../../../core/faults/lost-data.ts";
 import { unknownName } from "../../../core/unknown-name.ts";
+import { type Json, membersOf } from "../../../core/values/json.ts";
 import type { Fault } from "../../fault.ts";
 import { KILLING_FAULT, type ProcessFault, processFault } from "../../processes/process-fault.ts";
 import { CrashNemesis, NEEDS_IO_SITES } from "./crash-nemesis.ts";
-import { crashOptionsSchema } from "./crash-options.ts";
-
-const reachedSchema = z.object({
-  at: z.string(),
-  call: z.string(),
-  stallMs: z.number().optional(),
-});
+import { crashOptionsSchema, reachedSchema } from "./crash-options.ts";
 
 const CRASH: ProcessFault = {
   ...KILLING_FAULT,
   name: "crash-point",
-  summary: "Stops servers just before or after an fsync or a rename, and cuts their power there.",
+  summary:
+    "Stops servers just before or after a call that changes the disk, and cuts their power there.",
   stop: "restart-after-crash-point",
   injectedLabel: "crashed",
   isCrash: true,
@@ -22,7 +19,13 @@ const CRASH: ProcessFault = {
   over: [],
   waitsForNode: true,
   options: crashOptionsSchema,
-  checkOptions({ during, file, stall, with: others }, { hasLeaders, ioSites, nodes, roles = {} }) {
+  checkOptions(
+    { again, at, during, file, stall, with: others },
+    { hasLeaders, ioSites, isSimulated, nodes, roles = {} },
+  ) {
+    const other = [at, again].find((it) => it && it !== "any" && !isSyncOrRename(it));
+    if (isSimulated === false && other)
+      return { problem: `${ONLY_SYNCS_AND_RENAMES}, and not ${other}`, hint: "Use --on sim." };
     const known = ["leader", "all", ...Object.keys(roles), ...nodes];
     const names = others?.split("+") ?? [];
     const unknown = names.find((name) => !known.includes(name));
@@ -31,7 +34,7 @@ const CRASH: ProcessFault = {
         problem: `with cannot be '${unknown}'`,
         hint: unknownName("target", unknown, known).hint ?? "",
       };
-    if (ioSites === false && (during ?? file ?? stall))
+    if (ioSites === false && (again ?? during ?? file ?? stall))
       return { problem: NEEDS_IO_SITES, hint: "Remove --no-io-sites." };
     if (hasLeaders === false && (during === "failover" || names.includes("leader")))
       return {
@@ -43,16 +46,17 @@ const CRASH: ProcessFault = {
     return null;
   },
   // A stall gives the other threads time to acknowledge what is not on the disk yet.
-  chooseOptions: ({ at }, stream, cluster) =>
-    at === undefined && cluster.ioSites?.() && stream.chance(2, 3)
-      ? { stall: `${stream.between(100, 500)}ms` }
-      : {},
+  chooseOptions: ({ at }, stream, cluster) => ({
+    ...(at === undefined &&
+      cluster.ioSites?.() &&
+      stream.chance(2, 3) && { stall: `${stream.between(100, 500)}ms` }),
+    ...(at === undefined && cluster.isStepped && stream.chance(1, 2) && { again: "any" }),
+  }),
   // This is for the nodes that go down with a target. `CrashNemesis` crashes the targets.
   inject: ({ processes }, node) => processes.kill(node),
   describe(evidence) {
-    const reached = reachedSchema.safeParse(evidence).data;
-    const stall = reached?.stallMs ? `, stalled for ${reached.stallMs} ms` : "";
-    return reached ? `${reached.at.split("-")[0]} ${reached.call}${stall}` : null;
+    const second = crashText(membersOf(evidence).again);
+    return second ? `${crashText(evidence)}; in its restart, ${second}` : crashText(evidence);
   },
 };
 
@@ -60,3 +64,11 @@ export const crashPoint: ProcessFault & Fault = {
   ...processFault(CRASH),
   create: (context) => new CrashNemesis(CRASH, context),
 };
+
+function crashText(evidence: Json | undefined): string | null {
+  const reached = reachedSchema.safeParse(evidence).data;
+  if (reached === undefined) return null;
+  const stall = reached.stallMs ? `, stalled for ${reached.stallMs} ms` : "";
+  const loss = lostDataText(evidence);
+  return `${reached.at.split("-")[0]} ${reached.call}${stall}${loss ? ` ${loss}` : ""}`;
+}

@@ -1,6 +1,7 @@
 // Applies the table of calls: as a seccomp filter, and at each stop.
 #include <linux/filter.h>
 #include <linux/seccomp.h>
+#include <sys/mman.h>
 
 #include "stepper.h"
 
@@ -46,8 +47,32 @@ const char *name_of_call(long call) {
 #define UNLESS(value, skipped) ((struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ, value, 0, skipped))
 #define RETURN(action) ((struct sock_filter)BPF_STMT(BPF_RET, action))
 
+// The calls of these handlers stop only if some bits of an argument have a value.
+static const struct {
+  long (*handler)(struct thread *thread);
+  uint32_t argument, bits, value;
+} conditions[] = {
+    {on_mmap, 3, MAP_SHARED | MAP_ANONYMOUS, MAP_SHARED},
+    {on_mprotect, 2, PROT_WRITE, PROT_WRITE},
+    {on_madvise, 2, UINT32_MAX, MADV_REMOVE},
+};
+
+// Returns the end of the instructions, of which there are none for a call without a condition.
+static struct sock_filter *add_condition(struct sock_filter *next, const struct rule *rule) {
+  for (size_t at = 0; at < COUNT(conditions); at++) {
+    if (conditions[at].handler != rule->handler) continue;
+    *next++ = UNLESS(rule->call, 5);
+    *next++ = LOAD(args[conditions[at].argument]);
+    *next++ = (struct sock_filter)BPF_STMT(BPF_ALU | BPF_AND, conditions[at].bits);
+    *next++ = UNLESS(conditions[at].value, 1);
+    *next++ = RETURN(SECCOMP_RET_TRACE);
+    *next++ = RETURN(SECCOMP_RET_ALLOW);
+  }
+  return next;
+}
+
 void install_filter(void) {
-  struct sock_filter filter[2 * COUNT(rules) + 32], *next = filter;
+  struct sock_filter filter[2 * COUNT(rules) + 64], *next = filter;
   *next++ = LOAD(arch);
   *next++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ, audit_architecture, 1, 0);
   *next++ = RETURN(SECCOMP_RET_KILL_PROCESS);
@@ -62,6 +87,7 @@ void install_filter(void) {
       *next++ = RETURN(SECCOMP_RET_TRACE);
       continue;
     }
+    next = add_condition(next, rule);
     *next++ = UNLESS(rule->call, 1);
     *next++ = RETURN(rule->class == IS_PASSED ? SECCOMP_RET_ALLOW : SECCOMP_RET_TRACE);
   }
@@ -105,6 +131,8 @@ uint32_t finish_calls(void) {
 }
 
 static long result_of(struct thread *thread) {
+  if (thread->attempt.disk.is_held) return block(thread, UNINTERRUPTIBLE);
+  if (thread->attempt.next_step) return thread->attempt.next_step(thread);
   const struct rule *rule = rule_of(thread->call);
   if (rule && rule->class == IS_DECIDED) return rule->handler(thread);
   if (rule && rule->class == IS_ANSWERED) return rule->result;

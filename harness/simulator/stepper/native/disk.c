@@ -1,105 +1,119 @@
-// Decides the calls that change the node's files. The kernel makes the changes.
+// Decides the calls that change the contents or the size of a file. The kernel makes the changes.
+#include "disk.h"
+
 #include <fcntl.h>
-#include <libgen.h>
-#include <sys/mman.h>
-#include <sys/time.h>
 
-#include "stepper.h"
+#define CHUNK_BYTES (1 << 20)
 
-#define FASTEST_SYNC_NS (100 * NS_PER_US)
-#define SYNC_SPREAD_NS (400 * NS_PER_US)
-
-static void note_path_modified(const char *path) {
-  struct stat status;
-  if (lstat(path, &status) == 0) note_modified(status.st_dev, status.st_ino);
+// `buffers` is null after a copy between files, whose bytes are read back.
+static void report_written(struct thread *thread, const struct descriptor *to, const struct buffers *buffers,
+                           off_t offset, size_t size) {
+  if (compare_mapped(to->inode, offset, (off_t)size)) return;
+  int file = buffers ? -1 : open_again(to->file);
+  for (size_t done = 0; done < size; done += CHUNK_BYTES) {
+    size_t part = MIN(CHUNK_BYTES, size - done);
+    struct disk_event event = {WROTE, .inode = to->inode, .offset = offset + (off_t)done};
+    char *bytes = begin_event(thread, event, part);
+    if (buffers) gather(thread, buffers, done, bytes, part);
+    else must(pread(file, bytes, part, event.offset), "read a copied range");
+  }
+  if (file >= 0) close(file);
 }
 
-static void note_folder_modified(const char *path) {
-  char folder[PATH_MAX + 2];
-  strcpy(folder, path);
-  memmove(folder, dirname(folder), PATH_MAX);
-  note_path_modified(strcat(folder, "/."));
-}
-
-long write_to_disk(struct thread *thread, struct descriptor *descriptor) {
-  (void)thread;
+long write_to_disk(struct thread *thread, struct descriptor *descriptor, const struct buffers *buffers, off_t offset) {
+  bool is_followed = is_on_disk(descriptor->device) && (!buffers || buffers->size > 0);
+  long result = is_followed ? announce(thread, WRITES, path_of(descriptor->file), NULL) : 0;
+  if (result != 0) return result;
   note_modified(descriptor->device, descriptor->inode);
   note_file_change();
-  return PASS;
-}
-
-// A memory file system has no O_DIRECT before Linux 6.6.
-long open_to_change(struct thread *thread, const char *path, const struct stat *existing) {
-  long flags = thread->args[2], number = perform_with(thread, 2, flags & ~O_DIRECT);
-  const struct descriptor *descriptor = descriptor_of(thread->process, number);
-  if (!descriptor || descriptor->kind != DISK_FILE) return number;
-  if (!existing || flags & O_TRUNC) note_modified(descriptor->device, descriptor->inode);
-  if (!existing) note_folder_modified(path);
-  return number;
-}
-
-// ftruncate and fallocate
-long on_resize(struct thread *thread) {
-  struct descriptor *descriptor = held_descriptor(thread);
-  return descriptor && descriptor->kind == DISK_FILE ? write_to_disk(thread, descriptor) : PASS;
-}
-
-long on_truncate(struct thread *thread) {
-  char path[PATH_MAX];
-  long result = perform(thread);
-  if (result == 0 && resolve_path(thread, AT_FDCWD, thread->args[0], path)) note_path_modified(path);
-  return result;
+  if (!is_followed) return PASS;
+  result = perform(thread);
+  if (result <= 0) return result;
+  long flags = fcntl(descriptor->file, F_GETFL), own_flags = thread->call == SYS_pwritev2 ? thread->args[5] : 0;
+  struct stat status;
+  if ((flags & O_APPEND || own_flags & RWF_APPEND) && fstat(descriptor->file, &status) == 0)
+    offset = status.st_size - result;
+  else if (offset < 0) offset = lseek(descriptor->file, 0, SEEK_CUR) - result;
+  report_written(thread, descriptor, buffers, offset, result);
+  bool is_full_sync = (flags & O_SYNC) == O_SYNC || own_flags & RWF_SYNC;
+  thread->attempt.disk.synced = (struct disk_event){SYNC_STARTED, !is_full_sync, descriptor->inode, offset, result, 0};
+  return conclude(thread, result, is_full_sync || flags & O_DSYNC || own_flags & RWF_DSYNC ? sync_range : NULL);
 }
 
 long on_copy_file_range(struct thread *thread) {
   struct descriptor *to = descriptor_of(thread->process, thread->args[2]);
+  off_t offset = -1;
   if (to && to->kind == OUTPUT_STREAM) return -EINVAL;
-  return to && to->kind == DISK_FILE ? write_to_disk(thread, to) : PASS;
+  if (thread->args[3] && !peek(thread, thread->args[3], &offset, sizeof offset)) return -EFAULT;
+  return to && to->kind == DISK_FILE ? write_to_disk(thread, to, NULL, offset) : PASS;
 }
 
-// Every call that creates, moves or removes a name.
-long on_rename(struct thread *thread) {
-  char path[PATH_MAX];
-  const long *args = thread->args;
-  long call = thread->call, result = perform(thread);
-  const long *name = args + (call == SYS_renameat2 || call == SYS_linkat ? 2 : call == SYS_symlinkat);
-  if (result < 0 || !resolve_path(thread, name[0], name[1], path)) return result;
-  note_folder_modified(path);
-  if (call == SYS_mkdirat || call == SYS_mknodat || call == SYS_symlinkat) note_path_modified(path);
-  if (call == SYS_renameat2 && resolve_path(thread, args[0], args[1], path)) note_folder_modified(path);
-  return result;
+static void report_size(struct thread *thread, ino_t inode, off_t size) {
+  clear_mapped(inode, size, WHOLE_FILE - size);
+  report_event(thread, (struct disk_event){RESIZED, .inode = inode, .size = size}, NULL, NULL);
 }
 
-// utimensat, and its older forms
-long on_set_times(struct thread *thread) {
-  char path[PATH_MAX];
-  struct stat status;
-  struct timespec times[2];
-  const long *args = thread->args;
-  bool is_modern = thread->call == SYS_utimensat, has_folder = is_modern || thread->call == SYS_futimesat;
-  long result = perform(thread), given = args[has_folder + 1];
-  if (result < 0 || !resolve_path(thread, has_folder ? args[0] : AT_FDCWD, args[has_folder], path)) return result;
-  if (fstatat(AT_FDCWD, path, &status, is_modern ? (int)args[3] & AT_SYMLINK_NOFOLLOW : 0) < 0) return result;
-  times[1] = status.st_mtim;
-  if (given && is_modern) peek(thread, given, times, sizeof times);
-  set_times(&status, given ? times : NULL);
-  return result;
+// Returns what `announce` does.
+static long announce_open(struct thread *thread, const char *path, const struct stat *existing) {
+  char real[PATH_MAX];
+  long flags = thread->args[2];
+  if (!existing) return flags & O_CREAT && find_name_on_disk(path, real) ? announce(thread, CREATES, real, NULL) : 0;
+  bool is_cut = flags & O_TRUNC && !(flags & O_EXCL) && S_ISREG(existing->st_mode) && existing->st_size > 0;
+  return is_cut && is_on_disk(existing->st_dev) && realpath(path, real) ? announce(thread, TRUNCATES, real, NULL) : 0;
 }
 
-static long await_sync(struct thread *thread) {
-  set_timeout(thread, FASTEST_SYNC_NS + (int64_t)(random_word() % SYNC_SPREAD_NS));
-  return has_expired(thread) ? 0 : block(thread, UNINTERRUPTIBLE);
+// A memory file system has no O_DIRECT before Linux 6.6. A direct write can stay in the disk's cache like any other.
+long open_to_change(struct thread *thread, const char *path, const struct stat *existing) {
+  long flags = thread->args[2], number = announce_open(thread, path, existing);
+  if (number != 0) return number;
+  number = perform_with(thread, 2, flags & ~O_DIRECT);
+  const struct descriptor *descriptor = descriptor_of(thread->process, number);
+  if (!descriptor || descriptor->kind != DISK_FILE) return number;
+  if (!existing || flags & O_TRUNC) note_modified(descriptor->device, descriptor->inode);
+  if (!existing) note_folder_modified(path);
+  if (!is_on_disk(descriptor->device)) return number;
+  struct disk_event created = {CREATED, descriptor->mode, .inode = descriptor->inode};
+  if ((flags & O_TMPFILE) == O_TMPFILE) report_event(thread, created, NULL, NULL);
+  else if (!existing) report_event(thread, created, on_disk(path_of(descriptor->file)), NULL);
+  if (flags & O_TRUNC) report_size(thread, descriptor->inode, 0);
+  return conclude(thread, number, NULL);
 }
 
-// fsync, fdatasync, syncfs and sync. The host's disks must not be synced.
-long on_sync(struct thread *thread) {
-  if (thread->call == SYS_sync) return await_sync(thread);
+// A memory file system cannot zero a range, but a hole that is allocated again looks the same.
+static long perform_fallocate(struct thread *thread, ino_t inode) {
+  long mode = thread->args[1], kept = mode & FALLOC_FL_KEEP_SIZE;
+  bool is_zeroing = mode - kept == FALLOC_FL_ZERO_RANGE;
+  long result = perform_with(thread, 1, is_zeroing ? FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE : mode);
+  if (result < 0 || !(is_zeroing || mode & FALLOC_FL_PUNCH_HOLE)) return result;
+  struct disk_event hole = {ZEROED, .inode = inode, .offset = thread->args[2], .size = thread->args[3]};
+  clear_mapped(inode, hole.offset, hole.size);
+  report_event(thread, hole, NULL, NULL);
+  return is_zeroing ? perform_with(thread, 1, kept) : result;
+}
+
+// `path` leads to the file in the stepper too.
+static long resize(struct thread *thread, const char *path) {
+  char real[PATH_MAX];
+  struct stat before, after;
+  if (stat(path, &before) < 0 || !is_own_device(before.st_dev)) return PASS;
+  bool is_followed = is_on_disk(before.st_dev);
+  long result = is_followed && realpath(path, real) ? announce(thread, TRUNCATES, real, NULL) : 0;
+  if (result != 0) return result;
+  result = thread->call == SYS_fallocate && is_followed ? perform_fallocate(thread, before.st_ino) : perform(thread);
+  if (result < 0 || stat(path, &after) < 0) return result;
+  note_modified(after.st_dev, after.st_ino);
+  note_file_change();
+  if (is_followed && after.st_size != before.st_size) report_size(thread, after.st_ino, after.st_size);
+  return conclude(thread, result, NULL);
+}
+
+// ftruncate and fallocate
+long on_resize(struct thread *thread) {
   const struct descriptor *descriptor = held_descriptor(thread);
-  if (!descriptor) return -EBADF;
-  return S_ISREG(descriptor->mode) || S_ISDIR(descriptor->mode) ? await_sync(thread) : -EINVAL;
+  return descriptor && descriptor->kind == DISK_FILE ? resize(thread, link_to(descriptor->file)) : PASS;
 }
 
-long on_msync(struct thread *thread) {
-  long result = thread->attempt.is_retry ? 0 : perform_with(thread, 2, thread->args[2] & ~MS_SYNC);
-  return result == 0 && thread->args[2] & MS_SYNC ? await_sync(thread) : result;
+long on_truncate(struct thread *thread) {
+  char path[PATH_MAX];
+  return resolve_path(thread, AT_FDCWD, thread->args[0], path) ? resize(thread, path) : PASS;
 }

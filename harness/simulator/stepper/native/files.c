@@ -75,7 +75,7 @@ long on_open(struct thread *thread) {
   struct stat status;
   struct statfs system;
   if (!peek_string(thread, thread->args[1], given, sizeof given)) return PASS;
-  if (starts_with(given, "/proc/")) return perform_on(thread, given);
+  if (starts_with(given, "/proc/") && !(thread->args[2] & O_TRUNC)) return perform_on(thread, given);
   if (!place(thread, thread->args[0], given, path)) return -ENAMETOOLONG;
   bool exists = stat(path, &status) == 0;
   if (exists && S_ISFIFO(status.st_mode)) {
@@ -83,8 +83,8 @@ long on_open(struct thread *thread) {
     // A read-only mount does not protect a named pipe of the host.
     return statfs(path, &system) == 0 && system.f_type == PIPEFS_MAGIC ? PASS : -EACCES;
   }
-  return thread->args[2] & (O_CREAT | O_TRUNC | O_DIRECT) ? open_to_change(thread, path, exists ? &status : NULL)
-                                                          : PASS;
+  bool may_change = thread->args[2] & (O_CREAT | O_TRUNC | O_DIRECT | (O_TMPFILE & ~O_DIRECTORY));
+  return may_change ? open_to_change(thread, path, exists ? &status : NULL) : PASS;
 }
 
 // Returns 0 or an error. The arguments are those of fstatat.

@@ -1,8 +1,10 @@
 // The numbers and times of files, as programs see them.
+#include <fcntl.h>
+#include <libgen.h>
 #include <search.h>
 #include <sys/sysmacros.h>
 
-#include "stepper.h"
+#include "disk.h"
 
 // The time of the project's files and of the folders: January 1, 2025.
 #define OLD_NS (1735689600 * NS_PER_S)
@@ -38,10 +40,38 @@ ino_t virtual_inode(dev_t device, ino_t inode) { return inode_of(device, inode)-
 
 void note_modified(dev_t device, ino_t inode) { inode_of(device, inode)->modified_ns = WALL_NOW; }
 
-void set_times(const struct stat *status, const struct timespec times[2]) {
+void note_path_modified(const char *path) {
+  struct stat status;
+  if (lstat(path, &status) == 0) note_modified(status.st_dev, status.st_ino);
+}
+
+void note_folder_modified(const char *path) {
+  char folder[PATH_MAX + 2];
+  strcpy(folder, path);
+  memmove(folder, dirname(folder), PATH_MAX);
+  note_path_modified(strcat(folder, "/."));
+}
+
+static void set_times(const struct stat *status, const struct timespec times[2]) {
   struct inode *inode = inode_of(status->st_dev, status->st_ino);
   if (!times || times[1].tv_nsec == UTIME_NOW) inode->modified_ns = WALL_NOW;
   else if (times[1].tv_nsec != UTIME_OMIT) inode->modified_ns = MAX(ns_of(times[1].tv_sec, times[1].tv_nsec), 1);
+}
+
+// utimensat, and its older forms
+long on_set_times(struct thread *thread) {
+  char path[PATH_MAX];
+  struct stat status;
+  struct timespec times[2];
+  const long *args = thread->args;
+  bool is_modern = thread->call == SYS_utimensat, has_folder = is_modern || thread->call == SYS_futimesat;
+  long result = perform(thread), given = args[has_folder + 1];
+  if (result < 0 || !resolve_path(thread, has_folder ? args[0] : AT_FDCWD, args[has_folder], path)) return result;
+  if (fstatat(AT_FDCWD, path, &status, is_modern ? (int)args[3] & AT_SYMLINK_NOFOLLOW : 0) < 0) return result;
+  times[1] = status.st_mtim;
+  if (given && is_modern) peek(thread, given, times, sizeof times);
+  set_times(&status, given ? times : NULL);
+  return result;
 }
 
 // All read-only files are on one device, because the host's mounts differ between machines.
@@ -58,6 +88,8 @@ static dev_t virtual_device(dev_t device) {
 void normalize_status(struct stat *status, bool is_installed) {
   struct inode *inode = inode_of(status->st_dev, status->st_ino);
   bool is_own = is_own_device(status->st_dev);
+  // A power loss has brought such a file back, or it is one of the definition's.
+  if (inode->modified_ns == 0 && is_on_disk(status->st_dev) && S_ISREG(status->st_mode)) inode->modified_ns = WALL_NOW;
   if (inode->modified_ns == 0)
     inode->modified_ns = is_installed && !is_own && S_ISREG(status->st_mode) ? status->st_mtime * NS_PER_S : OLD_NS;
   if (S_ISDIR(status->st_mode)) status->st_size = BLOCK_BYTES;

@@ -33,6 +33,7 @@ static void obey(const struct frame *frame) {
       break;
     case ENTER_ROOT:
       build_root(frame);
+      follow_disk(frame->data);
       share_clock();
       start_watchdog();
       report_idle(NEVER);
@@ -67,6 +68,12 @@ static void obey(const struct frame *frame) {
     case BROKEN:
     case ROOM:
       on_network_frame(frame);
+      break;
+    case HOLD_DISK:
+    case ANSWER_DISK:
+    case FILL_DISK:
+      on_disk_frame(frame);
+      if (frame->type == FILL_DISK) report_idle(NEVER);
       break;
     default:
       die("got the unknown command %u", frame->type);

@@ -14,7 +14,7 @@ enum command {
   BIND,           // path, a path of the host
   MOUNT_MEMORY,   // id: megabytes; path
   FOLLOW_LOG,     // path. What programs write to this file is also their output.
-  ENTER_ROOT,
+  ENTER_ROOT,     // the path of the data folder
   // At any later time.
   START,   // id: the number of arguments; folder, arguments, variables
   RUN,     // struct turn. The answer ends with IDLE.
@@ -27,6 +27,10 @@ enum command {
   RECEIVED,   // bytes. None: the end of the stream.
   BROKEN,     // a 32-bit errno
   ROOM,       // 32 bits: how many more bytes may be sent
+  // For the data folder.
+  HOLD_DISK,    // id: whether each call that changes it waits for an answer
+  ANSWER_DISK,  // id: the thread; struct disk_answer
+  FILL_DISK,    // id: whether it is full. The answer is IDLE.
   // For looking inside.
   LIST_THREADS = 40,  // The answer ends with IDLE.
   BREAK_AT,           // id: the number of a report, from 1. STOPPED replaces that report.
@@ -46,6 +50,7 @@ enum report {
   CONSUMED,    // 32 bits: how many bytes the program has read
   KEEP_ALIVE,  // 32 bits each: idle seconds (0: off), interval seconds, probes, user timeout in ms
   CLOSED,      // 32 bits: whether with a reset
+  DISK,        // id: the thread, or 0; struct disk_event
   // For looking inside.
   THREAD,   // id: the thread; struct thread_record, and then its registers
   STOPPED,  // IDLE follows. From then on, any command but LIST_THREADS ends the stepper.
@@ -90,6 +95,35 @@ struct idle {
 // IPv4 addresses are in network order, and everything else in the machine's.
 struct route {
   uint32_t local_address, local_port, remote_address, remote_port, listener;
+};
+
+enum disk_call { SYNCS, RENAMES, WRITES, TRUNCATES, CREATES, UNLINKS };
+
+// WROTE is followed by its bytes, and any other event by the name of the call and two paths in the data folder.
+enum disk_event_kind {
+  CALLED,        // detail: enum disk_call; the path, and the old one of a rename
+  HELD_BEFORE,   // The same, for a thread that waits for an answer.
+  HELD_AFTER,    // The call has succeeded, and waits for another answer.
+  WROTE,         // offset; age_ns: how long ago the bytes may have been stored in a mapping
+  RESIZED,       // size
+  ZEROED,        // offset, size
+  CREATED,       // detail: the mode; the path, which is empty for O_TMPFILE. A hard link has a known inode.
+  REMOVED,       // detail: the mode; size: how many names remain; the path, and the target of a symbolic link
+  REPLACED,      // The same, as a part of the next RENAMED.
+  RENAMED,       // the new path, and the old one
+  EXCHANGED,     // The same; offset: the other inode
+  SYNC_STARTED,  // offset, size; detail: whether only the data is synced. The inode is 0 for all files.
+  SYNC_ENDED,    // for all syncs that the thread has started
+};
+
+struct disk_event {
+  uint32_t kind, detail;
+  uint64_t inode;
+  int64_t offset, size, age_ns;
+};
+
+struct disk_answer {
+  uint32_t error, holds_after;
 };
 
 struct call_record {

@@ -63,6 +63,8 @@ enum thread_state {
   DEAD,
 };
 
+struct thread;
+
 struct watch {
   struct descriptor *descriptor;
   short events;
@@ -88,6 +90,15 @@ struct attempt {
     uint64_t order;
     bool is_shared;
   } futex;
+  // Replaces the call's handler from now on.
+  long (*next_step)(struct thread *thread);
+  struct {
+    // A held thread waits for the controller's answer.
+    bool is_announced, is_held, holds_after;
+    int error;
+    long result;
+    struct disk_event synced;
+  } disk;
 };
 
 struct thread {
@@ -373,7 +384,6 @@ bool report_bytes(struct thread *thread, enum report type, uint32_t id, const st
 
 // inodes.c
 void note_modified(dev_t device, ino_t inode);
-void set_times(const struct stat *status, const struct timespec times[2]);
 ino_t virtual_inode(dev_t device, ino_t inode);
 // Replaces everything that differs between two runs or two copies of a project.
 void normalize_status(struct stat *status, bool is_installed);
@@ -387,8 +397,17 @@ bool resolve_path(const struct thread *thread, long folder, long address, char p
 bool substitute_proc_path(const struct thread *thread, const char *path, char substitute[PATH_MAX]);
 
 // disk.c
-long write_to_disk(struct thread *thread, struct descriptor *descriptor);
+// `buffers` is null for a copy between files. `offset` is -1 for the position of the file.
+long write_to_disk(struct thread *thread, struct descriptor *descriptor, const struct buffers *buffers, off_t offset);
 long open_to_change(struct thread *thread, const char *path, const struct stat *existing);
+
+// disk-reports.c
+void follow_disk(const char *path);
+void on_disk_frame(const struct frame *frame);
+
+// mappings.c
+// Call this when the node has ended.
+void release_mapped(void);
 
 // clocks.c
 // The functions return 0 or an error.

@@ -129,6 +129,7 @@ void kill_everything(void) {
   EACH_THREAD(it) mark_dead(it);
   EACH_PROCESS(it)
     if (!it->is_dead) reap_process(it, SIGKILL);
+  release_mapped();
 }
 
 void forget_dead(void) {

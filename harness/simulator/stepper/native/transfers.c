@@ -197,7 +197,9 @@ long on_write(struct thread *thread) {
   struct source source = {.buffers = &transfer.buffers, .size = transfer.buffers.size};
   if (descriptor->is_log && !thread->attempt.is_retry)
     report_bytes(thread, OUTPUT, STANDARD_ERROR, &source, 0, source.size);
-  if (descriptor->kind == DISK_FILE) return write_to_disk(thread, descriptor);
+  bool has_offset = thread->call == SYS_pwrite64 || thread->call == SYS_pwritev || thread->call == SYS_pwritev2;
+  if (descriptor->kind == DISK_FILE)
+    return write_to_disk(thread, descriptor, &transfer.buffers, has_offset ? thread->args[3] : -1);
   return write_emulated(thread, descriptor, &source, transfer.flags);
 }
 
@@ -206,7 +208,7 @@ long on_sendfile(struct thread *thread) {
   struct stat status;
   if (!to || !from || to->kind == NEVER_BLOCKS || to->kind == RANDOM_DEVICE) return PASS;
   if (fstat(from->file, &status) < 0 || !S_ISREG(status.st_mode)) return -EINVAL;
-  if (to->kind == DISK_FILE) return write_to_disk(thread, to);
+  if (to->kind == DISK_FILE) return write_to_disk(thread, to, NULL, -1);
   if (to->kind == CAN_BLOCK) {
     long result = perform_nonblocking(thread, to);
     return result == -EAGAIN && !is_nonblocking(to) ? await_file(thread, to, POLLOUT) : result;

@@ -1,15 +1,16 @@
 import { copyFileSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import {
+  blockHashesIn,
+  canCorruptServerFiles,
+  corruptServerFiles,
+} from "../../../../cluster/server/data-files/corruption.ts";
+import { Snapshot } from "../../../../cluster/server/data-files/snapshot.ts";
 import { assert, assertNever } from "../../../../core/assert.ts";
 import type { Json } from "../../../../core/values/json.ts";
 import { recordFiles } from "../../../../node/durable-length.ts";
 import { canCorruptFiles, corruptRecordFiles } from "../../../common/file-corruption.ts";
 import { serveRequests } from "../../../common/requests/serve-requests.ts";
-import {
-  blockHashesIn,
-  canCorruptServerFiles,
-  corruptServerFiles,
-} from "../../../common/server-corruption.ts";
 import { run } from "./commands.ts";
 import { Disk } from "./disk.ts";
 import {
@@ -19,7 +20,6 @@ import {
   IO_PROGRAM,
   requestSchema,
 } from "./protocol.ts";
-import { Snapshot } from "./snapshot.ts";
 
 /** The disk helper manages the disks and clock files of one run. It exits when the controller closes its input. */
 

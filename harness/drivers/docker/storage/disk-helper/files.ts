@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
-import { closeSync, fstatSync, openSync, readdirSync, readSync } from "node:fs";
+import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import path from "node:path";
+import { filesBelow } from "../../../../cluster/server/data-files/snapshot.ts";
 import type { ChangedFile } from "./protocol.ts";
 
 /** A snapshot of the size and hash of each file in a folder. */
@@ -49,12 +50,4 @@ export function changesBetween(before: Contents, after: Contents): readonly Chan
       bytesBefore: before.get(file)?.bytes ?? null,
       bytesAfter: after.get(file)?.bytes ?? null,
     }));
-}
-
-/** The relative paths of all files in the folder, sorted. */
-export function filesBelow(folder: string): readonly string[] {
-  return readdirSync(folder, { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile())
-    .map((entry) => path.relative(folder, path.join(entry.parentPath, entry.name)))
-    .sort();
 }

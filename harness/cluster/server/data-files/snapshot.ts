@@ -1,10 +1,11 @@
-import { closeSync, fsyncSync, openSync, readFileSync, writeSync } from "node:fs";
+import { closeSync, fsyncSync, openSync, readdirSync, readFileSync, writeSync } from "node:fs";
 import path from "node:path";
-import type { CorruptionVerification } from "../../../../cluster/cluster.ts";
-import { errorCodeOf } from "../../../../core/errors.ts";
-import { random, type Seed } from "../../../../core/random.ts";
-import { filesBelow } from "./files.ts";
+import { errorCodeOf } from "../../../core/errors.ts";
+import { random, type Seed } from "../../../core/random.ts";
+import type { CorruptionVerification } from "../../cluster.ts";
 
+/** How much older than the rest of its file a stale chunk is. */
+export const STALE_MS = 1_000;
 const CHUNK_BYTES = 4_096;
 
 interface Chunk {
@@ -70,4 +71,17 @@ export class Snapshot {
       throw thrown;
     }
   }
+}
+
+/**
+ * The relative paths of all files in the folder, sorted. Some versions of Node.js follow links in a recursive listing,
+ * and a node's link can lead to a folder of the host.
+ */
+export function filesBelow(folder: string): readonly string[] {
+  return readdirSync(folder, { withFileTypes: true })
+    .flatMap((entry) => {
+      if (!entry.isDirectory()) return entry.isFile() ? entry.name : [];
+      return filesBelow(path.join(folder, entry.name)).map((it) => path.join(entry.name, it));
+    })
+    .sort();
 }

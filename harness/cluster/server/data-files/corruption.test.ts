@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, statSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { blockHashesIn, canCorruptServerFiles, corruptServerFiles } from "./server-corruption.ts";
+import { blockHashesIn, canCorruptServerFiles, corruptServerFiles } from "./corruption.ts";
 
 /** A server's data folder: a log with preallocated space, and a file in a subfolder. */
 function folder() {

@@ -5,16 +5,16 @@ import {
   fsyncSync,
   ftruncateSync,
   openSync,
-  readdirSync,
   readSync,
   writeSync,
 } from "node:fs";
 import path from "node:path";
-import type { CorruptionVerification } from "../../cluster/cluster.ts";
-import { errorCodeOf } from "../../core/errors.ts";
-import type { FileCorruption } from "../../core/faults/fault-types.ts";
-import { matchesFile } from "../../core/faults/io-sites.ts";
-import { type Random, random } from "../../core/random.ts";
+import { errorCodeOf } from "../../../core/errors.ts";
+import type { FileCorruption } from "../../../core/faults/fault-types.ts";
+import { matchesFile } from "../../../core/faults/io-sites.ts";
+import { type Random, random } from "../../../core/random.ts";
+import type { CorruptionVerification } from "../../cluster.ts";
+import { filesBelow } from "./snapshot.ts";
 
 const BLOCK_BYTES = 4_096;
 const EMPTY = Buffer.alloc(BLOCK_BYTES);
@@ -82,12 +82,8 @@ function pickNew(
 }
 
 function blocksIn(folder: string, pattern = "**"): readonly Block[] {
-  const entries = unlessGone(() => readdirSync(folder, { recursive: true, withFileTypes: true }));
-  const files = entries
-    .filter((entry) => entry.isFile())
-    .map((entry) => path.relative(folder, path.join(entry.parentPath, entry.name)))
-    .filter((file) => matchesFile(pattern, file));
-  return files.sort().flatMap((file) => unlessGone(() => blocksOf(folder, file)));
+  const files = unlessGone(() => filesBelow(folder)).filter((file) => matchesFile(pattern, file));
+  return files.flatMap((file) => unlessGone(() => blocksOf(folder, file)));
 }
 
 function blocksOf(folder: string, file: string): readonly Block[] {

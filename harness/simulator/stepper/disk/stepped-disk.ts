@@ -1,0 +1,148 @@
+import { statfsSync } from "node:fs";
+import { posix } from "node:path";
+import type { Seed } from "../../../core/random.ts";
+import { eventLabel, type World } from "../../engine/world.ts";
+import { outside } from "../../nodejs/sim-process.ts";
+import { type Frame, type Report, words } from "../protocol.ts";
+import { CallFaults } from "./call-faults.ts";
+import { applyLoss, readFiles } from "./data-folder.ts";
+import { type Call, diskEventOf } from "./events.ts";
+import { lossChoices } from "./loss-choices.ts";
+import { type LossEvidence, lossEvidence } from "./loss-evidence.ts";
+import { UnsyncedChanges } from "./unsynced-changes.ts";
+import { BLOCK_BYTES } from "./versioned-file.ts";
+
+export interface SteppedDiskOptions {
+  readonly world: World;
+  readonly node: string;
+  readonly dataFolder: string;
+  /** Where this process finds the node's root folder. */
+  readonly root: string;
+  /** Sends a command with the node's next turn, which then comes at once. */
+  readonly post: (frame: Frame) => void;
+  /** Sends a command, and waits until the stepper has obeyed it. */
+  readonly exchange: (frame: Frame) => void;
+}
+
+/** They run inside the node's event, so they must not start anything. */
+export interface DiskListener {
+  onCall?(call: Call): void;
+  onWritten?(write: { readonly replaces: boolean }): void;
+}
+
+/** The data folder of a stepped node: it follows the calls of the programs, and can lose their unsynced changes. */
+export class SteppedDisk {
+  /** Where this process finds the folder. */
+  readonly folder: string;
+  readonly calls: CallFaults;
+  readonly listeners = new Set<DiskListener>();
+  isFull = false;
+  readonly #options: SteppedDiskOptions;
+  #changes: UnsyncedChanges;
+  /** What ends the syncs that each thread has started. */
+  readonly #syncs = new Map<number, (() => void)[]>();
+  #isHolding = false;
+
+  constructor(options: SteppedDiskOptions) {
+    const { dataFolder, node, post, root, world } = options;
+    this.#options = options;
+    this.folder = root + dataFolder;
+    this.#changes = this.#read();
+    const label = eventLabel("timer", node, "slow sync");
+    this.calls = new CallFaults({
+      dataFolder,
+      nowUs: () => world.nowUs,
+      setHolding: (isHolding) => {
+        if (isHolding !== this.#isHolding) post({ command: "holdDisk", id: Number(isHolding) });
+        this.#isHolding = isHolding;
+      },
+      answer(id, { delayMs, error = 0, holdsAfter }) {
+        const send = () =>
+          post({ command: "answerDisk", id, data: words(error, holdsAfter ? 1 : 0) });
+        if (delayMs) world.at(world.nowUs + delayMs * 1_000, label, send);
+        else send();
+      },
+    });
+  }
+
+  get freeBytes(): number {
+    const { bavail, bsize } = outside(() => statfsSync(this.folder));
+    return bavail * bsize;
+  }
+
+  /** Returns what stops the listening. */
+  onWritten(onWritten: NonNullable<DiskListener["onWritten"]>): () => void {
+    const listener = { onWritten };
+    this.listeners.add(listener);
+    return () => void this.listeners.delete(listener);
+  }
+
+  onReport({ data, id: thread }: Report): void {
+    const event = diskEventOf(data);
+    switch (event.kind) {
+      case "called":
+      case "heldBefore":
+        for (const it of this.listeners) it.onCall?.(event);
+        if (event.kind === "heldBefore") this.calls.onHeldBefore(thread, event);
+        break;
+      case "heldAfter":
+        this.calls.onHeldAfter(thread);
+        break;
+      case "syncStarted":
+        this.#syncs.set(thread, [
+          ...(this.#syncs.get(thread) ?? []),
+          this.#changes.startSync(event),
+        ]);
+        break;
+      case "syncEnded":
+        for (const end of this.#syncs.get(thread) ?? []) end();
+        this.#syncs.delete(thread);
+        break;
+      default:
+        this.#changes.apply(event, this.#options.world.nowUs);
+        if (event.kind === "wrote" || event.kind === "renamed")
+          for (const it of this.listeners) it.onWritten?.({ replaces: event.kind === "renamed" });
+    }
+  }
+
+  /** A sync that was cut short has saved nothing for certain. */
+  onNodeEnded(): void {
+    this.#syncs.clear();
+    this.calls.onNodeEnded();
+  }
+
+  /** The node must be down. @param keepsJournal as for {@link lossChoices}. */
+  losePower(seed: Seed, keepsJournal?: boolean): LossEvidence {
+    const { nowUs } = this.#options.world;
+    const changes = this.#changes;
+    changes.writeBack(nowUs);
+    const choices = lossChoices(seed, changes.count, keepsJournal);
+    const loss = changes.losePower(choices, this.freeBytes / BLOCK_BYTES);
+    const paths = outside(() => applyLoss(this.folder, changes.files, loss));
+    return lossEvidence(loss, paths, nowUs);
+  }
+
+  /** Lets `damage` change the files of a node that is down. Everything is then on the disk. */
+  damage<Result>(damage: (folder: string) => Result): Result {
+    const result = outside(() => damage(this.folder));
+    this.#changes = this.#read();
+    return result;
+  }
+
+  /** A full disk stays full when files are removed. */
+  setFull(isFull: boolean): void {
+    this.isFull = isFull;
+    this.#options.exchange({ command: "fillDisk", id: Number(isFull) });
+  }
+
+  /** The call as a trace of system calls shows it, without the data. */
+  textOf({ name, oldPath, path }: Call): string {
+    const paths = oldPath === "" ? [path] : [oldPath, path];
+    const shown = paths.map((it) => JSON.stringify(posix.join(this.#options.dataFolder, it)));
+    return `${name.replace(/at2?$/, "")}(${shown.join(", ")})`;
+  }
+
+  #read(): UnsyncedChanges {
+    return new UnsyncedChanges(outside(() => readFiles(this.folder)));
+  }
+}

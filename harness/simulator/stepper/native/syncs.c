@@ -1,0 +1,75 @@
+// Decides the calls that sync files. They take virtual time, and never reach a disk of the host.
+#include <sys/mman.h>
+
+#include "disk.h"
+
+#define FASTEST_SYNC_NS (200 * NS_PER_US)
+#define SYNC_SPREAD_NS NS_PER_MS
+// One sync in this many may take that many times as long.
+#define SLOW_SYNC_ODDS 16
+
+static long await_sync(struct thread *thread) {
+  if (thread->attempt.deadline == NEVER) {
+    uint64_t spread = SYNC_SPREAD_NS * (random_word() % SLOW_SYNC_ODDS == 0 ? SLOW_SYNC_ODDS : 1);
+    thread->attempt.deadline = NOW + FASTEST_SYNC_NS + (int64_t)(random_word() % spread);
+  }
+  if (!has_expired(thread)) return block(thread, UNINTERRUPTIBLE);
+  thread->attempt.deadline = NEVER;
+  return 0;
+}
+
+static long finish_sync(struct thread *thread) {
+  long result = await_sync(thread);
+  if (result != 0) return result;
+  report_event(thread, (struct disk_event){.kind = SYNC_ENDED}, NULL, NULL);
+  return conclude(thread, thread->attempt.disk.result, NULL);
+}
+
+// A sync saves what was written before it started, and only when it ends.
+static void start_sync(struct thread *thread, struct disk_event range) {
+  if (range.inode == 0) compare_all_mapped();
+  else compare_mapped(range.inode, range.offset, range.size);
+  report_event(thread, range, NULL, NULL);
+  thread->attempt.next_step = finish_sync;
+}
+
+long sync_range(struct thread *thread) {
+  const struct descriptor *descriptor =
+      thread->call == SYS_copy_file_range ? descriptor_of(thread->process, thread->args[2]) : held_descriptor(thread);
+  long result = announce(thread, SYNCS, descriptor && thread->call != SYS_sync ? path_of(descriptor->file) : "", NULL);
+  if (result != 0) return result;
+  start_sync(thread, thread->attempt.disk.synced);
+  return finish_sync(thread);
+}
+
+// fsync, fdatasync, syncfs and sync
+long on_sync(struct thread *thread) {
+  struct disk_event *range = &thread->attempt.disk.synced;
+  *range = (struct disk_event){SYNC_STARTED, thread->call == SYS_fdatasync, .size = WHOLE_FILE};
+  if (thread->call == SYS_sync) return sync_range(thread);
+  const struct descriptor *descriptor = held_descriptor(thread);
+  if (!descriptor) return -EBADF;
+  if (!S_ISREG(descriptor->mode) && !S_ISDIR(descriptor->mode)) return -EINVAL;
+  if (thread->call != SYS_syncfs) range->inode = descriptor->inode;
+  return is_on_disk(descriptor->device) ? sync_range(thread) : await_sync(thread);
+}
+
+// The addresses can cover several mappings, and only their pages are synced.
+static long sync_mappings(struct thread *thread) {
+  unsigned long next = thread->args[0], end = next + thread->args[1];
+  struct mapping it;
+  for (; next < end && find_mapping(thread->id, next, &it); next = it.end) {
+    if (!it.is_shared || !is_on_disk(it.device)) continue;
+    long result = announce(thread, SYNCS, it.path, NULL);
+    if (result != 0) return result;
+    off_t offset = (off_t)(it.offset + next - it.start), size = (off_t)(MIN(end, it.end) - next);
+    start_sync(thread, (struct disk_event){SYNC_STARTED, true, it.inode, offset, size, 0});
+  }
+  thread->attempt.next_step = finish_sync;
+  return finish_sync(thread);
+}
+
+long on_msync(struct thread *thread) {
+  long result = perform_with(thread, 2, thread->args[2] & ~MS_SYNC);
+  return result == 0 && thread->args[2] & MS_SYNC ? conclude(thread, 0, sync_mappings) : result;
+}
