@@ -4,19 +4,29 @@ import { UsageError } from "../core/errors.ts";
 import type { ScheduledFault, ScheduledOperation } from "../core/faults/schedule.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import type { Validity } from "../core/verdicts/verdict.ts";
+import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 import { assertStartable } from "../drivers/planning.ts";
 import { huntFlagsOf } from "../hunt/hunt-request.ts";
 import { nearbyPlans } from "../hunt/regression/nearby.ts";
-import { hasViolation, planOfSaved } from "../hunt/regression/saved-schedule.ts";
+import {
+  hasFailure,
+  hasViolation,
+  planOfSaved,
+  planOfStepped,
+  type SavedSchedule,
+} from "../hunt/regression/saved-schedule.ts";
+import { changedPrograms, similarText, trySimilarRuns } from "../hunt/regression/similar-runs.ts";
 import { commandToReplay } from "../hunt/replay/command-to-replay.ts";
+import { saveSteppedRun } from "../hunt/replay/save-stepped-run.ts";
 import { simulateAndSave } from "../hunt/save-run.ts";
 import { simulate } from "../hunt/simulate.ts";
 import { huntPlans } from "../hunt/simulated/hunt-plan.ts";
-import { isInThisProcess } from "../hunt/subject.ts";
+import { isInThisProcess, type Subject } from "../hunt/subject.ts";
 import { HUNT_OPTIONS } from "../options/hunt-options.ts";
 import { integer, text } from "../options/kinds.ts";
 import { option } from "../options/option.ts";
 import { parseOptions } from "../options/parse-options.ts";
+import { runFlagsOf } from "../run/plan/run-request.ts";
 import { keepPatches } from "../simulator/simulator.ts";
 import { traitsOf } from "../system/node-traits.ts";
 import { definitionsIn, type RunOptions } from "./run-options.ts";
@@ -29,13 +39,13 @@ export interface ReplayNearbyOptions
   readonly config?: string | URL;
   /** The violation to look for, written as in `knownFailures`. Other violations are ignored. Default: any. */
   readonly violation?: string;
-  /** The requests of the clients. The workload's final operations follow them. */
-  readonly operations: readonly ScheduledOperation[];
+  /** The requests of the clients. The workload's final operations follow them. Default: none, and for a binary, `plan` generates them. */
+  readonly operations?: readonly ScheduledOperation[];
   /** Each fault, with the I/O event that it waits for in `at`. Default: none. */
   readonly faults?: readonly ScheduledFault[];
   /** The fields of `plan.json` that differ from those of a default run. */
   readonly plan?: Readonly<Record<string, unknown>>;
-  /** The maximum number of runs. Default: 60 for a Node.js service, and 400 for a built-in system. */
+  /** The maximum number of runs. Default: 60 for a Node.js service, 400 for a built-in system, and 10 to 60 for a binary. */
   readonly runs?: number;
 }
 
@@ -58,7 +68,8 @@ const SEED_EVERY = 20;
 
 /**
  * Simulates a schedule, then similar schedules, and then a few seeds with the same types of faults, until a run has the
- * violation. The similar schedules have other times, or their faults at other I/O events.
+ * violation. The similar schedules have other times, or their faults at other I/O events. For a binary, it simulates
+ * `plan`, and then the same plan with other timing.
  * @throws UsageError for an unknown name or an invalid option.
  */
 export async function replayNearby(options: ReplayNearbyOptions): Promise<ReplayNearbyResult> {
@@ -76,6 +87,8 @@ export async function replayNearby(options: ReplayNearbyOptions): Promise<Replay
   const { named, ...subject } = await definitionsIn({ ...rest, ...(path && { config: path }) });
   const { system } = subject;
   assertStartable(system, "sim");
+  if (plan.stepper !== undefined && options.operations === undefined && faults.length === 0)
+    return replaySimilar({ named, plan }, subject, own);
   const saved = planOfSaved({ named, violation: own.violation, operations, faults, plan }, subject);
   // Otherwise a fault on a node that has been renamed would be dropped, and the test would pass without it.
   if (saved.schedule.faults.length < faults.length)
@@ -131,4 +144,28 @@ export async function replayNearby(options: ReplayNearbyOptions): Promise<Replay
   if (passed > 0) return { valid: true, runs, folder: null, summary: `${none}.` };
   const summary = `${none}, but no schedule was valid with its faults in effect. ${reason}`;
   return { valid: "unknown", runs, folder: null, summary };
+}
+
+async function replaySimilar(
+  saved: Pick<SavedSchedule, "named" | "plan">,
+  subject: Subject,
+  { runs: count, violation }: { runs?: number | undefined; violation?: string | undefined },
+): Promise<ReplayNearbyResult> {
+  const plan = planOfStepped(saved, subject);
+  const hasFailed = (verdict: VerdictDocument): boolean => hasFailure(verdict, violation);
+  const similar = await trySimilarRuns(plan, { subject, hasFailed, count, startsExactly: true });
+  const { failing, passed, runs } = similar;
+  const changed = changedPrograms(saved.plan.stepper as Plan["stepper"], plan.stepper);
+  const change = changed.map((it) => `${it} has changed since the test was saved. `).join("");
+  const summary = `${change}${similarText(plan, similar)}`;
+  if (failing === null)
+    return { valid: 2 * passed > runs || "unknown", runs, folder: null, summary };
+  const { out } = runFlagsOf({ ...saved.named, system: plan.system }, subject.system);
+  const { failureRate: _, ...unmeasured } = failing;
+  const reproduce = isInThisProcess(subject)
+    ? testCommand(plan.seed)
+    : commandToReplay(failing, out);
+  const { data, folder } = await saveSteppedRun({ ...unmeasured, reproduce }, subject, out);
+  const details = resultOf(data, folder).summary;
+  return { valid: false, runs, folder: folder.path, summary: `${summary}\n\n${details}` };
 }

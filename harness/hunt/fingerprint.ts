@@ -19,6 +19,11 @@ export function groupOf(verdict: Pick<VerdictDocument, "checkers">): string | nu
   return first && groupName(first.checker, first.finding);
 }
 
+/** The fingerprint, or else the name of a failure that makes a run of real programs UNKNOWN, such as a stuck node. */
+export function failureOf(verdict: Pick<VerdictDocument, "checkers" | "doubts">): string | null {
+  return fingerprintOf(verdict) ?? verdict.doubts?.find((it) => it.name)?.name ?? null;
+}
+
 /** Whether a run has this fingerprint or this group. If it fails without the group's crash, that was not the cause. */
 export function shows(
   run: { readonly fingerprint: string | null; readonly group?: string | null | undefined },

@@ -10,6 +10,8 @@ export const DEFAULT_BUDGET_S = 60;
 export const DEFAULT_SEED_TIMEOUT_S = 120;
 export const REAL_BUDGET_S = 600;
 export const SHRINK_BUDGET_S = 300;
+/** Leaves time to replay the result within three minutes. */
+export const STEPPED_SHRINK_BUDGET_S = 150;
 
 export const SEARCH = inGroup("Search", {
   seeds: option(integer(1, MOST.runs), "number of runs", {
@@ -92,8 +94,8 @@ export const HUNT_OPTIONS = {
       "on real nodes and for binaries: past 500 MB, keep only the plan and verdict of older passing runs",
       { default: true },
     ),
-    shrinkBudget: option(seconds(), "on real nodes: seconds to shrink", {
-      defaultText: String(SHRINK_BUDGET_S),
+    shrinkBudget: option(seconds(), "on real nodes, and for binaries: seconds to shrink", {
+      defaultText: `${SHRINK_BUDGET_S}; ${STEPPED_SHRINK_BUDGET_S} in the simulator`,
     }),
   }),
 };

@@ -2,23 +2,21 @@ import { availableParallelism } from "node:os";
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { UsageError } from "../../core/errors.ts";
 import { assertWritable } from "../../core/files/files.ts";
-import type { Plan } from "../../core/plans/plan.ts";
+import { hasRealPrograms, type Plan } from "../../core/plans/plan.ts";
 import { asJson } from "../../core/text/as-json.ts";
 import { countOf } from "../../core/text/numbers.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { openDriver } from "../../drivers/drivers.ts";
 import { assertStartable } from "../../drivers/planning.ts";
-import { commandToReplay } from "../../hunt/replay/command-to-replay.ts";
 import { planFileOf, type Recording, readRecording } from "../../hunt/replay/recording.ts";
 import { replayable } from "../../hunt/replay/replayable.ts";
-import { type SavedRun, saveRun } from "../../hunt/save-run.ts";
+import { saveRun } from "../../hunt/save-run.ts";
 import { type SimulatedRun, simulate } from "../../hunt/simulate.ts";
 import { type ShrinkProgress, type Shrunk, shrink } from "../../hunt/simulated/shrink/shrink.ts";
 import { shrinkBudget } from "../../hunt/simulated/shrink/shrink-run.ts";
 import { withWorkers } from "../../hunt/simulated/worker-pool.ts";
 import { caseFor, type Subject, subjectOf } from "../../hunt/subject.ts";
 import { shellWord } from "../../options/command-line.ts";
-import { storyDocument, storyLines } from "../../report/stories.ts";
 import { recordedSystem } from "../../run/case.ts";
 import { readPlanFile } from "../../run/folder/plan-file.ts";
 import { hasSteppedRoles, SIMULATED_SERVERS } from "../../simulator/engines.ts";
@@ -31,9 +29,16 @@ import { listenForInterrupts } from "../interrupts.ts";
 import { print, printStatus } from "../output.ts";
 import { printProblems } from "../print-summary.ts";
 import { breakAt, printTrace } from "../replay/inspect-run.ts";
-import { declareReplayFlags, parseReplayFlags, type ReplayFlags } from "../replay/replay-flags.ts";
+import {
+  assertShrinkLimits,
+  declareReplayFlags,
+  parseReplayFlags,
+  type ReplayFlags,
+} from "../replay/replay-flags.ts";
+import { asNewRun, replayDocument, replayText } from "../replay/replay-result.ts";
+import { replayStepped } from "../replay/replay-stepped.ts";
 import { assertCanSaveTest, needsShrinking, saveTest } from "../replay/save-test.ts";
-import { assertShrinkable, shrinkOnNodes } from "../replay/shrink-on-nodes.ts";
+import { assertShrinkable, shrinkOnNodes, shrinkStepped } from "../replay/shrink-on-nodes.ts";
 import { printSkippedFaults, runOnce } from "../run-once.ts";
 
 export const replayCommand: Command = {
@@ -117,16 +122,25 @@ async function replayInSimulator(
   printSkippedFaults(plan, printStatus);
   if (flags.trace) return printTrace(plan, subject, flags);
   if (flags.breakAt !== undefined) return breakAt(plan, subject, flags.breakAt, flags);
+  assertShrinkLimits(flags, hasRealPrograms(plan));
+  if (hasRealPrograms(plan)) {
+    const wantsSmaller = flags.shrink || flags.saveTest !== undefined;
+    return (wantsSmaller ? shrinkStepped : replayStepped)(recording, plan, subject, flags);
+  }
   const run = await simulate(plan, { subject });
   const shrinks = flags.shrink || needsShrinking(plan, run, flags);
   const shrunk = shrinks ? await shrinkTo(plan, run, subject, flags) : null;
   const kept = await saveRun(asNewRun(shrunk?.plan ?? plan, flags.out), flags.out, subject);
-  const comparison = compare(recording, run);
-  const test = await saveTest(shrunk?.plan ?? plan, run, subject, flags);
+  const test = await saveTest(shrunk?.plan ?? plan, run.group, subject, flags);
+  const shrunkFacts = shrunk && { ...shrunk, plan: `${kept.folder}/plan.json` };
   print(
     flags.json
-      ? asJson({ ...documentOf(recording, run, comparison, kept, shrunk), ...(test && { test }) })
-      : textOf(run, comparison, kept, shrunk),
+      ? asJson({
+          ...replayDocument(recording, run, kept),
+          shrunk: shrunkFacts,
+          ...(test && { test }),
+        })
+      : replayText(recording, run, kept, shrunk ? [`  shrunk  ${shrunkText(shrunk)}`] : []),
   );
   if (test && !flags.json) print(`  test    npx vitest run ${shellWord(test)}\n`);
   printProblems(kept);
@@ -181,79 +195,10 @@ function countsText({
   return `${countOf(faults, "fault")}, ${countOf(operations, "operation")}, ${countOf(nodes, "node")}`;
 }
 
-/** Whether the replay matches the recorded run. A field is null if the recording lacks that value. */
-interface Comparison {
-  readonly sameFingerprint: boolean | null;
-  readonly sameHash: boolean | null;
-}
-
-function compare({ found }: Recording, { fingerprint, hash }: SimulatedRun): Comparison {
-  if (found === null) return { sameFingerprint: null, sameHash: null };
-  return {
-    sameFingerprint: found.fingerprint === fingerprint,
-    sameHash: found.hash === null ? null : found.hash === hash,
-  };
-}
-
-/** Gives the plan a new start time, so that the replay gets its own run folder. */
-function asNewRun(recorded: Plan, out: string): Plan {
-  const plan = { ...recorded, startedAt: new Date().toISOString() };
-  return { ...plan, reproduce: commandToReplay(plan, out) };
-}
-
-function textOf(
-  { group, hash }: SimulatedRun,
-  { sameFingerprint, sameHash }: Comparison,
-  kept: SavedRun,
-  shrunk: Shrunk | null,
-): string {
-  const lines = [
-    group === null ? "✓ no violation" : `✗ ${group}`,
-    `  verdict ${sameAs(sameFingerprint)}`,
-    `  hash    ${hash}, ${sameAs(sameHash)}`,
-    ...(shrunk ? [`  shrunk  ${shrunkText(shrunk)}`] : []),
-    `  reason  ${kept.reason}`,
-    ...storyLines(kept.story),
-    ...(kept.report === null ? [] : [`  report  ${kept.report}`]),
-    `  replay  npx faultline replay ${shellWord(kept.folder)}`,
-  ];
-  return `${lines.join("\n")}\n`;
-}
-
-function sameAs(isSame: boolean | null): string {
-  if (isSame === null) return "(nothing recorded to compare with)";
-  return isSame ? "the same as recorded" : "NOT the same as recorded";
-}
-
 function shrunkText(shrunk: Shrunk): string {
   const why = shrunk.isInterrupted ? "shrinking was interrupted" : "the shrink budget ran out";
   const rest = shrunk.isMinimal
     ? "nothing more can be removed"
     : `${why}, so a smaller run may exist`;
   return `to ${countsText(shrunk)} in ${countOf(shrunk.runs, "run")}; ${rest}`;
-}
-
-function documentOf(
-  { planFile, found }: Recording,
-  { fingerprint, group, hash, verdict }: SimulatedRun,
-  comparison: Comparison,
-  kept: SavedRun,
-  shrunk: Shrunk | null,
-): object {
-  const { valid, reason } = verdict;
-  const shrunkFacts = shrunk && { ...shrunk, plan: `${kept.folder}/plan.json` };
-  return {
-    schema: 1,
-    plan: planFile,
-    valid,
-    reason,
-    fingerprint,
-    group,
-    hash,
-    recorded: found,
-    ...comparison,
-    folder: kept.folder,
-    story: storyDocument(kept.story),
-    shrunk: shrunkFacts,
-  };
 }

@@ -2,7 +2,7 @@ import type { Argv } from "yargs";
 import { UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { SERVICE_SHRINK_BUDGET, SHRINK_BUDGET } from "../../hunt/simulated/shrink/shrink-run.ts";
-import { SEARCH } from "../../options/hunt-options.ts";
+import { SEARCH, STEPPED_SHRINK_BUDGET_S } from "../../options/hunt-options.ts";
 import { commaSeparated, integer, oneOf, seconds, text } from "../../options/kinds.ts";
 import { inGroup, option, toggle, type ValuesOf } from "../../options/option.ts";
 import { flagsOf, type Given } from "../../options/parse-options.ts";
@@ -33,8 +33,8 @@ export const REPLAY_FLAGS = {
     ),
     shrinkTime: option(
       seconds(1),
-      "maximum number of seconds to spend on shrinking on real nodes",
-      { defaultText: `${LIVE_SHRINK_SECONDS}` },
+      "maximum number of seconds to spend on shrinking on real nodes, or of simulated binaries",
+      { defaultText: `${LIVE_SHRINK_SECONDS}; ${STEPPED_SHRINK_BUDGET_S} for simulated binaries` },
     ),
     shrinkRuns: option(integer(1), "maximum number of runs to spend on shrinking", budget("runs")),
     jobs: SEARCH.jobs,
@@ -89,17 +89,32 @@ export function parseReplayFlags(
   const given = flagsOf("replay")(REPLAY_FLAGS, argv);
   const needsSimulator = given.trace || (given.breakAt ?? given.shrinkEvents) !== undefined;
   const flags = { ...given, on: given.on ?? (needsSimulator ? "sim" : driverFor(given.run)) };
-  const { on, shrink, shrinkEvents, shrinkTime } = flags;
-  if (on !== "sim" && shrinkEvents !== undefined)
-    throw new UsageError(`--shrink-events does not work with --on ${on}`, {
-      hint: "On real nodes, limit shrinking with --shrink-time SECONDS or --shrink-runs.",
-    });
-  if (shrinkTime !== undefined && (on === "sim" || !shrink))
-    throw new UsageError("--shrink-time applies only to shrinking on real nodes", {
-      hint: "Pass --shrink with --on local or --on docker. In the simulator, use --shrink-runs.",
-    });
+  if (flags.on !== "sim") assertShrinkLimits(flags, true);
+  if (flags.shrinkTime !== undefined && !flags.shrink && flags.saveTest === undefined)
+    throw new UsageError("--shrink-time applies only to shrinking", { hint: "Add --shrink." });
   assertInspectable(flags);
   return flags;
+}
+
+/** @param isCluster whether the nodes are real, or simulated binaries. @throws UsageError for a limit of the other shrinker. */
+export function assertShrinkLimits(
+  { on, shrinkEvents, shrinkTime }: ReplayFlags,
+  isCluster: boolean,
+): void {
+  if (isCluster && shrinkEvents !== undefined)
+    throw new UsageError(
+      `--shrink-events does not work with ${on === "sim" ? "binaries" : `--on ${on}`}`,
+      {
+        hint: "Limit shrinking with --shrink-time SECONDS or --shrink-runs.",
+      },
+    );
+  if (!isCluster && shrinkTime !== undefined)
+    throw new UsageError(
+      "--shrink-time applies only to shrinking on real nodes, and of simulated binaries",
+      {
+        hint: "Pass --shrink with --on local or --on docker. In the simulator, use --shrink-runs.",
+      },
+    );
 }
 
 function assertInspectable(flags: ReplayFlags): void {

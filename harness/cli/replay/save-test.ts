@@ -2,9 +2,10 @@ import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { UsageError } from "../../core/errors.ts";
 import { assertWritable } from "../../core/files/files.ts";
-import type { Plan } from "../../core/plans/plan.ts";
+import { hasRealPrograms, type Plan } from "../../core/plans/plan.ts";
 import { shellWord } from "../../core/text/shell-word.ts";
 import type { ScheduledPlan } from "../../hunt/regression/nearby.ts";
+import { steppedTest } from "../../hunt/regression/stepped-test.ts";
 import { regressionTest } from "../../hunt/regression/write-test.ts";
 import type { Recording } from "../../hunt/replay/recording.ts";
 import type { SimulatedRun } from "../../hunt/simulate.ts";
@@ -30,6 +31,10 @@ export function assertCanSaveTest(
         hint: `If the simulator can run ${plan.system}, find the failure there with faultline replay ${shellWord(run)} or faultline hunt, and save that run.`,
       },
     );
+  if (plan.binary)
+    throw new UsageError(`Cannot save a test of ${run}: a test cannot run a Maelstrom program`, {
+      hint: `Keep the run's plan.json, and use faultline replay. After an edit, that also tries similar runs.`,
+    });
   if (!/\.[cm]?[jt]s$/.test(file))
     throw new UsageError(`--save-test ${file}: expected a JavaScript or TypeScript file`, {
       hint: "Use a name that vitest looks for, such as test/lost-order.test.ts.",
@@ -57,7 +62,7 @@ export function needsShrinking({ schedule }: Plan, run: SimulatedRun, flags: Rep
 /** Returns the file that it wrote, or null without `--save-test`. */
 export async function saveTest(
   plan: Plan,
-  { group }: SimulatedRun,
+  group: string | null,
   subject: Subject,
   { saveTest: file }: ReplayFlags,
 ): Promise<string | null> {
@@ -66,7 +71,9 @@ export async function saveTest(
   const violation = group.replace(/:\d+/g, ":*");
   printStatus(`Writing ${file}, and checking that it fails ...`);
   const removePatches = await keepPatches(subject.system);
-  const written = regressionTest(plan as ScheduledPlan, violation, subject, file);
+  const written = hasRealPrograms(plan)
+    ? steppedTest(plan, violation, subject, file)
+    : regressionTest(plan as ScheduledPlan, violation, subject, file);
   const { remarks, text } = await written.finally(removePatches);
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, text);

@@ -6,24 +6,30 @@ import { NS_PER_MS } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { asJson } from "../../core/text/as-json.ts";
 import { countOf } from "../../core/text/numbers.ts";
+import { shellWord } from "../../core/text/shell-word.ts";
 import { clip } from "../../core/text/visible.ts";
+import { openDriver } from "../../drivers/drivers.ts";
 import { faultsIn, withFaults } from "../../hunt/cluster/shrink/schedule.ts";
 import {
   injectedIn,
   rateText,
+  type ShrinkRequest,
   type ShrinkResult,
   seconds,
   shrinkRecording,
 } from "../../hunt/cluster/shrink/shrink-recording.ts";
 import type { Candidate } from "../../hunt/cluster/shrink/trials.ts";
 import type { Recording } from "../../hunt/replay/recording.ts";
+import { scheduleOf } from "../../hunt/replay/schedule-of.ts";
 import type { Subject } from "../../hunt/subject.ts";
+import { STEPPED_SHRINK_BUDGET_S } from "../../options/hunt-options.ts";
 import { serverStoryOf, storyDocument, storyLines } from "../../report/stories.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { listenForInterrupts } from "../interrupts.ts";
 import { print, printStatus } from "../output.ts";
 import { printProblems } from "../print-summary.ts";
 import { LIVE_SHRINK_SECONDS, type ReplayFlags } from "./replay-flags.ts";
+import { saveTest } from "./save-test.ts";
 
 /** @throws UsageError unless the recording has a violation and the faults that led to it. */
 export function assertShrinkable({ found, history, plan, planFile }: Recording): void {
@@ -42,11 +48,11 @@ export async function shrinkOnNodes(
   recording: Recording,
   replayed: Plan,
   { driver, subject }: { readonly driver: Driver; readonly subject: Subject },
-  { json, out, shrinkRuns, shrinkTime = LIVE_SHRINK_SECONDS }: ReplayFlags,
+  flags: ReplayFlags,
 ): Promise<ExitCode> {
+  const { json, shrinkTime = LIVE_SHRINK_SECONDS } = flags;
   const plan = withFaults(replayed, faultsIn(replayed));
-  const budgetMs = shrinkTime * 1_000;
-  if (plan.timeLimitMs >= budgetMs)
+  if (plan.timeLimitMs >= shrinkTime * 1_000)
     throw new UsageError(
       `One replay takes ${seconds(plan.timeLimitMs)}, which does not fit in --shrink-time ${shrinkTime}`,
       { hint: `Pass --shrink-time ${Math.ceil(plan.timeLimitMs / 100)}, enough for ten replays.` },
@@ -54,21 +60,76 @@ export async function shrinkOnNodes(
   // Invariants are checked only in the simulator, so real nodes show the same bug as another violation.
   const fingerprint =
     recording.plan.driver === "sim" ? null : (recording.found?.fingerprint ?? null);
-  const interrupts = listenForInterrupts(
+  const result = await shrinkWith(
+    recording,
+    replayed,
+    { driver, subject, fingerprint },
+    { ...flags, shrinkTime },
+  );
+  print(json ? asJson(documentOf(recording, result)) : textOf(result));
+  return exitCodeAfter(result);
+}
+
+/** `replay --shrink` and `--save-test` for simulated binaries, which shrink as real nodes do. */
+export async function shrinkStepped(
+  recording: Recording,
+  replayed: Plan,
+  subject: Subject,
+  flags: ReplayFlags,
+): Promise<ExitCode> {
+  const { json, shrink, shrinkTime = STEPPED_SHRINK_BUDGET_S } = flags;
+  const { failure: fingerprint, history } = recording;
+  if (fingerprint === null && (recording.found !== null || flags.saveTest !== undefined))
+    throw new UsageError(
+      `${flags.run} has no recorded failure, so there is nothing to shrink or save`,
+      {
+        hint: "Pass the folder of a run that has a violation or a stuck node.",
+      },
+    );
+  let result: ShrinkResult | null = null;
+  if (shrink || replayed.failureRate === undefined) {
+    assertShrinkable({ ...recording, found: null });
+    const { settings } = replayed;
+    const driver = await openDriver(subject.system, { on: "sim", settings, printStatus() {} });
+    const schedule =
+      replayed.schedule ?? (replayed.phases || !history ? null : scheduleOf(history, replayed));
+    const request = { driver, subject, fingerprint };
+    result = await shrinkWith(recording, { ...replayed, schedule }, request, {
+      ...flags,
+      shrinkTime,
+    });
+    if (!json) print(textOf(result));
+  }
+  const test =
+    result?.end === "interrupt"
+      ? null
+      : await saveTest(result?.kept?.plan ?? replayed, fingerprint, subject, flags);
+  const plain = { schema: 1, plan: recording.planFile, valid: false, fingerprint, shrunk: null };
+  if (json)
+    print(asJson({ ...(result ? documentOf(recording, result) : plain), ...(test && { test }) }));
+  else if (test) print(`  test    npx vitest run ${shellWord(test)}\n`);
+  return result && !test ? exitCodeAfter(result) : 1;
+}
+
+async function shrinkWith(
+  recording: Recording,
+  replayed: Plan,
+  request: Pick<ShrinkRequest, "driver" | "fingerprint" | "subject">,
+  { out, shrinkRuns: maxRuns, shrinkTime }: ReplayFlags & { readonly shrinkTime: number },
+): Promise<ShrinkResult> {
+  const { signal: interrupt, stop } = listenForInterrupts(
     printStatus,
     "Stopping, and keeping the smallest run so far.",
   );
-  try {
-    const limits = { budgetMs, maxRuns: shrinkRuns, interrupt: interrupts.signal };
-    const request = { driver, subject, out, fingerprint, printStatus, ...limits };
-    const result = await shrinkRecording(recording, replayed, request);
-    const { end, kept } = result;
-    print(json ? asJson(documentOf(recording, result)) : textOf(result));
-    if (kept) printProblems(kept.verdict);
-    return kept ? 1 : end === "interrupt" ? 130 : 2;
-  } finally {
-    interrupts.stop();
-  }
+  const limits = { budgetMs: shrinkTime * 1_000, maxRuns, interrupt };
+  return shrinkRecording(recording, replayed, { ...request, ...limits, out, printStatus }).finally(
+    stop,
+  );
+}
+
+function exitCodeAfter({ end, kept }: ShrinkResult): ExitCode {
+  if (kept) printProblems(kept.verdict);
+  return kept ? 1 : end === "interrupt" ? 130 : 2;
 }
 
 const ENDS: Readonly<Record<ShrinkResult["end"], string>> = {
@@ -116,6 +177,7 @@ function textOf(result: ShrinkResult): string {
     ...storyLines(serverStoryOf(kept, runner.fingerprint ?? "", { isUnderHeadline: true })).map(
       (it) => clip(it, (process.stdout.columns || 120) - 1),
     ),
+    ...(kept.verdict.hash === null ? [] : [`  hash    ${kept.verdict.hash}`]),
     `  report  ${kept.runFolder}/report.html`,
     `  replay  ${kept.verdict.reproduce}`,
   ]);
@@ -129,6 +191,7 @@ function documentOf({ found, history, planFile }: Recording, result: ShrinkResul
     valid: kept ? false : "unknown",
     reason: kept?.verdict.reason ?? `The violation did not occur in ${countOf(runs, "replay")}.`,
     fingerprint: kept && runner.fingerprint,
+    hash: kept?.verdict.hash ?? null,
     recorded: found,
     otherFingerprints: [...runner.others],
     folder: kept?.runFolder ?? null,

@@ -132,6 +132,11 @@ export const planSchema = z
       })
       .readonly()
       .exactOptional(),
+    /** How often shrinking saw this plan of stepped programs fail, each time with other noise. Default: not measured. */
+    failureRate: z
+      .object({ failures: z.int().positive(), runs: z.int().positive() })
+      .readonly()
+      .exactOptional(),
     workload: z.string(),
     keyCount: z.number().int().positive(),
     /** Several workloads, of which `workload` is the first. Default: all clients run `workload`. */

@@ -3,7 +3,12 @@ import { UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { assertStartable } from "../../drivers/planning.ts";
 import { argumentsOf, faultlineCommand } from "../../options/command-line.ts";
-import { HUNT_FLAGS, REAL_BUDGET_S, SHRINK_BUDGET_S } from "../../options/hunt-options.ts";
+import {
+  HUNT_FLAGS,
+  REAL_BUDGET_S,
+  SHRINK_BUDGET_S,
+  STEPPED_SHRINK_BUDGET_S,
+} from "../../options/hunt-options.ts";
 import { mapOptions } from "../../options/option.ts";
 import { RUN_FLAGS } from "../../options/run-options.ts";
 import { runFlagsOf } from "../../run/plan/run-request.ts";
@@ -43,7 +48,8 @@ export async function clusterHuntOf(
   const isCluster = hasClusterSearch(system, on, values.settings);
   assertOptionsApply(values, on, isCluster);
   if (!isCluster) return null;
-  const { budget, feedback, seeds, shrinkBudget = SHRINK_BUDGET_S } = values;
+  const usualShrinkBudget = on === "sim" ? STEPPED_SHRINK_BUDGET_S : SHRINK_BUDGET_S;
+  const { budget, feedback, seeds, shrinkBudget = usualShrinkBudget } = values;
   const isHere = staysInThisProcess(subject, on);
   const jobs = values.jobs ?? (on === "sim" && !isHere ? fittingJobs(system, values) : 1);
   if (traitsOf(system).server?.existing && (jobs > 1 || values.redis !== undefined))

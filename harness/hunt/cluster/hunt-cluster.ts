@@ -116,7 +116,7 @@ export async function huntCluster(
   const shrinkable = violations.length > 0 ? violations : stuck.slice(0, 1);
   const budgetMs = hunt.shrinkBudgetMs / shrinkable.length;
   for (const find of shrinkable)
-    if (hunt.shrink && !interrupt.aborted && usual.driver !== "sim")
+    if (hunt.shrink && !interrupt.aborted)
       await shrinkFind(find, { ...flags, ...observers, subject, budgetMs }).catch((thrown) =>
         printStatus(`Not shrunk: ${messageOf(thrown)}`),
       );

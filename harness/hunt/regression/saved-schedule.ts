@@ -1,6 +1,6 @@
 import { UsageError } from "../../core/errors.ts";
 import type { ScheduledFault, ScheduledOperation } from "../../core/faults/schedule.ts";
-import { planSchema } from "../../core/plans/plan.ts";
+import { type Plan, planSchema } from "../../core/plans/plan.ts";
 import { groupName, isListedAs } from "../../core/verdicts/failure-groups.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import type { Given } from "../../options/parse-options.ts";
@@ -28,16 +28,14 @@ export interface SavedSchedule {
  * final operations, because a fixed program may need more time than the failing one took.
  * @throws UsageError for an invalid field, or if a server's engine is not installed.
  */
-export function planOfSaved(saved: SavedSchedule, { system, workload }: Subject): ScheduledPlan {
+export function planOfSaved(saved: SavedSchedule, subject: Subject): ScheduledPlan {
   const { faults, named, operations } = saved;
-  const flags = runFlagsOf({ ...named, system: system.name, on: "sim", faults: "none" }, system);
-  const capabilities = simCapabilities(system);
-  const usual = planOf(flags, 1, new Date(), capabilities, system, workload);
+  const { system } = subject;
   const settleMs = SETTLE_MS + (system.failoverMs ?? 0) + (system.rejoinMs ?? 0);
   // The requests that probe for recovery could overwrite the evidence of lost data.
   const end = /^(availability|nodes|logs)\b/.test(saved.violation ?? "nodes") || "unprobed";
   const given = {
-    ...usual,
+    ...usualPlan(named, subject),
     concurrency: Math.max(1, ...operations.map(({ thread }) => thread + 1 || 1)),
     timeLimitMs: Math.ceil(timesOf(saved).at(-1) || 0) + settleMs,
     recoveryMs: 0,
@@ -48,6 +46,26 @@ export function planOfSaved(saved: SavedSchedule, { system, workload }: Subject)
     ...saved.plan,
     schedule: { operations, faults, generatesEnd: !saved.plan.livenessMs && end },
   };
+  return checkedPlan(given, subject) as ScheduledPlan;
+}
+
+/** The same for stepped programs, whose tests state a whole plan. */
+export function planOfStepped(
+  saved: Pick<SavedSchedule, "named" | "plan">,
+  subject: Subject,
+): Plan {
+  return checkedPlan(
+    { ...usualPlan(saved.named, subject), knownFailures: [], ...saved.plan },
+    subject,
+  );
+}
+
+function usualPlan(named: Given, { system, workload }: Subject): Plan {
+  const flags = runFlagsOf({ ...named, system: system.name, on: "sim", faults: "none" }, system);
+  return planOf(flags, 1, new Date(), simCapabilities(system), system, workload);
+}
+
+function checkedPlan(given: Given, { system }: Subject): Plan {
   const { data: plan, error } = planSchema.unwrap().strict().safeParse(given);
   if (plan === undefined) {
     const problems = error.issues.map(
@@ -58,7 +76,7 @@ export function planOfSaved(saved: SavedSchedule, { system, workload }: Subject)
     });
   }
   const recording = { plan: normalizePlan(plan), history: null };
-  return replayable(recording, "sim", capabilities, system).plan as ScheduledPlan;
+  return replayable(recording, "sim", simCapabilities(system), system).plan;
 }
 
 /** @param violation as in `knownFailures`. Default: any. */
@@ -69,4 +87,10 @@ export function hasViolation({ checkers }: VerdictDocument, violation?: string):
     );
     return valid === false && names.some((name) => isListedAs(violation ?? "*", name));
   });
+}
+
+/** Like {@link hasViolation}, but also for the failures that make a run of real programs UNKNOWN. */
+export function hasFailure(verdict: VerdictDocument, failure?: string): boolean {
+  const names = (verdict.doubts ?? []).flatMap(({ name }) => name ?? []);
+  return hasViolation(verdict, failure) || names.some((name) => isListedAs(failure ?? "*", name));
 }

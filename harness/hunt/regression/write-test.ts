@@ -5,6 +5,7 @@ import type { ScheduledOperation } from "../../core/faults/schedule.ts";
 import { notedLines } from "../../core/history/notes.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { harmlessJson } from "../../core/text/visible.ts";
+import type { Given } from "../../options/parse-options.ts";
 import { simulate } from "../simulate.ts";
 import { mapTimes } from "../simulated/outages.ts";
 import type { Subject } from "../subject.ts";
@@ -138,8 +139,20 @@ function textOf(saved: SavedSchedule, plan: Plan, violation: string, file: strin
     stopAtMs,
     value,
   }));
+  const comment =
+    "Simulates this schedule, and then similar ones, so that the test does not pass because a fault merely misses.";
+  return testText(
+    plan,
+    { ...named, violation, operations, faults, plan: saved.plan },
+    comment,
+    file,
+  );
+}
+
+/** A test that calls `replayNearby` with the `given` options. */
+export function testText(plan: Plan, given: Given, comment: string, file: string): string {
   const config = plan.service && relative(dirname(resolve(file)), resolve(plan.service.config));
-  const options = Object.entries({ ...named, violation, operations, faults, plan: saved.plan })
+  const options = Object.entries(given)
     .filter(
       ([name, value]) => name === "operations" || !/^(\{\}|\[\])$/.test(JSON.stringify(value)),
     )
@@ -149,8 +162,8 @@ function textOf(saved: SavedSchedule, plan: Plan, violation: string, file: strin
     'import "faultline/vitest";',
     'import { expect, test } from "vitest";',
     "",
-    "// Simulates this schedule, and then similar ones, so that the test does not pass because a fault merely misses.",
-    `test(${JSON.stringify(`${plan.system} has no ${violation}`)}, async () => {`,
+    `// ${comment}`,
+    `test(${JSON.stringify(`${plan.system} has no ${given.violation}`)}, async () => {`,
     "  const result = replayNearby({",
     `    system: ${JSON.stringify(plan.system)},`,
     ...(config

@@ -8,7 +8,7 @@ import type { Blame } from "../../core/verdicts/verdict.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import { readHistoryFile } from "../../history/histories.ts";
 import { readPlanFile } from "../../run/folder/plan-file.ts";
-import { fingerprintOf } from "../fingerprint.ts";
+import { failureOf, fingerprintOf } from "../fingerprint.ts";
 
 /** The stored data of an earlier run. */
 export interface Recording {
@@ -16,6 +16,8 @@ export interface Recording {
   readonly plan: Plan;
   /** The recorded result. Null if there is no readable verdict. */
   readonly found: { readonly fingerprint: string | null; readonly hash: string | null } | null;
+  /** The name of the recorded violation, or else of a failure such as a stuck node. */
+  readonly failure: string | null;
   /** The recorded results of the checkers. Empty if there is no readable verdict. */
   readonly checkers: VerdictDocument["checkers"];
   /** The recorded history. Null if there is only a plan. */
@@ -65,6 +67,7 @@ const findingSchema = z.object({
 
 const verdictSchema = z.looseObject({
   hash: z.string().nullable().default(null),
+  doubts: z.array(z.object({ reason: z.string(), name: z.string().exactOptional() })).default([]),
   checkers: z.record(
     z.string(),
     z.object({
@@ -74,13 +77,14 @@ const verdictSchema = z.looseObject({
   ),
 });
 
-const NO_VERDICT = { found: null, checkers: {} };
+const NO_VERDICT = { found: null, failure: null, checkers: {} };
 
 /** An unreadable verdict is ignored: the replay writes a new one and skips the comparison. */
-function readVerdict(file: string): Pick<Recording, "found" | "checkers"> {
+function readVerdict(file: string): Pick<Recording, "checkers" | "failure" | "found"> {
   try {
-    const { hash, checkers } = verdictSchema.parse(JSON.parse(readFileSync(file, "utf8")));
-    return { checkers, found: { hash, fingerprint: fingerprintOf({ checkers }) } };
+    const { hash, checkers, doubts } = verdictSchema.parse(JSON.parse(readFileSync(file, "utf8")));
+    const found = { hash, fingerprint: fingerprintOf({ checkers }) };
+    return { checkers, found, failure: failureOf({ checkers, doubts }) };
   } catch {
     return NO_VERDICT;
   }

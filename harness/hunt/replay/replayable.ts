@@ -3,6 +3,7 @@ import { type Plan, SIMULATED_GRACE_PERIOD } from "../../core/plans/plan.ts";
 import { expectedVersions, planVersionsOf, withVersions } from "../../drivers/planning.ts";
 import { plannedEngines } from "../../simulator/engines.ts";
 import type { System } from "../../system/system.ts";
+import { changedPrograms } from "../regression/similar-runs.ts";
 import type { Recording } from "./recording.ts";
 import { scheduleOf } from "./schedule-of.ts";
 
@@ -24,7 +25,7 @@ export function replayable(
   capabilities: Capabilities,
   system?: System,
 ): Replayable {
-  const { engines = {}, stepper: _, ...others } = recorded;
+  const { engines = {}, failureRate, stepper: _, ...others } = recorded;
   const isExact = driver === "sim" && recorded.driver === "sim";
   const hasServers = driver === "sim" && system !== undefined;
   const now = hasServers ? plannedEngines(system, recorded.settings, isExact ? engines : null) : {};
@@ -37,7 +38,7 @@ export function replayable(
   // The faults that the recorded run skipped say nothing about its replay.
   if (isExact)
     return {
-      plan: { ...plan, leftOutFaults: [] },
+      plan: { ...plan, ...(failureRate && { failureRate }), leftOutFaults: [] },
       remarks: [...versionChanges(recorded, plan), ...stepperChanges(recorded, plan)],
     };
   // Episodes aim at roles and follow the system's pace, so they repeat a failure more often than recorded nodes and times.
@@ -88,14 +89,12 @@ function versionChanges({ engines = {} }: Plan, now: Plan): readonly string[] {
 
 function stepperChanges({ stepper: before }: Plan, { stepper: now }: Plan): readonly string[] {
   if (!before || !now) return [];
-  const programs = Object.keys(before.programs).filter(
-    (it) => (now.programs[it] ?? before.programs[it]) !== before.programs[it],
-  );
+  const programs = changedPrograms(before, now);
   const parts = (["kernel", "processor"] as const).filter((it) => before[it] !== now[it]);
   return [
     ...programs.map(
       (it) =>
-        `${it} has changed since the run. The replay may take another course, so a pass does not prove a fix.`,
+        `${it} has changed since the run. The replay may take another course, so one pass does not prove a fix.`,
     ),
     ...parts.map(
       (it) =>

@@ -16,7 +16,7 @@ export function withEventNumbers(steps: readonly Step[], trace?: Trace | null): 
   return steps.map((step) => ({ ...step, event: eventOf(step, trace) ?? step.event }));
 }
 
-function eventOf({ atUs, kind, operation, text, who }: Step, { events }: Trace) {
+function eventOf({ atUs, fault, kind, operation, text, who }: Step, { events }: Trace) {
   const isThen = (it: TraceEvent): boolean => Math.abs(it.atUs - atUs) <= 1;
   if (kind === "operation") {
     const call = events.find((it) => it.kind === "called" && it.op.index === operation);
@@ -26,7 +26,7 @@ function eventOf({ atUs, kind, operation, text, who }: Step, { events }: Trace) 
     return (end && responseTo(end, events)) ?? call?.id;
   }
   if (kind === "fault")
-    return events.find((it) => it.kind === "fault" && it.phase === "start" && it.atUs >= atUs - 1)
+    return events.find((it) => it.kind === "fault" && it.fault === fault && it.atUs >= atUs - 1)
       ?.id;
   if (kind === "episode") return undefined;
   const then = events.filter(isThen);

@@ -151,7 +151,7 @@ function faultSteps(data: RunData, faults: Faults, untilUs: number) {
     const back = hasReturned
       ? [stepAt(toNs, who, "the clock returns to the correct time", "fault", WEIGHTS.fault)]
       : [];
-    return [{ ...step, remarks: [...moment, ...lossRemarks(record)] }, ...back];
+    return [{ ...step, fault, remarks: [...moment, ...lossRemarks(record)] }, ...back];
   });
 }
 

@@ -17,6 +17,8 @@ export interface Step extends Remark {
   /** A node, or several. */
   readonly who: string;
   readonly kind: "operation" | "fault" | "crash" | "program" | "episode";
+  /** The type of fault that a step of a fault injects. */
+  readonly fault?: string;
   /** The nodes that said that they led, the newest last. Absent if the run did not ask them. */
   readonly leaders?: readonly string[];
   /** The history index of the operation for which the step happened. */

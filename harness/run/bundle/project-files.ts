@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { dirname, join, parse, relative, resolve } from "node:path";
+import { dirname, isAbsolute, join, parse, relative, resolve } from "node:path";
 import { UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { CONFIG_FILE } from "../../system/load-config.ts";
@@ -73,7 +73,12 @@ export function projectOf(folder: RunFolder, plan: Plan, include: readonly strin
     });
   const { args = [], path = "" } = plan.binary ?? {};
   const named = namedFiles(root, dirname(config ?? ""), [...words, path, ...args]);
-  return { config, files, omitted: named.filter((it) => !files.has(it)), lostImports };
+  const stepped = Object.keys(plan.stepper?.programs ?? {}).filter(
+    (it) => !isAbsolute(it) && it !== ".",
+  );
+  const needed = new Set([...named, ...stepped.map((it) => join(dirname(config ?? ""), it))]);
+  const has = (path: string) => [...files.keys()].some((it) => `${it}/`.startsWith(`${path}/`));
+  return { config, files, omitted: [...needed].filter((it) => !has(it)), lostImports };
 }
 
 export function kindOf(file: string): TextKind {

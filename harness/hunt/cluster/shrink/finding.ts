@@ -16,7 +16,7 @@ export async function shrinkFind(
   const { driver: on, settings } = recording.plan;
   const options = { ...request, on, settings, printStatus() {} };
   const driver = await openDriver(request.subject.system, options);
-  const { plan } = replayable(recording, on, driver.capabilities);
+  const { plan } = replayable(recording, on, driver.capabilities, request.subject.system);
   // The group of a lost write says how soon a crash followed the write, which varies between replays of one bug.
   const [named] = Object.values(resultsNamed(recording.checkers, find.group));
   const fingerprint = named?.findings?.[0]?.blame ? find.fingerprint : find.group;

@@ -121,3 +121,10 @@ test("a replay on real nodes keeps the phases instead of the recorded faults", (
   const { plan } = replayable({ plan: PLAN, history: {} }, "local", capabilities);
   expect(plan).toMatchObject({ driver: "local", schedule: null, phases: PHASES });
 });
+
+test("a simulated plan runs each of its episodes once, and later if it has slack", () => {
+  const { episodes, planOf } = timelineOfPhases({ ...PLAN, driver: "sim" }, HISTORY);
+  const [tight, slack] = [1, 3].map((it) => planOf(episodes.slice(1, 3), it).phases);
+  expect(tight).toMatchObject([{ fromMs: 0, endsRun: true, episodes: { length: 2 } }]);
+  expect(slack).toMatchObject([{ fromMs: 4_000, endsRun: true }]);
+});

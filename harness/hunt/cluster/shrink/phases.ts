@@ -11,6 +11,7 @@ type Turn = Span<EpisodeStep> & { readonly episode: Episode; readonly unitMs?: n
 
 /** Each repeat is a chance to hit the bug, and costs much less than the start of a cluster. */
 const SHORTEST_PHASE_MS = 8_000;
+const WARM_UP_MS = 2_000;
 
 /** A hunt's run. Its smaller plans repeat their episodes in one phase, with the groups that were active then or at `atMs`. */
 export function timelineOfPhases(plan: Plan, history: History, atMs = Infinity): Timeline<Turn> {
@@ -30,9 +31,8 @@ export function timelineOfPhases(plan: Plan, history: History, atMs = Infinity):
     const inPlace = phases.map((it) => ({ ...it, episodes: keptOf(it.episodes) }));
     if (slack === Infinity) return { ...plan, faults, phases: inPlace };
     const busyMs = turns.reduce((sum, it) => sum + it.untilMs - it.fromMs, 0);
-    const wantedMs = Math.ceil(slack * Math.max(SHORTEST_PHASE_MS, 2 * busyMs));
-    const timeLimitMs = Math.min(plan.timeLimitMs, wantedMs + recoveryMs);
-    const phase = { fromMs: 0, untilMs: timeLimitMs - recoveryMs, episodes: [...kept.values()] };
+    const phase = { ...windowOf(plan, busyMs, slack), episodes: [...kept.values()] };
+    const timeLimitMs = phase.untilMs + recoveryMs;
     const moments = [Math.min(atMs, plan.timeLimitMs), ...turns.map((it) => it.fromMs)];
     const active = groups
       .filter((it) => moments.some((ms) => it.fromMs <= ms && ms <= it.untilMs))
@@ -40,6 +40,16 @@ export function timelineOfPhases(plan: Plan, history: History, atMs = Infinity):
     return keepingGroups({ ...plan, faults, timeLimitMs, phases: [phase] }, active);
   };
   return { episodes: ran.length > 0 ? ran : planned, planOf };
+}
+
+/** A simulated plan runs each episode once, and its slack is time in which the system builds up state. */
+function windowOf({ driver, recoveryMs, timeLimitMs }: Plan, busyMs: number, slack: number) {
+  if (driver === "sim") {
+    const fromMs = (slack - 1) * WARM_UP_MS;
+    return { fromMs, untilMs: Math.ceil(fromMs + WARM_UP_MS + 2 * busyMs), endsRun: true } as const;
+  }
+  const wantedMs = Math.ceil(slack * Math.max(SHORTEST_PHASE_MS, 2 * busyMs));
+  return { fromMs: 0, untilMs: Math.min(timeLimitMs - recoveryMs, wantedMs) };
 }
 
 /** Each turn has the failover time that the run had measured by then, which a shorter run would not know. */

@@ -12,9 +12,10 @@ import type { RunData } from "../../../report/run-data.ts";
 import { analyze } from "../../../run/analyze.ts";
 import { type Execution, execute } from "../../../run/execute.ts";
 import { finish } from "../../../run/finish.ts";
-import { createRunFolder, type RunFolder } from "../../../run/folder/run-folder.ts";
+import { createRunFolder, type RunFolder, writePlan } from "../../../run/folder/run-folder.ts";
 import { fingerprintOf } from "../../fingerprint.ts";
 import { commandToReplay } from "../../replay/command-to-replay.ts";
+import { traceWithSources } from "../../simulate.ts";
 import { caseFor, type Subject } from "../../subject.ts";
 
 /** A failed run on real nodes, whose folder is temporary. */
@@ -105,7 +106,11 @@ export class LiveRunner {
     const folder = createRunFolder(out, plan);
     rmSync(folder.path, { recursive: true });
     renameSync(temporary.path, folder.path);
-    return finish(folder, caseFor(plan, subject), execution.history, execution);
+    writePlan(folder, plan);
+    const again = { subject, realtime: Date.now };
+    const withSources =
+      plan.driver === "sim" ? traceWithSources.bind(null, plan, again) : undefined;
+    return finish(folder, caseFor(plan, subject), execution.history, { ...execution, withSources });
   }
 
   /** Removes the runs that were not kept. */

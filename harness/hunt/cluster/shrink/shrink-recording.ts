@@ -39,13 +39,15 @@ export interface ShrinkResult extends Omit<Shrunk, "end"> {
   readonly tookMs: number;
 }
 
-/** Shrinks a failed run on real nodes, and saves the smallest. @param replayed the recording's plan for this driver. */
+/** Shrinks a failed run on real nodes or of simulated binaries, and saves the smallest. @param recorded the recording's plan for this driver. */
 export async function shrinkRecording(
   recording: Recording,
-  replayed: Plan,
+  recorded: Plan,
   request: ShrinkRequest,
 ): Promise<ShrinkResult> {
   const { budgetMs, fingerprint, interrupt, maxRuns, printStatus } = request;
+  const { failureRate: _, ...replayed } = recorded;
+  const isSimulated = replayed.driver === "sim";
   const plan = withFaults(replayed, faultsIn(replayed));
   const runner = new LiveRunner(request);
   const usesKeys = hasKeys(recording);
@@ -70,6 +72,7 @@ export async function shrinkRecording(
           : [scheduled(withLeaderTargets(plan, recording)), scheduled(plan)],
       atMs,
       usesKeys,
+      isSimulated,
       async run(tried, stop) {
         const { injected, outcome, text } = await runner.run(tried, stop);
         if (stop.aborted) return outcome;
@@ -84,8 +87,11 @@ export async function shrinkRecording(
         printStatus(`Smallest so far: ${sizeOf(it.plan, injectedIn(it).length)}; ${rateText(it)}.`),
     });
     const end = interrupt.aborted ? "interrupt" : shrunk.end;
-    const failure = shrunk.smallest?.failure;
-    const kept = failure ? await runner.keep(failure) : null;
+    const { failure, failures = 0, runs = 0 } = shrunk.smallest ?? {};
+    const measured = isSimulated && { failureRate: { failures, runs } };
+    const kept = failure
+      ? await runner.keep({ ...failure, plan: { ...failure.plan, ...measured } })
+      : null;
     const to = shrunk.smallest
       ? sizeOf(shrunk.smallest.plan, injectedIn(shrunk.smallest).length)
       : from;

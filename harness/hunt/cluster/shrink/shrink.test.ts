@@ -291,3 +291,13 @@ test("a fault that is aimed again keeps its options", () => {
   const plan = withLeaderTargets(exact, { history, plan: { schedule: null } });
   expect(faultsIn(plan).map(({ value }) => value)).toEqual([requested]);
 });
+
+test("a simulated candidate is retried with other noise, and the whole run is not repeated", async () => {
+  const needs = (plan) => (plan.noiseSeed % 3 === 1 ? needing([6, 7])(plan) : 0);
+  const originals = [{ ...ORIGINAL, noiseSeed: 0 }];
+  const options = { originals, isSimulated: true, budgetMs: 3_000_000 };
+  const { smallest, tried } = await shrink(needs, options);
+  expect(idsIn(smallest.plan)).toEqual([6, 7]);
+  expect(smallest.runs).toBeGreaterThanOrEqual(12);
+  expect(tried.filter((it) => idsIn(it).length === FAULTS.length)).toEqual([]);
+});

@@ -45,10 +45,13 @@ const GUESS_ROUNDS = 6;
 const RUNS_WITHOUT_FAULTS = 5;
 /** The failure rate of the result is measured in this many runs, if time is left. */
 const FINAL_RUNS = 6;
+/** A simulated run is cheaper, and a saved test needs the rate of its plan. */
+const SIMULATED = { guessRounds: 30, finalRuns: 12, finalShare: 0.2 } as const;
 
 /** Shrinks a run that fails only sometimes, in a budget of about ten runs. Never rejects unless `run` does. */
 export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
   const trials = new Trials(options);
+  const budgetMs = options.leftMs();
   const guess = await firstFailing(trials, options);
   const original = trials.of(planOf(whole(guess?.timeline ?? options.timelines[0])));
   if (!guess) return { original, smallest: null, runs: trials.runs, end: trials.end };
@@ -57,6 +60,7 @@ export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
   let smallest = trials.of(planOf(cut));
   let withoutFaults: Candidate | undefined;
   options.onSmallest?.(smallest);
+  if (options.isSimulated) trials.reservedMs = SIMULATED.finalShare * budgetMs;
   // Each removal gets one run before any gets a second.
   for (const patience of [1, 2]) {
     const keep = async (parts: Partial<Cut>): Promise<boolean> => {
@@ -90,18 +94,23 @@ export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
     await lowest(nodes.length, concurrency, (concurrency) => keep({ concurrency }));
   }
   const { end } = trials;
-  while (smallest.runs < FINAL_RUNS) if (!(await trials.run(smallest))) break;
+  trials.reservedMs = 0;
+  const finalRuns = options.isSimulated ? SIMULATED.finalRuns : FINAL_RUNS;
+  while (smallest.runs < finalRuns) if (!(await trials.run(smallest))) break;
   return { original, smallest, withoutFaults, end, runs: trials.runs };
 }
 
 /** Takes turns among the guesses and the whole run. If none is accepted, one that failed once is better than nothing. */
-async function firstFailing(trials: Trials, { atMs, timelines }: ShrinkOptions) {
+async function firstFailing(trials: Trials, { atMs, isSimulated, timelines }: ShrinkOptions) {
   const [timeline] = timelines;
   const near = (count: number) => nearest(timeline.episodes, count, atMs);
   const guesses = GUESSES.map(({ count, slack }) => ({ timeline, slack, episodes: near(count) }));
-  const cuts: readonly Cut[] = [...guesses, ...timelines.map(whole)];
+  // The whole of a simulated run replays exactly anyway.
+  const wholes = timelines.map(whole).filter((it) => !isSimulated || it.episodes.length <= 2);
+  const cuts: readonly Cut[] = [...guesses, ...wholes];
+  const rounds = isSimulated ? SIMULATED.guessRounds : GUESS_ROUNDS;
   const hasFailed = (cut: Cut) => trials.of(planOf(cut)).failures > 0;
-  for (let patience = 1; patience <= GUESS_ROUNDS; patience++)
+  for (let patience = 1; patience <= rounds; patience++)
     for (const cut of cuts) {
       // The budget is too small to shrink a large plan down to a guess that has already failed.
       if (cut.episodes.length > 2 && !hasFailed(cut) && cuts.some(hasFailed)) continue;

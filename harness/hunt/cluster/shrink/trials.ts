@@ -1,4 +1,5 @@
 import type { Plan } from "../../../core/plans/plan.ts";
+import { withOtherNoise } from "../../regression/similar-runs.ts";
 import type { LiveFailure, Outcome } from "./runner.ts";
 
 /** A plan and what its runs have shown so far. */
@@ -18,6 +19,8 @@ export interface TrialOptions {
   /** Aborts when the time is up or the user interrupts. */
   readonly stop: AbortSignal;
   readonly leftMs: () => number;
+  /** If so, each further run of a plan gets other noise, and its time limit says nothing about its cost. */
+  readonly isSimulated?: boolean;
   /** Default: no limit. */
   readonly maxRuns?: number | undefined;
 }
@@ -30,6 +33,8 @@ export class Trials {
   runs = 0;
   /** `budget`: a run did not fit. `unknown`: some candidate had only unknown runs. */
   end: "complete" | "budget" | "unknown" = "complete";
+  /** This much of the time is kept for later. */
+  reservedMs = 0;
   readonly #options: TrialOptions;
   readonly #candidates = new Map<string, Candidate>();
   /** The time that the last conclusive run took beyond its time limit, to start, check and stop. */
@@ -61,11 +66,13 @@ export class Trials {
 
   /** Runs the candidate once, unless it does not fit or its runs keep being unknown. @returns whether it ran. */
   async run(candidate: Candidate): Promise<boolean> {
-    const { leftMs, maxRuns = Infinity, run, stop } = this.#options;
+    const { isSimulated, leftMs, maxRuns = Infinity, run, stop } = this.#options;
     if (candidate.unknowns - candidate.runs >= MAX_UNKNOWN_LEAD) return false;
-    const spareMs = leftMs() - candidate.plan.timeLimitMs;
-    const fits = this.runs < maxRuns && spareMs >= this.#overheadMs;
-    const outcome = fits && !stop.aborted ? await run(candidate.plan, stop) : null;
+    const spareMs = leftMs() - (isSimulated ? 0 : candidate.plan.timeLimitMs);
+    const fits = this.runs < maxRuns && spareMs - this.reservedMs >= this.#overheadMs;
+    const attempt = isSimulated ? candidate.runs + candidate.unknowns : 0;
+    const plan = withOtherNoise(candidate.plan, attempt);
+    const outcome = fits && !stop.aborted ? await run(plan, stop) : null;
     if (outcome === null || stop.aborted) {
       this.end = "budget";
       return false;
