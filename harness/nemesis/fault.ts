@@ -8,6 +8,7 @@ import type { Clock } from "../core/time/clock.ts";
 import type { Json } from "../core/values/json.ts";
 import type { Administered } from "./admin-requests.ts";
 import type { FaultOptions } from "./fault-options.ts";
+import type { CrashTours } from "./faults/crash-point/crash-tours.ts";
 import type { NodeHolds } from "./node-holds.ts";
 import type { Nemesis } from "./package.ts";
 import type { Shrinking } from "./shrinking.ts";
@@ -98,6 +99,8 @@ export interface NemesisContext {
   readonly maxClockErrorMs?: number | undefined;
   /** The voting nodes, a majority of which must be spared permanent damage. Default: all nodes. */
   readonly voters?: readonly NodeId[];
+  /** Which I/O sites have had a crash. Default: the fault keeps that to itself. */
+  readonly crashTours?: CrashTours;
   /** Access to the system's admin operations, if it has any. */
   readonly administered?: Administered | undefined;
 }

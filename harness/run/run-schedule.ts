@@ -11,6 +11,7 @@ import { deriveSeed } from "../core/random.ts";
 import type { Clock } from "../core/time/clock.ts";
 import type { Generator } from "../generator/generator.ts";
 import { mapAfter, type Spell } from "../generator/index.ts";
+import { CrashTours } from "../nemesis/faults/crash-point/crash-tours.ts";
 import {
   type Administered,
   createNemeses,
@@ -92,6 +93,7 @@ export function activityOf(
     maxClockErrorMs: system.claimOf(plan.settings).maxClockErrorMs,
     administered: administeredBy(testCase, clock),
     seed: deriveSeed(plan.seed, "nemesis"),
+    crashTours: new CrashTours(plan.phases ? 0 : plan.crashTourMs),
     failovers:
       system.hasLeaders === false
         ? null
@@ -174,11 +176,11 @@ function generated(
   const endFaultsAt = (nowNs: number): void => {
     cutMs ??= Math.min(0, Math.ceil(nowNs / NS_PER_MS) - faultsMs);
   };
-  const { failovers, gate } = setting;
+  const { gate } = setting;
   const extensionMs = (): number =>
     gate.stuckNs
       ? Math.floor(gate.stuckNs / NS_PER_MS) - faultsMs
-      : (cutMs ?? (failovers?.extensionMs ?? 0) + Math.ceil(gate.extensionNs / NS_PER_MS));
+      : (cutMs ?? addedMsOf(setting) + Math.ceil(gate.extensionNs / NS_PER_MS));
   const nemeses = schedule
     ? { nemeses: createScheduledPackages(schedule.faults, setting) }
     : createNemeses({
@@ -236,6 +238,10 @@ function generated(
       ? RECOVERY_WAIT_MS + (system.failoverMs ?? 0) + (plan.groups ? LAST_TRY_MS : 0)
       : 0,
   };
+}
+
+function addedMsOf({ crashTours, failovers }: FaultSetting): number {
+  return (failovers?.extensionMs ?? 0) + (crashTours?.extensionMs ?? 0);
 }
 
 /** Several times the usual gap between operations. A run that need not test every fault does not wait. */

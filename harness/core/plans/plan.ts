@@ -207,6 +207,8 @@ export const planSchema = z
     failoverTimeoutMs: z.number().int().nonnegative().exactOptional(),
     /** Whether such waits extend `timeLimitMs`, by at most `failoverTimeoutMs` in all. Default: false. */
     extendsForFailover: z.boolean().exactOptional(),
+    /** The most time that the run adds until each I/O site has had its crashes. Default: none. */
+    crashTourMs: z.number().nonnegative().exactOptional(),
     /** A simulated plan without it is from an earlier release, and keeps that release's waits for stuck nodes. */
     strictRecovery: z.boolean().exactOptional(),
     /** Faults omitted from the defaults or from `all` because the driver, the machine or the system's claims exclude them. */

@@ -2,6 +2,7 @@ import { UsageError } from "../../core/errors.ts";
 import { timingWith } from "../../core/plans/overload.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { outageMsOf } from "../../nemesis/episodes/single-run/outage.ts";
+import { hasTrait } from "../../nemesis/faults/registry.ts";
 import { targetsWithoutLeaders } from "../../nemesis/packages.ts";
 import type { System } from "../../system/system.ts";
 import { detectionMsOf } from "../system-shape.ts";
@@ -11,11 +12,17 @@ import type { RunFlags } from "./run-request.ts";
 /** Duration of the fault-free period at the end of a run. */
 const RECOVERY_MS = 3_000;
 
+/** Enough for about a hundred crashes. */
+const CRASH_TOUR_MS = 240_000;
+/** A crash needs no time to take effect, so a run with no other kind of fault has them this often. */
+const CRASH_INTERVAL_MS = 500;
+
 /** The partitions that Jepsen uses when it knows no leader. With two nodes, only the first is possible. */
 const JEPSEN_PARTITIONS = ["one", "minority-third", "halves", "majorities-ring"] as const;
 
 type Timing = Pick<
   Plan,
+  | "crashTourMs"
   | "extendsForFailover"
   | "failoverTimeoutMs"
   | "faultTargets"
@@ -24,7 +31,8 @@ type Timing = Pick<
   | "recoveryMs"
   | "scenes"
   | "timeLimitMs"
->;
+> &
+  Partial<Pick<Plan, "nemesisIntervalMs">>;
 
 /**
  * Chooses the timing and targets of faults: episodes designed to expose bugs, or, with `--flip-flop`, random times as
@@ -75,6 +83,7 @@ export function faultTimingOf(
       shortestMs,
     ),
     ...(overload && { overload }),
+    ...(!isFixed && !flipFlop && crashTourOf(flags, plan)),
     ...(hasLeaders !== false && {
       failoverTimeoutMs: Math.max(failoverTimeoutMs, isDefaultTimeout ? failoverMs : 0),
       ...(!isFixed && { extendsForFailover: true }),
@@ -86,6 +95,21 @@ export function faultTimingOf(
   const partition = plan.nodes.length > 2 ? JEPSEN_PARTITIONS : JEPSEN_PARTITIONS.slice(0, 1);
   const faultTargets = targets.partition ? { ...targets, partition } : targets;
   return { ...timing, flipFlops: true, faultTargets };
+}
+
+/** In the simulator, a run goes on until each I/O site has had its crashes, unless the user has aimed them. */
+function crashTourOf(
+  { faultInterval }: RunFlags,
+  { aimedFaults = [], driver, faults }: Pick<Plan, "aimedFaults" | "driver" | "faults">,
+): Pick<Timing, "crashTourMs" | "nemesisIntervalMs"> {
+  const isAimed = aimedFaults.some(
+    ({ fault, options = {} }) =>
+      fault === "crash-point" && (options.at ?? options.file ?? options.nth),
+  );
+  if (driver !== "sim" || !faults.includes("crash-point") || isAimed) return {};
+  const isQuick =
+    faultInterval === RUN_DEFAULTS.faultInterval && faults.every((it) => hasTrait(it, "isCrash"));
+  return { crashTourMs: CRASH_TOUR_MS, ...(isQuick && { nemesisIntervalMs: CRASH_INTERVAL_MS }) };
 }
 
 /** The time needed to inject each fault with a duration once. Faults of the same type take turns. */

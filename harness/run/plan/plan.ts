@@ -108,6 +108,7 @@ export function planOf(
     duplicatePpm: ppmOf(flags.duplicate),
     reorderPpm: ppmOf(flags.reorder),
     ...faults,
+    nemesisIntervalMs: Math.round(flags.faultInterval * 1_000),
     ...faultTimingOf(flags, system, {
       ...faults,
       nodes,
@@ -120,7 +121,6 @@ export function planOf(
     schedule: null,
     noiseSeed: seed,
     livenessMs: 0,
-    nemesisIntervalMs: Math.round(flags.faultInterval * 1_000),
     ...auditOf(flags, system, chosen, capabilities),
     checkerTimeoutMs: Math.round(flags.checkerTimeout * 1_000),
     ...(flags.allowUndecided && { allowUndecided: true }),

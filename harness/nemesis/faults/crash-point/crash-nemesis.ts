@@ -39,7 +39,7 @@ export class CrashNemesis implements Nemesis {
     this.#fault = fault;
     this.#context = context;
     this.#clock = context.clock ?? createRealClock();
-    this.#crashes = new NodeCrashes(context.cluster);
+    this.#crashes = new NodeCrashes(context, this.#clock);
     const killing = (injectedLabel: string, healedLabel: string) =>
       new ProcessNemesis({ ...fault, ...KILLING_FAULT, injectedLabel, healedLabel }, context);
     this.#oldLeaders = killing("before its restart, killed the leader", "also restarted");

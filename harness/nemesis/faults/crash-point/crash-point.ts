@@ -50,7 +50,7 @@ const CRASH: ProcessFault = {
     ...(at === undefined &&
       cluster.ioSites?.() &&
       stream.chance(2, 3) && { stall: `${stream.between(100, 500)}ms` }),
-    ...(at === undefined && cluster.isStepped && stream.chance(1, 2) && { again: "any" }),
+    ...(at === undefined && cluster.isStepped && stream.chance(2, 3) && { again: "any" }),
   }),
   // This is for the nodes that go down with a target. `CrashNemesis` crashes the targets.
   inject: ({ processes }, node) => processes.kill(node),

@@ -5,7 +5,9 @@ import type { FaultRecord } from "../../../core/faults/faults.ts";
 import { DISK_CALLS } from "../../../core/faults/io-sites.ts";
 import type { NodeId } from "../../../core/ids.ts";
 import { deriveSeed, random, type Seed } from "../../../core/random.ts";
+import type { Clock } from "../../../core/time/clock.ts";
 import { membersOf } from "../../../core/values/json.ts";
+import type { NemesisContext } from "../../fault.ts";
 import {
   type Aim,
   type CrashOptions,
@@ -13,7 +15,7 @@ import {
   reachedSchema,
   secondAimOf,
 } from "./crash-options.ts";
-import { SiteTour } from "./site-tour.ts";
+import { CrashTours, sitesIn } from "./crash-tours.ts";
 
 type Crash = Omit<InjectionOf<"crash-point">, "kind" | "points">;
 
@@ -25,11 +27,14 @@ const PATIENCE = 2 / 3;
 /** Chooses the points of one node's crash, and crashes the node again in its recovery. */
 export class NodeCrashes {
   readonly #cluster: Cluster;
-  readonly #tours = { running: new SiteTour(), starting: new SiteTour() };
+  readonly #tours: CrashTours;
+  readonly #clock: Clock;
   /** The restarts that failed between two crashes. A later one may work, which must not hide them. */
   readonly #failedStarts = new Map<NodeId, Verification>();
 
-  constructor(cluster: Cluster) {
+  constructor({ cluster, crashTours = new CrashTours() }: NemesisContext, clock: Clock) {
+    this.#tours = crashTours;
+    this.#clock = clock;
     this.#cluster = cluster;
   }
 
@@ -95,12 +100,16 @@ export class NodeCrashes {
       return inject(pointsOf(aim, seed));
     const { startsNode, withinMs } = crash;
     const stream = random(seed, "site");
-    const tour = this.#tours[startsNode ? "starting" : "running"];
-    const sites = this.#cluster.ioSites?.() ?? [];
-    const own = sites.filter(
-      (it) => it.nodes.includes(node) && (startsNode || it.calls.running > 0),
+    const phase = startsNode ? "starting" : "running";
+    const tour = this.#tours[phase];
+    const sites = () => this.#cluster.ioSites?.() ?? [];
+    const points = tour.next(
+      sitesIn(
+        phase,
+        sites().filter(({ nodes }) => nodes.includes(node)),
+      ),
+      stream,
     );
-    const points = tour.next(own, stream);
     const anyCall = DISK_CALLS.map((call) => ({
       at: `before-${call}` as const,
       nth: 1,
@@ -110,6 +119,7 @@ export class NodeCrashes {
       startsNode && points.length > 0 ? points : [...points, ...anyCall],
     );
     tour.record(points, reachedSchema.safeParse(crashed.evidence).data);
+    this.#tours.onCrashed(sites(), this.#clock.now());
     return crashed;
   }
 }

@@ -1,0 +1,74 @@
+import type { CrashPoint } from "../../../core/faults/fault-types.ts";
+import type { IoSite } from "../../../core/faults/io-sites.ts";
+import { NS_PER_MS, type TimeNs } from "../../../core/ids.ts";
+import type { Random } from "../../../core/random.ts";
+
+/** A site that has had this many turns gets its crash at any of that many next calls. */
+const MAX_NTH = 8;
+
+/** The tours of one run: one for running nodes, and one for their recoveries. */
+export class CrashTours {
+  readonly running = new SiteTour();
+  readonly starting = new SiteTour();
+  /** The time of the crashes that left a point without its turn. */
+  extensionMs = 0;
+  readonly #mostMs: number;
+  #lastNs: TimeNs | null = null;
+
+  /** @param mostMs the most time that the run may add. */
+  constructor(mostMs = 0) {
+    this.#mostMs = mostMs;
+  }
+
+  onCrashed(sites: readonly IoSite[], nowNs: TimeNs): void {
+    const isOver =
+      this.running.hasCovered(sitesIn("running", sites)) && this.starting.hasCovered(sites);
+    const tookMs = Math.ceil((nowNs - (this.#lastNs ?? nowNs)) / NS_PER_MS);
+    if (!isOver) this.extensionMs = Math.min(this.#mostMs, this.extensionMs + tookMs);
+    this.#lastNs = nowNs;
+  }
+}
+
+/** A recovery can go on after the node is ready, and can make any call of a first start. */
+export function sitesIn(tour: "running" | "starting", sites: readonly IoSite[]): readonly IoSite[] {
+  return tour === "starting" ? sites : sites.filter(({ calls }) => calls.running > 0);
+}
+
+/** Gives each I/O site its turn, before and after its call. A node crashes at the first of the least tried points that it reaches. */
+class SiteTour {
+  readonly #turns = new Map<string, number>();
+
+  hasCovered(sites: readonly IoSite[]): boolean {
+    return pointsAt(sites).every((it) => this.#turnsOf(it) > 0);
+  }
+
+  /** The points whose turn it is. */
+  next(sites: readonly IoSite[], stream: Random): readonly CrashPoint[] {
+    const all = pointsAt(sites);
+    const least = Math.min(...all.map((it) => this.#turnsOf(it)));
+    return stream
+      .shuffle(all.filter((it) => this.#turnsOf(it) === least))
+      .map((it) => ({ ...it, nth: stream.between(1, Math.min(least + 1, MAX_NTH)) }));
+  }
+
+  /** If the node reached none of the points, all have had their turn. Otherwise a call that never comes again would stop the tour. */
+  record(points: readonly CrashPoint[], reached: Omit<CrashPoint, "nth"> | undefined): void {
+    const hit = points.filter(({ at, file }) => at === reached?.at && file === reached.file);
+    for (const it of hit.length > 0 ? hit : points)
+      this.#turns.set(keyOf(it), this.#turnsOf(it) + 1);
+  }
+
+  #turnsOf(point: Omit<CrashPoint, "nth">): number {
+    return this.#turns.get(keyOf(point)) ?? 0;
+  }
+}
+
+function pointsAt(sites: readonly IoSite[]) {
+  return sites.flatMap(({ call, file }) =>
+    (["before", "after"] as const).map((when) => ({ at: `${when}-${call}` as const, file })),
+  );
+}
+
+function keyOf({ at, file }: Omit<CrashPoint, "nth">): string {
+  return `${at} ${file}`;
+}
