@@ -79,7 +79,10 @@ async function find(system: System, bug: PlantedBug | null, seed: number): Promi
       const findings = Object.values(verdict.checkers).flatMap((it) => it.findings ?? []);
       const atMs = firstMomentMs(findings, history) ?? virtualMs;
       const last = episodesIn(history).findLast(({ op }) => op.time <= atMs * NS_PER_MS);
-      const [theme] = Object.entries(CATALOG).find(([, it]) => (last?.name ?? "") in it) ?? [];
+      const [theme] =
+        Object.entries(CATALOG).find(([, it]) =>
+          Object.values(it).some(({ name }) => name === last?.name),
+        ) ?? [];
       return { atMs: nowMs + atMs, theme: theme ?? (last ? "generated" : "no fault") };
     }
     nowMs += virtualMs;

@@ -5,6 +5,8 @@ import { CHECKERS, MODELS } from "../../checkers/catalog.ts";
 import { messageOf } from "../../core/errors.ts";
 import { displayFaultName } from "../../core/faults/fault-types.ts";
 import { unknownName } from "../../core/unknown-name.ts";
+import { CATALOG } from "../../nemesis/episodes/catalog.ts";
+import { GENERATED } from "../../nemesis/episodes/generate.ts";
 import { FAULTS } from "../../nemesis/packages.ts";
 import { CONFIG_FILE, loadConfig } from "../../system/load-config.ts";
 import { CHALLENGES } from "../challenge/challenges.ts";
@@ -16,13 +18,13 @@ interface Entry {
   readonly summary: string;
   /** The system that this setting or planted bug belongs to. */
   readonly system?: string;
-  /** The heading that this system is listed under. */
+  /** The heading that this system or episode is listed under. */
   readonly group?: string;
   /** Why this system's definition is experimental. */
   readonly experimental?: string | undefined;
   /** The default value of a setting. */
   readonly initial?: string;
-  /** The values of a setting that hunts on real nodes try. */
+  /** The values of a setting that hunts of clusters try. */
   readonly stress?: readonly string[] | undefined;
   /** The request types that a workload sends. */
   readonly requests?: readonly string[];
@@ -56,6 +58,12 @@ function catalog(
     })),
     challenges: CHALLENGES.map(plain),
     [faultsKey]: FAULTS.map(plain),
+    episodes: [
+      ...Object.entries(CATALOG).flatMap(([group, templates]) =>
+        Object.entries(templates).map(([id, { name }]) => ({ name: id, group, summary: name })),
+      ),
+      { name: GENERATED.id, group: "generated", summary: GENERATED.name },
+    ],
     checkers: CHECKERS.map(plain),
     models: MODELS.map(plain),
     settings: SYSTEMS.flatMap((system) =>

@@ -43,6 +43,8 @@ export type EpisodeStep = z.infer<typeof stepSchema>;
 /** A short chain of faults, after which every node must come back. Removing any of its steps leaves a valid episode. */
 export const episodeSchema = z
   .object({
+    /** As in `faultline list episodes`. Plans of earlier releases have only the name. */
+    id: z.string().exactOptional(),
     name: z.string(),
     steps: z.array(stepSchema).readonly(),
     /** The unit of the steps' times. Default: the failover time that the run has measured. */

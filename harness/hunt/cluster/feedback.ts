@@ -8,7 +8,7 @@ import {
 } from "../../core/faults/episodes.ts";
 import type { IoSite } from "../../core/faults/io-sites.ts";
 import type { Plan } from "../../core/plans/plan.ts";
-import { ANY_CRASH } from "../../nemesis/episodes/catalog.ts";
+import { ANY_CRASH } from "../../nemesis/episodes/catalog/steps.ts";
 import { drawStep, type Setting } from "../../nemesis/episodes/draw.ts";
 import type { Observation } from "./observe.ts";
 import type { PlannedPhase, Situation } from "./phases.ts";

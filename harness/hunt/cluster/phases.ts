@@ -103,7 +103,7 @@ export function choosePhase(
     return filled("retries", at, choices, Infinity, (own, n) => {
       const faults = due.slice(n, n + 1).map((it) => own.pickNamed(retries, [it], () => 1));
       return (
-        faults[0] && drawn("clients retry", TEMPLATES["clients retry"], { ...at, faults }, own)
+        faults[0] && drawn("client-retries", TEMPLATES["client-retries"], { ...at, faults }, own)
       );
     });
   const topic = `theme with ${at.nodeCount}`;
@@ -139,9 +139,7 @@ function episodeOf(kind: Kind, n: number, at: Situation, choices: Choices): Draw
   if (kind === "no fault") return undefined;
   if (kind === "untried") {
     const [trial] = choices.stream.shuffle(untriedIn(at, at.nodeCount, choices));
-    return (
-      trial && drawn(trial.name, TEMPLATES[trial.name], { ...at, faults: trial.faults }, choices)
-    );
+    return trial && drawn(trial.id, TEMPLATES[trial.id], { ...at, faults: trial.faults }, choices);
   }
   if (kind === "variations") return n === 0 ? at.vary?.(choices) : undefined;
   if (kind === "generated") return { episode: generate(at, choices), needsBurst: false };
@@ -153,14 +151,15 @@ function episodeOf(kind: Kind, n: number, at: Situation, choices: Choices): Draw
   return drawn(name, template, at, choices);
 }
 
+/** Choices count each template under its `name`, which is the episode's id. */
 function possibleIn(theme: Theme, at: Situation) {
   if (at.nodeCount === 1 && (theme === "stale leaders" || theme === "late messages")) return [];
   const all = Object.entries<EpisodeTemplate>(CATALOG[theme]);
-  return all.flatMap(([name, template]) => (isPossible(template, at) ? { name, template } : []));
+  return all.flatMap(([id, template]) => (isPossible(template, at) ? { name: id, template } : []));
 }
 
-function drawn(name: string, template: EpisodeTemplate, at: Situation, choices: Choices): Drawn {
-  return { episode: draw(name, template, at, choices), needsBurst: template.needsBurst === true };
+function drawn(id: string, template: EpisodeTemplate, at: Situation, choices: Choices): Drawn {
+  return { episode: draw(id, template, at, choices), needsBurst: template.needsBurst === true };
 }
 
 /** Adds episodes until they should take `wantedMs`. */
@@ -177,9 +176,7 @@ function filled(
     const choices = parent.fork();
     const given = next(choices, all.length);
     if (given === undefined) break;
-    const one = at.isSimulated
-      ? { ...given, episode: withAffordableLag(given.episode, choices) }
-      : given;
+    const one = at.isSimulated ? { ...given, episode: withAffordableLag(given, choices) } : given;
     for (const item of itemsOf(one.episode, at.nodeCount).keys()) choices.pick(TRIED, [item]);
     all.push({ ...one, choices });
     totalMs += estimatedMs(one.episode, at);

@@ -1,4 +1,4 @@
-import { PAUSE } from "../../nemesis/episodes/catalog.ts";
+import { PAUSE } from "../../nemesis/episodes/catalog/steps.ts";
 import type { Observation } from "./observe.ts";
 
 /** This covers most of a default hunt. The number doubles each time that the same fault is blamed. */

@@ -3,6 +3,7 @@ import { existsSync, readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 import { chainAsEpisode } from "../../compat/chains.ts";
+import { countsByIds, withId } from "../../compat/episode-names.ts";
 import { episodeSchema } from "../../core/faults/episodes.ts";
 import { ioSiteSchema } from "../../core/faults/io-sites.ts";
 import { writeWhole } from "../../core/files/files.ts";
@@ -19,7 +20,7 @@ const keptFacts = z.object({
 });
 /** An episode that reached something new. */
 const keptSchema = z.union([
-  keptFacts.extend({ episode: episodeSchema }),
+  keptFacts.extend({ episode: episodeSchema.transform(withId) }),
   keptFacts
     .extend({ steps: chainAsEpisode })
     .transform(({ steps, ...it }) => ({ ...it, episode: steps })),
@@ -32,7 +33,7 @@ const knowledgeSchema = z.object({
   runs: z.int().nonnegative(),
   nextSeed: z.int().nonnegative(),
   /** How often each choice has been made. */
-  choices: z.record(z.string(), z.number()),
+  choices: z.record(z.string(), z.number()).transform(countsByIds),
   /** The number of runs that reached each behavior. */
   behaviors: z.record(z.string(), z.number()),
   /** By the number of nodes, because a single node often uses other files. */

@@ -6,7 +6,7 @@ import type { Episode } from "../../core/faults/episodes.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import type { Choices } from "./choices.ts";
 import type { GroupLoad } from "./loads.ts";
-import type { PlannedPhase } from "./phases.ts";
+import type { Drawn, PlannedPhase } from "./phases.ts";
 
 /** Requests a second between surges, and requests in a surge for each tenfold of the time since its event. */
 const PACES = {
@@ -21,6 +21,8 @@ const PHASE_OPERATIONS = 500;
 const BURST_RATES = { lag: 2_000, other: 150 } as const;
 /** A server with stress values cuts its log after hundreds of writes. Others need thousands. */
 const LAGS = [400, 1_500, 6_000] as const;
+/** How many writes a surge has, compared with the load on real nodes. */
+const SHARE_OF_WRITES = 1 / 6;
 /** These themes cause no failover, so they test only as much as their load does. */
 const LOADED_THEMES = ["no fault", "maintenance", "retries"];
 /** A longer delay makes requests time out. */
@@ -64,16 +66,18 @@ export function addedInVirtualTime(
   return choices.share("added load", 1 / 3) ? surging(load, "main") : null;
 }
 
-/** Makes most lags short. */
-export function withAffordableLag(episode: Episode, choices: Choices): Episode {
+/** Makes most lags short. Without a burst, a step gets few writes, and so must wait for fewer. */
+export function withAffordableLag({ episode, needsBurst }: Drawn, choices: Choices): Episode {
+  const waiting = (countOf: (count: number) => number): Episode => ({
+    ...episode,
+    steps: episode.steps.map((it) =>
+      typeof it.until === "number" ? { ...it, until: countOf(it.until) } : it,
+    ),
+  });
+  if (!needsBurst) return waiting((count) => Math.ceil(count * SHARE_OF_WRITES));
   if (awaitedWrites([episode]) <= LAGS[0]) return episode;
   const most = choices.pick("longest lag", LAGS, (it) => LAGS.length - LAGS.indexOf(it));
-  const steps = episode.steps.map((it) =>
-    typeof it.until === "number" && it.until > LAGS[0]
-      ? { ...it, until: it.until > LAGS[1] && most === LAGS[2] ? most : Math.min(it.until, most) }
-      : it,
-  );
-  return { ...episode, steps };
+  return waiting((count) => (count > LAGS[1] ? most : Math.min(count, most)));
 }
 
 /** The writes that the long steps of these episodes wait for. */

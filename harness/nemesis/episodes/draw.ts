@@ -37,11 +37,14 @@ export interface StepTemplate extends Partial<Pick<EpisodeStep, "awaits" | "star
   readonly use?: "required" | "half of the time";
 }
 
-export interface EpisodeTemplate extends Omit<Episode, "name" | "steps"> {
+export interface EpisodeTemplate extends Omit<Episode, "id" | "steps"> {
   readonly steps: readonly StepTemplate[];
   /** Whether clients should write as fast as they can. */
   readonly needsBurst?: true;
 }
+
+/** Templates by theme and id. */
+export type Themes = Readonly<Record<string, Readonly<Record<string, EpisodeTemplate>>>>;
 
 /** What the episodes of a run can use. */
 export interface Setting {
@@ -68,14 +71,14 @@ export function atRandom(stream: Random): Chooser {
   };
 }
 
-export function isPossible({ steps }: EpisodeTemplate, setting: Setting): boolean {
+export function isPossible({ steps }: Pick<EpisodeTemplate, "steps">, setting: Setting): boolean {
   return steps.every(
     (it, at) => (at > 0 && it.use !== "required") || faultsFor(it, setting).length > 0,
   );
 }
 
 export function draw(
-  name: string,
+  id: string,
   template: EpisodeTemplate,
   setting: Setting,
   chooser: Chooser,
@@ -84,12 +87,12 @@ export function draw(
   const steps: EpisodeStep[] = [];
   for (const [at, step] of templates.entries()) {
     // With the first fault in the topic, a hunt covers pairs of faults.
-    const topic = `${name} ${at} ${steps[0]?.fault ?? ""}`;
+    const topic = `${id} ${at} ${steps[0]?.fault ?? ""}`;
     if (step.use === "half of the time" && chooser.pick(`without ${topic}`, [true, false]))
       continue;
     steps.push(...drawStep(topic, step, setting, chooser));
   }
-  return { ...episode, name, steps };
+  return { id, ...episode, steps };
 }
 
 /** Empty if the run does not enable the step. */

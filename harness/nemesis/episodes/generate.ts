@@ -1,10 +1,10 @@
 // The grammar of generated episodes: each failure replaces the one before it, so the system has no time to repair any.
 
 import { type Episode, PREVIOUS_NODE } from "../../core/faults/episodes.ts";
-import { ANY_TIME, PAUSE } from "./catalog.ts";
+import { ANY_TIME, PAUSE } from "./catalog/steps.ts";
 import { type Chooser, drawStep, isPossible, type Setting, type StepTemplate } from "./draw.ts";
 
-export const GENERATED = "one failure after another";
+export const GENERATED = { id: "failure-chain", name: "one failure after another" } as const;
 
 /** A partition has many shapes, and a restart takes as long as several failovers. Repeated entries are more likely. */
 const FAULTS = [
@@ -45,7 +45,7 @@ export function generate(setting: Setting, chooser: Chooser): Episode {
     if (isHasty) {
       // The last leader gets the time to act on what it knows.
       const end = at === length - 1 && FAILOVERS[1];
-      return drawStep(GENERATED, { ...DEPOSE_AT_ONCE, ...end, start }, setting, chooser);
+      return drawStep(GENERATED.id, { ...DEPOSE_AT_ONCE, ...end, start }, setting, chooser);
     }
     // Only a partition can replace its own type without a gap.
     const others = faultsOf(setting).filter((it) => it !== previous || it[0] === "partition");
@@ -60,7 +60,7 @@ export function generate(setting: Setting, chooser: Chooser): Episode {
       ...stream.pick(kinds),
     };
     return drawStep(
-      GENERATED,
+      GENERATED.id,
       isPossible({ steps: [aimed] }, setting) ? aimed : anywhere,
       setting,
       chooser,
@@ -69,7 +69,7 @@ export function generate(setting: Setting, chooser: Chooser): Episode {
   // Messages of one term then arrive in the next.
   const late = { faults: [["packet", "clog"]], duration: [length, 2 * length] } as const;
   const background = stream.chance(1, 4) ? drawStep("background", late, setting, chooser) : [];
-  return { name: GENERATED, steps: [...background, ...failures] };
+  return { ...GENERATED, steps: [...background, ...failures] };
 }
 
 function faultsOf(setting: Setting) {

@@ -198,7 +198,7 @@ describe("episodes", () => {
   });
 
   it.each([
-    [GENERATED, ["slow", "owed", GENERATED]],
+    [GENERATED.name, ["slow", "owed", GENERATED.name]],
     ["named", ["slow", "named", "named"]],
   ])("lets a late episode take the time only of generated ones (%s)", async (next, names) => {
     const episode = (name, duration = 1) => ({ name, steps: [of("pause", "n3", { duration })] });

@@ -1,3 +1,4 @@
+import { withId } from "../../compat/episode-names.ts";
 import type { Episode, Phase } from "../../core/faults/episodes.ts";
 import { isWrite } from "../../core/history/operation-types.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
@@ -62,6 +63,10 @@ export function inPhases(phases: readonly Phase[]): EpisodeSource {
  * kind, so it goes before generated ones. The basics go before all others, even if filling the tables took their time.
  */
 function isOwed(late: Episode | undefined, due: Phase | undefined): boolean {
-  if (late === undefined || late.name === GENERATED || due === undefined) return false;
-  return late.name in CATALOG.basics || due.episodes[0]?.name === GENERATED;
+  if (late === undefined || idOf(late) === GENERATED.id || due === undefined) return false;
+  return idOf(late) in CATALOG.basics || due.episodes.slice(0, 1).map(idOf)[0] === GENERATED.id;
+}
+
+function idOf(episode: Episode): string {
+  return withId(episode).id ?? "";
 }

@@ -18,6 +18,7 @@ interface Setup extends Partial<Pick<NemesisOptions, "roles" | "seed">> {
   /** Default: 20 s. */
   readonly timeLimitMs?: number;
   readonly clock?: VirtualClock;
+  readonly interrupt?: AbortSignal;
   /** The mean time between two client operations. Default: 20 ms. */
   readonly gapMs?: number;
   /** Default: every operation succeeds. */
@@ -75,7 +76,7 @@ export async function runFaults(cluster: FakeCluster, list: string, setup: Setup
         ),
       ),
       openClient: async () => ({ invoke, close: () => {} }),
-      interrupt: new AbortController().signal,
+      interrupt: setup.interrupt ?? new AbortController().signal,
       sink: (op) => setup.nodeAt && writes.onOp({ ...op, node: setup.nodeAt(op.time / NS_PER_MS) }),
       onPhase: (phase) =>
         phase === "faults" ? triggers.begin() : phase === "stopping" && triggers.stop(),

@@ -36,7 +36,7 @@ interface Context extends Moments {
 
 /** The number of usual episodes between two restarts with lagging nodes. */
 export const LAGGING_AFTER = 5;
-const LAGGING = "all nodes restart while a minority lags";
+const LAGGING = "all-restart-minority-lags";
 export const OUTAGE = "a node is out until the others notice";
 
 export function nextEpisode(

@@ -2,7 +2,7 @@ import type { EpisodeStep } from "../../../core/faults/episodes.ts";
 import { random } from "../../../core/random.ts";
 import { overlapMsOf } from "../../scheduler/failovers.ts";
 import { takesOutLeader } from "../../targets.ts";
-import { PAUSE } from "../catalog.ts";
+import { PAUSE } from "../catalog/steps.ts";
 import {
   mustBeGentle,
   type Situation,

@@ -4,7 +4,7 @@ import type { NodeId } from "../../../core/ids.ts";
 import { type Random, random, type Seed } from "../../../core/random.ts";
 import type { Fault } from "../../fault.ts";
 import { takesOutLeader } from "../../targets.ts";
-import { type EpisodeName, TEMPLATES } from "../catalog.ts";
+import { type EpisodeId, TEMPLATES } from "../catalog.ts";
 import { atRandom, draw, drawStep, isPossible, type Span, type StepTemplate } from "../draw.ts";
 import { canGenerate, generate } from "../generate.ts";
 import { LEADERLESS, REPLICAS, SHARDS, WITH_LEADERS } from "./openings.ts";
@@ -63,14 +63,13 @@ export function selectEpisode(given: Situation, n: number): Episode {
   const mayCorrupt = unseen.length <= 1 || given.leftMs <= 1.2 * episodeMsOf(given);
   const situation = { ...given, faults: given.faults.filter((it) => mayCorrupt || !it.isLasting) };
   const setting = { faults: situation.faults };
-  const canDraw = (name: EpisodeName): boolean => isPossible(TEMPLATES[name], setting);
-  const named = (name: EpisodeName) => draw(name, TEMPLATES[name], setting, atRandom(stream));
+  const canDraw = (id: EpisodeId): boolean => isPossible(TEMPLATES[id], setting);
+  const named = (id: EpisodeId) => draw(id, TEMPLATES[id], setting, atRandom(stream));
   if (mustBeGentle(given))
     return { name: "faults on a few nodes", steps: gentleSteps(situation, stream) };
   // Some bugs show only when no node survives, so every run that has the time kills all nodes.
   const mustRestart = given.isSecondHalf && !given.hasCrashedAll && !given.keepsQuorum;
-  if (mustRestart && unseen.length === 0 && canDraw("all nodes restart"))
-    return named("all nodes restart");
+  if (mustRestart && unseen.length === 0 && canDraw("all-restart")) return named("all-restart");
   if (given.roleNames) {
     const steps = roleSteps(situation, given.roleNames, given.hasCrashedAll ? n - 1 : n, stream);
     return { name: "a fault on a role", steps };
@@ -83,11 +82,11 @@ export function selectEpisode(given: Situation, n: number): Episode {
   // If the opening lacks some faults, every second episode is random so that they are used too.
   if (hasOthers && n % 2 === 1) return leastUsedFaults(situation, stream);
   const possible = opening.filter(canDraw);
-  const name =
+  const id =
     possible[hasOthers ? n / 2 : n] ??
     (possible.length > 0 && stream.chance(1, 2) && stream.pick(possible));
-  if (name) return named(name);
-  const others = (Object.keys(TEMPLATES) as EpisodeName[]).filter(
+  if (id) return named(id);
+  const others = (Object.keys(TEMPLATES) as EpisodeId[]).filter(
     (it) => canDraw(it) && !TEMPLATES[it].unitMs,
   );
   // The other episodes can be long, and leave a fault no time to be tested.
@@ -129,7 +128,7 @@ export function episodeMsOf(situation: Situation): number {
   return Math.max(SHORTEST_EPISODE * unitMsOf(situation), situation.longestMs);
 }
 
-function openingFor(situation: Situation): readonly EpisodeName[] {
+function openingFor(situation: Situation): readonly EpisodeId[] {
   if (hasLeaders(situation)) return WITH_LEADERS;
   if (!situation.faults.some(({ name }) => name === "power-loss")) return LEADERLESS;
   return situation.isSharded ? SHARDS : REPLICAS;
