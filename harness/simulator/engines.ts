@@ -17,6 +17,7 @@ import type { RoleEngine } from "./cluster/service-processes.ts";
 import { SERVER_ENGINES } from "./servers/registry.ts";
 import { maelstromCommand } from "./stepper/placement.ts";
 import {
+  hasSlowRuntime,
   plannedStepper,
   type SteppedSystem,
   steppedRoles,
@@ -60,6 +61,11 @@ export function plannedEngines(
 /** Whether the simulator would run any of the system's nodes under a stepper. */
 export function hasSteppedRoles({ name, nodes }: System, settings: Settings = {}): boolean {
   return nodes.kind === "server" && steppedRoles(steppedSystem(name, nodes, settings)).length > 0;
+}
+
+/** Whether the start of a stepped node costs about a second of CPU. It must not be measured, or plans would not repeat. */
+export function startsSlowly({ name, nodes }: System, settings: Settings = {}): boolean {
+  return nodes.kind === "server" && hasSlowRuntime(steppedSystem(name, nodes, settings));
 }
 
 function steppedSystem(name: string, server: Server, settings: Settings): SteppedSystem {

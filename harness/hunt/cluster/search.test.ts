@@ -149,7 +149,7 @@ describe("the search on real nodes", () => {
 
   it("starts with the basics, at the default size and with the stress values", async () => {
     const [first, second] = await runsOf(varied, {}, { count: 2 });
-    expect(first.phases[0].episodes.slice(0, 6).map((it) => it.name)).toEqual(
+    expect(first.phases[0].episodes.slice(0, 6).map((it) => it.id)).toEqual(
       Object.keys(CATALOG.basics),
     );
     expect(second.phases.map((it) => it.theme)).not.toContain("basics");
@@ -284,6 +284,39 @@ describe("the search on real nodes", () => {
   );
 });
 
+describe("the search in the simulator", () => {
+  const simulated = (system, options = {}, count = 5) =>
+    runsOf(system, { on: undefined, ...options }, { count });
+
+  it("is the default for a binary, starts with only the basics, and paces every load", async () => {
+    const runs = await simulated(varied);
+    expect(distinct(runs, (it) => it.driver)).toEqual(["sim"]);
+    expect(runs[0].plan.phases).toMatchObject([{ endsRun: true, episodes: { length: 6 } }]);
+    expect(runs.flatMap(({ plan }) => plan.groups.filter((it) => !it.pace))).toEqual([]);
+    expect(distinct(runs, (it) => it.latency.kind)).toEqual(["exponential", "uniform"]);
+    for (const { plan } of runs) expect(planSchema.parse(plan).audit.betweenEpisodes).toBe(true);
+  });
+
+  it("keeps a given rate and latency", async () => {
+    const runs = await simulated(varied, { rate: 30, latency: 0 }, 2);
+    expect(distinct(runs, (it) => it.groups.map(({ pace, rate }) => pace ?? rate))).toEqual([30]);
+    expect(distinct(runs, (it) => it.latency.kind)).toEqual(["none"]);
+  });
+
+  it("gives a JVM longer runs with fewer crashes", async () => {
+    const [native, jvm] = await Promise.all(
+      [varied, varied.with({ command: ["java", "Store"] })].map(async (system) => {
+        const runs = (await simulated(system, {}, 3)).slice(1);
+        const kills = stepsOf(runs).filter((it) => it.fault === "kill").length;
+        const ms = runs.reduce((sum, it) => sum + it.plan.timeLimitMs, 0);
+        return { ms, killsPerMs: kills / ms };
+      }),
+    );
+    expect(jvm.ms).toBeGreaterThan(1.5 * native.ms);
+    expect(jvm.killsPerMs).toBeLessThan(native.killsPerMs);
+  });
+});
+
 describe("the store", () => {
   const subject = { bugs: [], driver: "local", settings: {}, serverVersion: "1.0" };
   async function saved() {
@@ -299,6 +332,31 @@ describe("the store", () => {
     const choicesIn = (runs) => runs.map(({ plan }) => [plan.seed, plan.phases, plan.groups]);
     const second = await runsOf(varied, {}, { knowledge, count: 3 });
     expect(choicesIn(second)).toEqual(choicesIn(await runsOf(varied, {}, { count: 6 })).slice(3));
+  });
+
+  it("keeps the counts of 0.4.0, which are by the names of episodes", async () => {
+    const { file, folder } = await saved();
+    const stored = JSON.parse(readFileSync(file, "utf8"));
+    const choices = {
+      "basics: the leader is killed": 1,
+      "crashes with 3: all nodes crash": 2,
+      "target of kill in all nodes crash twice 0 : all": 3,
+      "tried: a restart after an admin operation: membership": 4,
+    };
+    const facts = { needsBurst: false, nodeCount: 3, reached: [], variations: 0 };
+    const kept = [{ ...facts, episode: { name: "one failure after another", steps: [] } }];
+    writeFileSync(file, JSON.stringify({ ...stored, choices, kept }));
+    const { knowledge } = openStore(folder, subject, () => {});
+    expect(knowledge.choices).toEqual({
+      "basics: leader-killed": 1,
+      "crashes with 3: all-crash": 2,
+      "target of kill in all-crash-twice 0 : all": 3,
+      "tried: restart-after-admin: membership": 4,
+    });
+    expect(knowledge.kept[0].episode.id).toBe("failure-chain");
+    const [next] = await runsOf(varied, {}, { knowledge, count: 1 });
+    const basics = Object.keys(CATALOG.basics).filter((it) => it !== "leader-killed");
+    expect(next.phases[0].episodes.slice(0, 5).map((it) => it.id)).toEqual(basics);
   });
 
   it.each([

@@ -2,7 +2,9 @@ import type { Plan } from "../../core/plans/plan.ts";
 import { random } from "../../core/random.ts";
 import { median } from "../../core/values/statistics.ts";
 import { assumedFailoverMs } from "../../nemesis/episodes/timing.ts";
+import { hasTrait } from "../../nemesis/faults/registry.ts";
 import { replicasOf } from "../../run/system-shape.ts";
+import { startsSlowly } from "../../simulator/engines.ts";
 import { Choices } from "./choices.ts";
 import type { ClusterHunt } from "./cluster-request.ts";
 import { variation } from "./feedback.ts";
@@ -25,9 +27,11 @@ const SIMULATED_RUN = {
   first: 50,
   growth: 10,
   most: 150,
-  leastMs: 8_000,
+  leastMs: 12_000,
   mostMs: 300_000,
 } as const;
+/** If starts cost much CPU, simulated runs are this many times as long, and only this share of the phases has crashes. */
+const SLOW_STARTS = { factor: 2, crashShare: 0.4 } as const;
 const RECOVERY_MS = 1_000;
 
 /** Divides each run into phases, at the pace that the hunt has measured. */
@@ -42,12 +46,15 @@ export class Timetable {
   readonly #leaderHits: boolean[] = [];
   /** A fault that has left a node down ends its run, so it comes only in a last phase from then on. */
   readonly #fatal = new Set<string>();
+  readonly #startsSlowly: boolean;
   #runs = 0;
 
   constructor(hunt: ClusterHunt, knowledge: Knowledge, shares: typeof SHARES) {
     this.#hunt = hunt;
     this.#knowledge = knowledge;
     this.#shares = shares;
+    this.#startsSlowly =
+      hunt.run.on === "sim" && startsSlowly(hunt.subject.system, hunt.run.settings);
   }
 
   learn(plan: Plan, observation: Observation): void {
@@ -72,7 +79,8 @@ export class Timetable {
     if (this.#runs === 0) return PHASE_MS;
     const failoverMs =
       this.measuredFailoverMs(plan) ?? assumedFailoverMs(this.#hunt.subject.system);
-    return Math.round(Math.min(mostMs, Math.max(leastMs, failovers * failoverMs)));
+    const factor = this.#startsSlowly ? SLOW_STARTS.factor : 1;
+    return Math.round(Math.min(mostMs, factor * Math.max(leastMs, failovers * failoverMs)));
   }
 
   #runMsOf({ leftMs, overheadMs }: TimeLeft, plan: Plan): number {
@@ -164,7 +172,11 @@ export class Timetable {
     const seemsLeaderless = this.#leaderHits.length > 1 && !this.#leaderHits.includes(true);
     const hasLeaders =
       system.hasLeaders !== false && (!seemsLeaderless || choices.share("leader", 0.1));
-    const faults = this.resting.without(plan.faults).filter((it) => isLast || !this.#fatal.has(it));
+    const usable = this.resting.without(plan.faults).filter((it) => isLast || !this.#fatal.has(it));
+    const gentle = usable.filter((it) => !hasTrait(it, "isCrash"));
+    const avoidsStarts = this.#startsSlowly && this.#runs > 0 && gentle.length > 0;
+    const faults =
+      avoidsStarts && !choices.share("crashes", SLOW_STARTS.crashShare) ? gentle : usable;
     const [replicas = []] = choices.stream.shuffle(Object.values(replicasOf(plan, system)));
     const setting = {
       ...faultsFor({ ...plan, faults }, { ...system, hasLeaders }),

@@ -13,11 +13,16 @@ const SURGE_START_NS = 5 * NS_PER_MS;
 /** A shorter gap between writes is no sign of a failover. */
 const LEAST_STALL_NS = 30 * NS_PER_MS;
 
+/** Even in another group's burst, a group with surges sends one of this many requests. Its keys must change meanwhile too. */
+const LEAST_SHARE = 20;
+
 type Options = Pick<ClientGroup, "fromMs" | "rate"> &
   NonNullable<ClientGroup["pace"]> & { readonly seed: Seed };
 
 interface State {
   readonly count: number;
+  /** The requests of all clients since the group's last one. */
+  readonly passed: number;
   readonly dueNs: TimeNs;
   /** The start of the latest surge. */
   readonly surgeNs: TimeNs;
@@ -34,6 +39,7 @@ interface State {
 export function paced(options: Options, g: Generator): Generator {
   return new Paced(options, g, {
     count: 0,
+    passed: 0,
     dueNs: 0,
     surgeNs: 0,
     stalledNs: null,
@@ -63,7 +69,12 @@ class Paced implements Generator {
     if (next.kind === "done") return next;
     const state =
       next.kind === "op" && next.op.kind === "invoke"
-        ? { ...this.#state, count: count + 1, dueNs: this.#dueAfter(next.op.time, this.#state) }
+        ? {
+            ...this.#state,
+            count: count + 1,
+            passed: 0,
+            dueNs: this.#dueAfter(next.op.time, this.#state),
+          }
         : this.#state;
     return followedBy(next, new Paced(this.#options, next.rest, state));
   }
@@ -76,7 +87,9 @@ class Paced implements Generator {
     const state = this.#state;
     const { thread, time, type, value } = event;
     if (typeof thread === "number") {
-      const { stalledNs, surgeNs } = state;
+      const { dueNs, passed, stalledNs, surgeNs } = state;
+      if (type === "invoke" && this.#options.surge)
+        return { ...state, passed: passed + 1, dueNs: passed < LEAST_SHARE ? dueNs : 0 };
       if (stalledNs === null || type !== "ok" || !isWrite(event)) return state;
       const hasResumed = time - stalledNs > Math.max(LEAST_STALL_NS, 0.75 * (time - surgeNs));
       return hasResumed ? this.#surge(time, { stalledNs: null }) : { ...state, stalledNs: time };

@@ -56,7 +56,7 @@ export async function recoverIfNeeded(
 }
 
 export async function awaitRecovery(
-  { clock, gate, interrupt, log, recoveryWaitMs: limitMs = 0, workloadOf }: RunOptions,
+  { clock, cluster, gate, interrupt, log, recoveryWaitMs: limitMs = 0, workloadOf }: RunOptions,
   journal: Journal,
   interpreter: Interpreter,
   clients: Generator,
@@ -64,6 +64,8 @@ export async function awaitRecovery(
   if (limitMs === 0 || gate?.stuckNs || interpreter.isHalted || interrupt.aborted) return;
   const outstanding = typesToAwait(journal.history(), workloadOf);
   if (outstanding === null) return;
+  // A simulated hunt sends so few requests that some type is always unsent, and its gate has checked every node.
+  if (cluster.isStepped && workloadOf && gate && outstanding.failing.size === 0) return;
   if (outstanding.failing.size > 0)
     log(`Waiting up to ${limitMs / 1_000} s for the system to recover.`);
   await interpreter.run(

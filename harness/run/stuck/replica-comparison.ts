@@ -1,7 +1,7 @@
 import type { HarnessNote } from "../../core/history/notes.ts";
 import type { Op } from "../../core/history/op.ts";
 import type { NodeId } from "../../core/ids.ts";
-import { groupOfProcess } from "../../core/plans/client-groups.ts";
+import { type ClientGroup, groupOfProcess } from "../../core/plans/client-groups.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { sleep } from "../../core/time/waiting.ts";
@@ -15,8 +15,8 @@ type Divergence = Extract<HarnessNote, { note: "diverged" }>;
 type Values = Divergence["values"];
 type Options = Access & { readonly clock: Clock };
 
-/** Each key costs a read on each node. The audit at the end of the run reads all keys. */
-const MOST_KEYS = { first: 60, last: 60 } as const;
+/** For each group. Each key costs a read on each node. The audit at the end of the run reads all keys. */
+const MOST_KEYS = { first: 20, last: 20 } as const;
 const FIRST_WAIT_MS = 20;
 
 /**
@@ -26,8 +26,8 @@ const FIRST_WAIT_MS = 20;
 export class ReplicaComparison {
   readonly #plan: Plan;
   readonly #timeoutMs: number;
-  /** Those that clients tried to change since the last comparison. */
-  #keys = new Set<string>();
+  /** Those that each group has tried to change since the last comparison. */
+  readonly #keys = new Map<ClientGroup, Set<string>>();
   #count = 0;
 
   /** @param timeoutMs how long a difference must last. */
@@ -38,8 +38,9 @@ export class ReplicaComparison {
 
   onOp({ f, key, process, type }: Op): void {
     if (type !== "invoke" || !["write", "create", "delete"].includes(f)) return;
-    if (typeof process === "number" && groupOfProcess(this.#plan, process)?.isAudited)
-      this.#keys.add(String(key));
+    const group = typeof process === "number" ? groupOfProcess(this.#plan, process) : undefined;
+    if (group?.isAudited)
+      this.#keys.set(group, (this.#keys.get(group) ?? new Set()).add(String(key)));
   }
 
   /**
@@ -48,10 +49,12 @@ export class ReplicaComparison {
    * @returns null if the replicas agree, or if that cannot be decided.
    */
   async compare(nodes: readonly NodeId[], options: Options): Promise<Divergence | null> {
-    const all = [...this.#keys];
-    this.#keys = new Set();
+    const all = [...this.#keys.values()].map((it) => [...it]);
+    this.#keys.clear();
     // Writes are most at risk at the start of a fault and at its end.
-    const keys = new Set([...all.slice(0, MOST_KEYS.first), ...all.slice(-MOST_KEYS.last)]);
+    const keys = new Set(
+      all.flatMap((it) => [...it.slice(0, MOST_KEYS.first), ...it.slice(-MOST_KEYS.last)]),
+    );
     if (nodes.length < 2 || keys.size === 0) return null;
     return this.#lastingDifference(nodes, [...keys], options).catch(() => null);
   }

@@ -23,6 +23,8 @@ import { findProgram, type HostCommand, namedFiles, placedText } from "./placeme
 
 /** A folder with more files than this is no build's output. */
 const MAX_DIGESTED_FILES = 5_000;
+const MAX_SCRIPT_BYTES = 50_000;
+const SLOW_RUNTIME = /\b(java|erl|erts)\b/;
 
 export interface SteppedSystem {
   readonly name: string;
@@ -48,6 +50,19 @@ export function plannedStepper(system: SteppedSystem): Plan["stepper"] {
   const commands = commandsOf(system);
   if (commands.size === 0 && !rolesOf(system.server).some(hasClientProgram)) return undefined;
   return { roles: [...commands.keys()], ...stepperFacts([...commands.values()]) };
+}
+
+/** Whether a role runs on the JVM or on Erlang's VM, as far as its command and its start scripts show. */
+export function hasSlowRuntime(system: SteppedSystem): boolean {
+  return [...commandsOf(system).values()].some((it) => {
+    const scripts = namedFiles(it)
+      .map(({ path }) => ({ path, status: statSync(path) }))
+      .filter(({ status }) => status.isFile() && status.size < MAX_SCRIPT_BYTES)
+      .map(({ path }) => readFileSync(path, "latin1"))
+      .filter((text) => text.startsWith("#!"));
+    const texts = [...it.command, it.program ?? "", ...scripts];
+    return it.installation?.runtime !== undefined || texts.some((text) => SLOW_RUNTIME.test(text));
+  });
 }
 
 /** What a run of these commands depends on, apart from its plan. */
