@@ -426,6 +426,7 @@ test("list and doctor", async () => {
     "workloads",
     "challenges",
     "nemeses",
+    "episodes",
     "checkers",
     "models",
     "settings",
