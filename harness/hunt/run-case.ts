@@ -2,6 +2,7 @@ import { resolve } from "node:path";
 import type { Driver } from "../cluster/driver.ts";
 import { UsageError } from "../core/errors.ts";
 import type { History } from "../core/history/history.ts";
+import { hasRealPrograms } from "../core/plans/plan.ts";
 import { openDriver } from "../drivers/drivers.ts";
 import { planVersionsOf, withVersions } from "../drivers/planning.ts";
 import type { RunData } from "../report/run-data.ts";
@@ -25,6 +26,9 @@ import { simulate, traceWithSources } from "./simulate.ts";
 import { afterControlRun } from "./simulated/control-run.ts";
 import { assertDeterministic } from "./simulated/determinism.ts";
 import { caseFor, type Subject } from "./subject.ts";
+
+const NOT_REPEATED =
+  "A replay differed from this run, so the report has no event numbers and no stacks. Use --check-determinism to find the first difference.";
 
 /** The driver of a series of runs with the same options. */
 export interface Runs {
@@ -129,8 +133,13 @@ export async function runCase(
   onPhase("checking");
   const rates = plantedBugDetection(folder, testCase);
   const again = { subject: testCase, realtime: Date.now, interrupt };
+  const replayed = async (hash: string | null, stuckNodes: readonly string[]) => {
+    const trace = await traceWithSources(plan, again, hash, stuckNodes);
+    if (trace === null && hasRealPrograms(plan) && !interrupt.aborted) log(NOT_REPEATED);
+    return trace;
+  };
   // The replay of an interrupted run would go on to its time limit, and then differ.
-  const withSources = interrupt.aborted ? undefined : traceWithSources.bind(null, plan, again);
+  const withSources = interrupt.aborted ? undefined : replayed;
   const checked = await afterControlRun(testCase, history, simulate);
   const data = await finish(folder, checked, history, { problems, messages, withSources }, rates);
   const unsent = await telemetry?.end(data.verdict, history);

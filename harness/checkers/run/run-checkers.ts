@@ -81,6 +81,8 @@ export function checkersOf(run: CheckedRun, hasAssertions = false): readonly Che
     exceptions(),
     availability({
       failsWithoutFaults,
+      // In virtual time, a busy machine cannot be the cause.
+      reportsHangs: Boolean(plan.stepper?.roles.length) && !plan.overload,
       byType: needsEachType,
       workloadOf: recoveringWorkloads(plan),
       hasOwnClient: plan.service !== undefined,

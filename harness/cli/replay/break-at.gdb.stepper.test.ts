@@ -26,8 +26,8 @@ test("a C server stops at the wrong response of its story, and gdb reads the wro
   expect([beyond.exitCode, beyond.stderr]).toEqual([254, expect.stringMatching(/numbers 0 to \d/)]);
 });
 
-test("the report of a deadlocked C server has the line at which its threads wait", async () => {
-  const { exitCode, marked, place, stdout } = await deadlocked("c", "server.c");
+test("a C server that deadlocks without any fault is UNKNOWN, with the line at which its threads wait", async () => {
+  const { exitCode, marked, place, stdout } = await deadlocked("c", "server.c", "none");
   expect(exitCode, stdout).toBe(2);
   expect(stdout).toMatch(new RegExp(`\\d+ threads wait for a lock in execute +${place}`));
   expect(marked).toContain(`${place}\n    pthread_mutex_lock`);

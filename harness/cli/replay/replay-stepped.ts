@@ -33,7 +33,7 @@ export async function replayStepped(
   const changed = changedPrograms(recording.plan.stepper, plan.stepper);
   const { signal: interrupt, stop } = listenForInterrupts(printStatus);
   const save = async (it: Plan) =>
-    (await saveSteppedRun(asNewRun(it, out), subject, out, interrupt)).data;
+    (await saveSteppedRun(asNewRun(it, out), subject, out, { interrupt, log: printStatus })).data;
   // A rate that an earlier build had must not pass for that of this one.
   const { failureRate: _, ...unmeasured } = plan;
   const today = changed.length > 0 ? unmeasured : plan;

@@ -1,6 +1,6 @@
 import type { Plan } from "../../core/plans/plan.ts";
 import { openDriver } from "../../drivers/drivers.ts";
-import { runCase } from "../run-case.ts";
+import { type RunObservers, runCase } from "../run-case.ts";
 import { caseFor, type Subject } from "../subject.ts";
 
 /** Simulates a plan with stepped programs as `run` does, but with a detailed trace, and writes its run folder. */
@@ -8,9 +8,10 @@ export async function saveSteppedRun(
   plan: Plan,
   subject: Subject,
   out: string,
-  interrupt = new AbortController().signal,
+  observers: Partial<Pick<RunObservers, "interrupt" | "log">> = {},
 ): ReturnType<typeof runCase> {
   const options = { on: "sim", settings: plan.settings, printStatus() {} } as const;
   const driver = await openDriver(subject.system, options);
-  return runCase(caseFor(plan, subject), driver, { out }, { interrupt, inspection: {}, log() {} });
+  const { interrupt = new AbortController().signal, log = () => {} } = observers;
+  return runCase(caseFor(plan, subject), driver, { out }, { interrupt, inspection: {}, log });
 }

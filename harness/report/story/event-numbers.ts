@@ -1,6 +1,7 @@
 // Finds the events behind the steps of a story about stepped programs, which `replay --break-at` can stop at.
 
 import type { MessageReceived, Trace, TraceEvent } from "../../core/history/trace.ts";
+import type { RunData } from "../run-data.ts";
 import { nodeOf } from "../text/operations.ts";
 import type { Step } from "./step.ts";
 
@@ -10,9 +11,10 @@ const MATCHED_CHARS = 30;
 
 type Returned = Extract<TraceEvent, { kind: "returned" }>;
 
-/** Only the trace of an inspection has the numbers of `replay --trace`. */
-export function withEventNumbers(steps: readonly Step[], trace?: Trace | null): readonly Step[] {
-  if (!trace?.frames) return steps;
+export function withEventNumbers(steps: readonly Step[], data: RunData): readonly Step[] {
+  const { messages: trace, plan } = data;
+  // For servers, only the trace of an inspection has the numbers of `replay --trace`.
+  if (!trace || !(trace.frames || (plan?.binary && plan.driver === "sim"))) return steps;
   return steps.map((step) => ({ ...step, event: eventOf(step, trace) ?? step.event }));
 }
 
@@ -45,6 +47,9 @@ function eventOf({ atUs, fault, kind, operation, text, who }: Step, { events }: 
  */
 function responseTo(end: Returned, events: readonly TraceEvent[]): number | undefined {
   if (end.op.type === "info") return undefined;
+  // Each client of a Maelstrom program has its own lane.
+  const cause = events.find(({ id }) => id === end.cause);
+  if (cause?.kind === "received") return cause.sent ?? undefined;
   const arrived = events.filter(
     (it): it is MessageReceived =>
       it.kind === "received" &&

@@ -100,7 +100,7 @@ export function serverStoryOf(
   const logs = isUnrecovered
     ? logEnd(data, room, known, node)
     : logSteps(data.logLines ?? [], [fromNs, untilNs], room);
-  const told = withEventNumbers([...titles, ...known, ...logs].sort(byTime), data.messages);
+  const told = withEventNumbers([...titles, ...known, ...logs].sort(byTime), data);
   const steps = [...withLeaders(told, data), ...stacks];
   return { steps, race: null, finding, spanNs: faults.length > 0 ? [fromNs, untilNs] : undefined };
 }

@@ -32,7 +32,7 @@ export function storyOf(data: RunData, maxRows: number): Story | null {
   const known = historySteps(data, finding);
   const isStepped = Boolean(data.plan?.stepper?.roles.length);
   const all = isStepped
-    ? withEventNumbers(known, messages)
+    ? withEventNumbers(known, data)
     : messages?.frames
       ? withPrograms(known, messages, finding)
       : known;

@@ -30,9 +30,9 @@ export function steppedProject(language: keyof typeof BUILDS) {
 }
 
 /** Runs the server with its planted deadlock, and returns the outputs and the place where its threads must wait. */
-export async function deadlocked(language: keyof typeof BUILDS, source: string) {
+export async function deadlocked(language: keyof typeof BUILDS, source: string, faults = "pause") {
   const { read, run } = steppedProject(language);
-  const { exitCode, stdout } = await run("--bug deadlock --faults pause --time-limit 8");
+  const { exitCode, stdout } = await run(`--bug deadlock --faults ${faults} --time-limit 8`);
   const line =
     read(source)
       .split("\n")
