@@ -89,5 +89,6 @@ export function similarText({ failureRate }: Plan, { failing, passed, reason, ru
     ? `Before, ${failureRate.failures} of ${failureRate.runs} failed.`
     : "How often they failed before was not measured; replay --shrink measures that.";
   const why = undecided > 0 ? ` The last run without a result: ${reason}` : "";
-  return `${outcome.join(", and ")}. ${before}${why}`;
+  const now = failing && runs === 1 ? "The first run failed" : outcome.join(", and ");
+  return `${now}. ${before}${why}`;
 }

@@ -39,7 +39,8 @@ export class Inspector {
   /** The error with which the simulation ends after {@link Inspector.stop}. */
   readonly stopped = new Error("The run was stopped for inspection");
   readonly #stop: { readonly at: BreakPoint; run(isSameRun: boolean): void } | undefined;
-  #world: World | null = null;
+  /** The hash of the run before its current event. */
+  #hash = "";
   /** The first write to each end of a connection that has not left yet. */
   readonly #writes = new Map<string, BreakPoint | null>();
   /** The write behind the segment that is leaving. */
@@ -52,13 +53,15 @@ export class Inspector {
 
   /** Pass this as `lookAtServices`. */
   readonly observe = (world: World): ServiceObserver => {
-    this.#world = world;
+    world.listen(() => {
+      this.#hash = world.hash;
+    });
     return {
       onStepper: (machine) => {
         const stop = this.#stop;
         if (this.machines.push(machine) - 1 !== stop?.at.machine) return;
         machine.breakAt(stop.at.report, () =>
-          this.stop(() => stop.run(world.hash === stop.at.hash)),
+          this.stop(() => stop.run(this.#hash === stop.at.hash)),
         );
       },
       onSocket: (_, { call, connection, isOpener }) => {
@@ -114,6 +117,6 @@ export class Inspector {
   #here(): BreakPoint | null {
     const machine = this.machines.findIndex(({ report }) => report !== null);
     const report = this.machines[machine]?.report ?? null;
-    return report === null ? null : { machine, report, hash: this.#world?.hash ?? "" };
+    return report === null ? null : { machine, report, hash: this.#hash };
   }
 }
