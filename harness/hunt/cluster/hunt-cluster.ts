@@ -121,7 +121,10 @@ export async function huntCluster(
         printStatus(`Not shrunk: ${messageOf(thrown)}`),
       );
   const [first] = violations;
-  if (first) pointLatestAt(resolve(out), resolve(first.shrunk?.folder ?? first.folder));
+  // The simulated run that ended last may have been discarded.
+  const last = usual.driver === "sim" && outcome.runs.findLast((it) => it.folder)?.folder;
+  const latest = first?.shrunk?.folder ?? first?.folder ?? last;
+  if (latest) pointLatestAt(resolve(out), resolve(latest));
   save();
   return clusterReport(outcome);
 }

@@ -77,6 +77,8 @@ export class Timetable {
     const failovers = Math.min(most, first + growth * this.#runs);
     // The basics alone show the pace of the system.
     if (this.#runs === 0) return PHASE_MS;
+    // Such a run has a steady load.
+    if (plan.faults.length === 0) return leastMs;
     const failoverMs =
       this.measuredFailoverMs(plan) ?? assumedFailoverMs(this.#hunt.subject.system);
     const factor = this.#startsSlowly ? SLOW_STARTS.factor : 1;

@@ -2,11 +2,14 @@
 // workloads and their shapes.
 
 import { writeOnce } from "../../../workloads/registry.ts";
-import type { Episode } from "../../core/faults/episodes.ts";
+import type { Episode, Phase } from "../../core/faults/episodes.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import type { Choices } from "./choices.ts";
 import type { GroupLoad } from "./loads.ts";
-import type { Drawn, PlannedPhase } from "./phases.ts";
+
+interface Burst {
+  readonly needsBurst: boolean;
+}
 
 /** Requests a second between surges, and requests in a surge for each tenfold of the time since its event. */
 const PACES = {
@@ -48,7 +51,7 @@ function surging(load: GroupLoad, role: keyof typeof PACES, density = 1): GroupL
 /** The additional load of a phase, or null if it is not worth its cost. */
 export function addedInVirtualTime(
   load: GroupLoad,
-  { episodes, fromMs, needsBurst, theme, untilMs }: PlannedPhase,
+  { episodes, fromMs, needsBurst, theme, untilMs }: Phase & Burst & { readonly theme: string },
   choices: Choices,
 ): GroupLoad | null {
   if (needsBurst) {
@@ -67,7 +70,10 @@ export function addedInVirtualTime(
 }
 
 /** Makes most lags short. Without a burst, a step gets few writes, and so must wait for fewer. */
-export function withAffordableLag({ episode, needsBurst }: Drawn, choices: Choices): Episode {
+export function withAffordableLag(
+  { episode, needsBurst }: Burst & { readonly episode: Episode },
+  choices: Choices,
+): Episode {
   const waiting = (countOf: (count: number) => number): Episode => ({
     ...episode,
     steps: episode.steps.map((it) =>

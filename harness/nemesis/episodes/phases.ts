@@ -1,4 +1,3 @@
-import { withId } from "../../compat/episode-names.ts";
 import type { Episode, Phase } from "../../core/faults/episodes.ts";
 import { isWrite } from "../../core/history/operation-types.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
@@ -63,10 +62,8 @@ export function inPhases(phases: readonly Phase[]): EpisodeSource {
  * kind, so it goes before generated ones. The basics go before all others, even if filling the tables took their time.
  */
 function isOwed(late: Episode | undefined, due: Phase | undefined): boolean {
-  if (late === undefined || idOf(late) === GENERATED.id || due === undefined) return false;
-  return idOf(late) in CATALOG.basics || due.episodes.slice(0, 1).map(idOf)[0] === GENERATED.id;
-}
-
-function idOf(episode: Episode): string {
-  return withId(episode).id ?? "";
+  // The plans of earlier releases have no ids.
+  if (late === undefined || late.name === GENERATED.name || due === undefined) return false;
+  const isBasic = Object.values(CATALOG.basics).some(({ name }) => name === late.name);
+  return isBasic || due.episodes[0]?.name === GENERATED.name;
 }
