@@ -120,10 +120,7 @@ export async function huntCluster(
       await shrinkFind(find, { ...flags, ...observers, subject, budgetMs }).catch((thrown) =>
         printStatus(`Not shrunk: ${messageOf(thrown)}`),
       );
-  const [first] = violations;
-  // The simulated run that ended last may have been discarded.
-  const last = usual.driver === "sim" && outcome.runs.findLast((it) => it.folder)?.folder;
-  const latest = first?.shrunk?.folder ?? first?.folder ?? last;
+  const latest = latestFolderOf(outcome);
   if (latest) pointLatestAt(resolve(out), resolve(latest));
   save();
   return clusterReport(outcome);
@@ -140,6 +137,13 @@ function executeRuns(options: Options, { driver }: Plan, clock: Clock): Promise<
       ? null
       : clock.schedule(clock.now() + timeLimitMs * NS_PER_MS, () => budget.abort());
   return huntRunsInOrder({ ...options, budget: budget.signal }).finally(cancel);
+}
+
+/** The first violation. Without one, the simulated run that ended last may have been discarded. */
+function latestFolderOf({ finds, runs, usual }: ClusterOutcome): string | null | undefined {
+  const first = finds.find((it) => it.isViolation);
+  if (first) return first.shrunk?.folder ?? first.folder;
+  return usual.driver === "sim" ? runs.findLast((it) => it.folder)?.folder : null;
 }
 
 function record(
