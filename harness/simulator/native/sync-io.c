@@ -51,6 +51,17 @@ static int send_some(void *bytes, size_t size, double file) {
   return send(file, bytes, size, MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
+// The buffer has the size of the request and the timeout, and then the request, which the response replaces.
+// The size becomes the number of bytes that could not be sent. In that case nothing is received.
+static int exchange(void *bytes, size_t size, double file) {
+  int32_t *unsent = bytes, *timeout_ms = unsent + 1, *data = unsent + 2;
+  int sent = *unsent > 0 ? send_some(data, *unsent, file) : 0;
+  if (sent > 0) *unsent -= sent;
+  if (*unsent > 0) return errno = EAGAIN, -1;
+  if (poll(&(struct pollfd){file, POLLIN, 0}, 1, *timeout_ms) < 0) return -1;
+  return receive_some(data, size - 2 * sizeof *data, file);
+}
+
 static int close_file(void *unused, size_t size, double file) { return close(file); }
 
 // Takes the core that the fewest other simulations have. A claim is an abstract socket, which ends with its process.
@@ -97,7 +108,8 @@ value_t napi_register_module_v1(env_t env, value_t exports) {
     const char *name;
     function_t function;
   } all[] = {{"connect", connect_to},   {"pair", create_pair}, {"poll", poll_all},
-             {"receive", receive_some}, {"send", send_some},   {"close", close_file}, {"pin", pin_to_core}};
+             {"receive", receive_some}, {"send", send_some},   {"close", close_file}, {"pin", pin_to_core},
+             {"exchange", exchange}};
   for (size_t index = 0; index < sizeof all / sizeof *all; index++) {
     value_t function;
     napi_create_function(env, all[index].name, strlen(all[index].name), call_function, all[index].function, &function);

@@ -8,7 +8,7 @@ import { compiled, LIBRARY_FLAGS } from "./compile.ts";
 /** The functions of sync-io.c. A negative result is an errno. */
 type Addon = Readonly<
   Record<
-    "connect" | "pair" | "poll" | "receive" | "send" | "close" | "pin",
+    "connect" | "pair" | "poll" | "receive" | "send" | "exchange" | "close" | "pin",
     (bytes: ArrayBufferView, number: number) => number
   >
 >;
@@ -19,6 +19,9 @@ const EAGAIN = -11;
 const WRITE_TIMEOUT_MS = 60_000;
 const NOTHING: Buffer = Buffer.alloc(0);
 const chunk = Buffer.allocUnsafe(1 << 16);
+/** The buffer of `exchange` in sync-io.c. */
+const exchanged = Buffer.allocUnsafeSlow(1 << 16);
+const EXCHANGED_AT = 8;
 
 let addon: Addon | undefined;
 
@@ -119,6 +122,22 @@ export class SyncSocket {
       this.#receive();
       sent += this.writeSome(bytes.subarray(sent));
     }
+  }
+
+  /** A {@link SyncSocket.write} and a {@link SyncSocket.read}, usually in one call of the addon. */
+  exchange(bytes: Uint8Array, timeoutMs: number): Buffer {
+    let unsent = bytes.length;
+    if (this.#early.length === 0 && !this.isEnded && EXCHANGED_AT + unsent <= exchanged.length) {
+      exchanged.writeInt32LE(unsent, 0);
+      exchanged.writeInt32LE(timeoutMs, 4);
+      exchanged.set(bytes, EXCHANGED_AT);
+      const size = loadSyncIo().exchange(exchanged, this.#descriptor);
+      if (size > 0) return Buffer.from(exchanged.subarray(EXCHANGED_AT, EXCHANGED_AT + size));
+      unsent = exchanged.readInt32LE(0);
+      if (unsent === 0) return this.read();
+    }
+    this.write(bytes.subarray(bytes.length - unsent));
+    return this.read(timeoutMs);
   }
 
   close(): void {

@@ -12,7 +12,8 @@ export class Channel {
   readonly pid: number;
   readonly #socket: SyncSocket;
   readonly #releaseCore: () => void;
-  #unsent: Buffer[] = [];
+  #unsent = Buffer.allocUnsafe(1 << 16);
+  #unsentBytes = 0;
   #unparsed: Buffer = NOTHING;
   #reports: Report[] = [];
   #reportCount = 0;
@@ -40,9 +41,16 @@ export class Channel {
     });
   }
 
-  /** The frame leaves with the next {@link Channel.flush}. */
+  /** The frame leaves with the next {@link Channel.ask}. */
   post({ command, data = NOTHING, id = 0 }: Frame): void {
-    this.#unsent.push(words(COMMAND[command], id, data.length), data);
+    const at = this.#unsentBytes;
+    this.#unsentBytes += HEADER_BYTES + data.length;
+    if (this.#unsentBytes > this.#unsent.length)
+      this.#unsent = Buffer.concat([this.#unsent], 2 * this.#unsentBytes);
+    this.#unsent.writeUInt32LE(COMMAND[command], at);
+    this.#unsent.writeUInt32LE(id, at + 4);
+    this.#unsent.writeUInt32LE(data.length, at + 8);
+    this.#unsent.set(data, at + HEADER_BYTES);
   }
 
   /** Sends this frame at once, ahead of those that are posted. */
@@ -50,9 +58,14 @@ export class Channel {
     this.#socket.write(Buffer.concat([words(COMMAND[command], id, data.length), data]));
   }
 
-  flush(): void {
-    this.#socket.write(Buffer.concat(this.#unsent));
-    this.#unsent = [];
+  /** Sends the posted frames, and goes on as {@link Channel.answer}. */
+  ask(timeoutMs: number): readonly Report[] | null {
+    const frames = this.#unsent.subarray(0, this.#unsentBytes);
+    this.#unsentBytes = 0;
+    const bytes = this.#socket.exchange(frames, timeoutMs);
+    if (bytes.length === 0 && !this.#socket.isEnded) return null;
+    this.#parse(bytes);
+    return this.answer(timeoutMs);
   }
 
   /**
@@ -63,7 +76,7 @@ export class Channel {
     while (this.#reports.at(-1)?.type !== "idle" && !this.#socket.isEnded) {
       const bytes = this.#socket.read(timeoutMs);
       if (bytes.length === 0 && !this.#socket.isEnded) return null;
-      this.#parse(this.#unparsed.length > 0 ? Buffer.concat([this.#unparsed, bytes]) : bytes);
+      this.#parse(bytes);
     }
     const reports = this.#reports;
     this.#reports = [];
@@ -75,7 +88,8 @@ export class Channel {
     this.#releaseCore();
   }
 
-  #parse(bytes: Buffer): void {
+  #parse(read: Buffer): void {
+    const bytes = this.#unparsed.length > 0 ? Buffer.concat([this.#unparsed, read]) : read;
     let at = 0;
     while (at + HEADER_BYTES <= bytes.length) {
       const end = at + HEADER_BYTES + bytes.readUInt32LE(at + 8);
@@ -90,6 +104,6 @@ export class Channel {
       });
       at = end;
     }
-    this.#unparsed = bytes.subarray(at);
+    this.#unparsed = at === bytes.length ? NOTHING : bytes.subarray(at);
   }
 }

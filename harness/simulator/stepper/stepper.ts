@@ -223,8 +223,7 @@ export class Stepper {
 
   /** Sends the posted commands, and waits for the answer. The stepper's own watchdog bounds that wait. */
   #ask(): readonly Report[] {
-    this.#channel.flush();
-    return this.#answer();
+    return this.#channel.ask(PATIENCE_MS) ?? this.#answer();
   }
 
   #answer(): readonly Report[] {
@@ -260,8 +259,7 @@ export class Stepper {
     life.connections?.postChanges();
     this.#clearTurn();
     this.#postTurn(0);
-    this.#channel.flush();
-    let reports = suspendFor ? this.#channel.answer(PATIENCE_MS) : this.#ask();
+    let reports = suspendFor ? this.#channel.ask(PATIENCE_MS) : this.#ask();
     const finish = (): void => this.#finishTurn(life, reports ?? []);
     const wait = async (): Promise<void> => {
       for (; reports === null; await sleep(0)) reports = this.#channel.answer(PATIENCE_MS);

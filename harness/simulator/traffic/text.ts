@@ -12,17 +12,24 @@ export type Decoder = (data: Buffer, isFromOpener: boolean) => Traffic | null;
 export const READ_BYTES = 4_096;
 export const DETAIL_CHARS = 200;
 const SHOWN_BYTES = 16;
+const TAB = 9;
+const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
 
 /** One line of text, or else the first bytes in hexadecimal. */
 export function printable(data: Buffer | string, maxChars = DETAIL_CHARS): string {
-  const text = typeof data === "string" ? data : data.toString("utf8", 0, READ_BYTES);
-  const line = text.replace(/\s+/g, " ").trim();
-  if (!/[\p{Cc}\uFFFD]/u.test(line.slice(0, maxChars)))
-    return line.length > maxChars ? `${line.slice(0, maxChars - 1)}…` : line;
-  const bytes = Buffer.from(data);
+  // Most binary protocols start with a length or a type, and need no decoding to be recognized.
+  if (typeof data === "string" || (data[0] ?? TAB) >= TAB) {
+    const text = typeof data === "string" ? data : data.toString("utf8", 0, READ_BYTES);
+    const line = text.replace(/\s{2,}|[^\S ]/g, " ").trim();
+    if (!/[\p{Cc}\uFFFD]/u.test(line.slice(0, maxChars)))
+      return line.length > maxChars ? `${line.slice(0, maxChars - 1)}…` : line;
+  }
+  const bytes = typeof data === "string" ? Buffer.from(data) : data;
   // One value among many.
   if (maxChars < DETAIL_CHARS && bytes.length > SHOWN_BYTES / 2) return `<${bytes.length} bytes>`;
-  const hex = bytes.toString("hex", 0, SHOWN_BYTES).replace(/..(?!$)/g, "$& ");
+  let hex = HEX[bytes[0] as number];
+  for (let at = 1; at < Math.min(bytes.length, SHOWN_BYTES); at++)
+    hex += ` ${HEX[bytes[at] as number]}`;
   return bytes.length > SHOWN_BYTES ? `<${hex} … ${bytes.length} bytes>` : `<${hex}>`;
 }
 

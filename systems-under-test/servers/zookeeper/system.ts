@@ -33,6 +33,13 @@ const JAR = "/usr/share/java/zookeeper.jar";
 /** Without an SLF4J binding, ZooKeeper logs nothing. This one writes to stderr. */
 const LOGGER = "/usr/share/java/slf4j-simple.jar";
 const MAIN_CLASS = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
+/** A run restarts its nodes often, and each start compiles the same methods again. Java 8 lacks the last option. */
+const QUICK_START = [
+  "-XX:+UseSerialGC",
+  "-XX:TieredStopAtLevel=1",
+  "-XX:+IgnoreUnrecognizedVMOptions",
+  "-XX:CompileThresholdScaling=5",
+];
 /** A hunt writes values of up to 20 kB, and a node can hold several copies of each. */
 const MEGABYTES_PER_REQUEST = 0.08;
 
@@ -57,7 +64,7 @@ export const zookeeper: DefinedSystem = defineSystem({
   ],
   program: JAR,
   command: ({ dataFolder, installFolder, settings }) => [
-    ...["java", ...heapOptions(settings), "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"],
+    ...["java", ...heapOptions(settings), ...QUICK_START],
     ...(installFolder
       ? ["-Dslf4j.provider=org.slf4j.simple.SimpleServiceProvider"]
       : ["-cp", `${JAR}:${LOGGER}`]),

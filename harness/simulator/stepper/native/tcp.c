@@ -3,6 +3,9 @@
 
 #include <sys/time.h>
 
+// More unread bytes than this go through the controller, which has the flow control.
+#define MAX_DIRECT_BYTES 65536
+
 struct socket *sockets;
 
 struct socket *add_socket(int family, uint32_t id) {
@@ -31,6 +34,7 @@ static void free_socket(struct socket *socket) {
   const struct linger *linger = find_option(socket, SOL_SOCKET, SO_LINGER);
   uint32_t resets = socket->received.size > 0 || socket->listener || (linger && linger->l_onoff && !linger->l_linger);
   if (socket->state != FRESH) report(CLOSED, socket->id, &resets, sizeof resets);
+  if (socket->peer) socket->peer->peer = NULL;
   struct socket **link = &sockets;
   while (*link != socket) link = &(*link)->next;
   *link = socket->next;
@@ -51,6 +55,19 @@ void show_state(struct socket *socket) {
   if (socket->is_broken) raise_error(socket->proxy);
 }
 
+static bool is_same_endpoint(struct endpoint one, struct endpoint other) {
+  return one.address == other.address && one.port == other.port;
+}
+
+static void find_peer(struct socket *socket) {
+  for (struct socket *it = sockets; it && !socket->peer; it = it->next) {
+    if (it->state != CONNECTING || it->is_broken || it->peer) continue;
+    if (!is_same_endpoint(it->local, socket->remote) || !is_same_endpoint(it->remote, socket->local)) continue;
+    socket->peer = it;
+    it->peer = socket;
+  }
+}
+
 static void on_incoming(uint32_t id, const struct route *route) {
   struct socket *listener = find_socket(route->listener);
   if (!listener) {
@@ -65,6 +82,7 @@ static void on_incoming(uint32_t id, const struct route *route) {
   socket->local = (struct endpoint){route->local_address, route->local_port, is_ipv6};
   socket->remote = (struct endpoint){route->remote_address, route->remote_port, is_ipv6};
   inherit_options(socket, listener);
+  find_peer(socket);
   raise_readable(listener->proxy);
 }
 
@@ -128,7 +146,9 @@ static long receive_tcp(struct thread *thread, struct descriptor *descriptor, co
   if (size > 0 && flags & MSG_PEEK) return size;
   if (size > 0) {
     consume_bytes(received, size);
-    report(CONSUMED, socket->id, &size, sizeof size);
+    uint32_t reported = size - MIN(size, socket->direct_bytes);
+    socket->direct_bytes -= size - reported;
+    if (reported > 0) report(CONSUMED, socket->id, &reported, sizeof reported);
     if (received->size == 0) clear_readable(descriptor);
     *done += size;
   }
@@ -151,6 +171,22 @@ static long fail_to_send(struct thread *thread, const struct descriptor *descrip
   return -EPIPE;
 }
 
+// No fault affects a connection within a node, so its bytes need no turn of their own.
+static bool send_directly(struct thread *thread, const struct socket *socket, const struct source *source) {
+  struct socket *peer = socket->peer;
+  if (!peer || peer->state != ESTABLISHED || peer->is_broken || socket->has_reported_bytes) return false;
+  if (!source->buffers || source->size == 0 || peer->received.size + source->size > MAX_DIRECT_BYTES) return false;
+  char *bytes = append_bytes(&peer->received, source->size);
+  if (!gather(thread, source->buffers, 0, bytes, source->size)) {
+    peer->received.size -= source->size;
+    return false;
+  }
+  hash_bytes(bytes, source->size);
+  peer->direct_bytes += source->size;
+  if (peer->proxy) raise_readable(peer->proxy);
+  return true;
+}
+
 long send_tcp(struct thread *thread, struct descriptor *descriptor, const struct source *source, int flags) {
   struct socket *socket = descriptor->proxy->object;
   size_t *done = &thread->attempt.progress;
@@ -158,7 +194,9 @@ long send_tcp(struct thread *thread, struct descriptor *descriptor, const struct
   if (socket->is_broken || socket->has_sent_end || socket->state == FRESH || socket->state == LISTENING)
     return fail_to_send(thread, descriptor, flags);
   if (socket->state == ESTABLISHED) {
+    if (send_directly(thread, socket, source)) return (long)source->size;
     size_t size = MIN(socket->room, source->size - *done);
+    socket->has_reported_bytes |= size > 0;
     if (!report_bytes(thread, SENT, socket->id, source, *done, size)) return -EFAULT;
     *done += size;
     socket->room -= size;

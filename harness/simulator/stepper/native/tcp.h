@@ -27,6 +27,12 @@ struct socket {
   // Null until the connection has been accepted.
   struct proxy *proxy;
   struct socket *listener;
+  // The other end, if it is on this node.
+  struct socket *peer;
+  // Once bytes have gone through the controller, later ones must not overtake them.
+  bool has_reported_bytes;
+  // The first bytes of `received` that came straight from the peer.
+  size_t direct_bytes;
   struct endpoint local, remote;
   struct bytes received;
   size_t room;
