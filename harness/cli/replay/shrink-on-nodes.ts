@@ -99,11 +99,16 @@ export async function shrinkStepped(
       shrinkTime,
     });
     if (!json) print(textOf(result));
+    if (result.kept && fingerprint !== null && result.runner.fingerprint !== fingerprint)
+      printStatus(
+        `No smaller run had ${fingerprint}. This one has another violation, which may have the same cause.`,
+      );
   }
+  const shown = result?.kept ? result.runner.fingerprint : fingerprint;
   const test =
     result?.end === "interrupt"
       ? null
-      : await saveTest(result?.kept?.plan ?? replayed, fingerprint, subject, flags);
+      : await saveTest(result?.kept?.plan ?? replayed, shown, subject, flags);
   const plain = { schema: 1, plan: recording.planFile, valid: false, fingerprint, shrunk: null };
   if (json)
     print(asJson({ ...(result ? documentOf(recording, result) : plain), ...(test && { test }) }));
@@ -153,7 +158,9 @@ function textOf(result: ShrinkResult): string {
   const hint =
     2 * unknowns.length > runs
       ? "Most runs had no result. Fix the cause of that first."
-      : "Shrinking needs a run that fails in about a third of its replays. Try another failed run.";
+      : original.plan.driver === "sim"
+        ? "Those were smaller runs. The recorded run still replays exactly. To try more, raise --shrink-time."
+        : "Shrinking needs a run that fails in about a third of its replays. Try another failed run.";
   if (smallest === null || kept === null)
     return linesOf([
       `? ${runner.fingerprint ?? "A violation"} did not occur in ${countOf(runs, "replay")}, so nothing was shrunk`,

@@ -122,6 +122,9 @@ export function findLines(find: ClusterFind, { run }: ClusterHunt): readonly str
     ...(repeats
       ? [`  ${which} failed in ${repeats.failures} of ${countOf(repeats.runs, "run")}.`]
       : []),
+    ...(shrunk && shrunk.fingerprint !== find.fingerprint
+      ? [`  That is another violation, ${shrunk.group}. The original run is ${find.folder}.`]
+      : []),
     `  cluster ${[countOf(plan.nodes.length, "node"), ...varied.map((it) => it.join("="))].join(", ")}`,
     `  report  ${folder}/report.html`,
     `  replay  ${plan.reproduce}`,

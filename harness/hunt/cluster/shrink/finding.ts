@@ -1,3 +1,4 @@
+import { countOf } from "../../../core/text/numbers.ts";
 import { resultsNamed } from "../../../core/verdicts/named-failure.ts";
 import { type DriverOptions, openDriver } from "../../../drivers/drivers.ts";
 import { readRecording } from "../../replay/recording.ts";
@@ -22,9 +23,14 @@ export async function shrinkFind(
   const fingerprint = named?.findings?.[0]?.blame ? find.fingerprint : find.group;
   const result = await shrinkRecording(recording, plan, { ...request, driver, fingerprint });
   const { kept, smallest, unknowns } = result;
+  // Those runs were of smaller plans, and say nothing about the plan that replays exactly.
+  if (smallest === null && on === "sim")
+    return request.printStatus(`No smaller run was found in ${countOf(result.runs, "run")}.`);
   const { failures, runs } = smallest ?? { failures: 0, runs: result.runs - unknowns.length };
   find.repeats = { failures, runs };
-  const alike = kept ? failuresOf(kept).filter((it) => it.fingerprint === find.fingerprint) : [];
+  const shown =
+    result.runner.fingerprint === fingerprint ? find.fingerprint : result.runner.fingerprint;
+  const alike = kept ? failuresOf(kept).filter((it) => it.fingerprint === shown) : [];
   const failure = alike.find((it) => it.group === find.group) ?? alike[0];
   if (failure && kept?.plan && kept.runFolder)
     find.shrunk = { ...failure, plan: kept.plan, folder: kept.runFolder };

@@ -47,7 +47,10 @@ export interface LiveRunnerOptions {
   readonly fingerprint: string | null;
 }
 
-/** Runs plans on real nodes, in a temporary folder, and looks for one violation. */
+/**
+ * Runs plans on a cluster, in a temporary folder, and looks for one violation. In the simulator, it turns to
+ * another violation that occurs twice before the wanted one has occurred at all.
+ */
 export class LiveRunner {
   fingerprint: string | null;
   /** The other violations that runs showed. */
@@ -55,6 +58,7 @@ export class LiveRunner {
   readonly #options: LiveRunnerOptions;
   readonly #scratch: string;
   #hasRun = false;
+  #hasFailed = false;
 
   constructor(options: LiveRunnerOptions) {
     this.#options = options;
@@ -121,13 +125,22 @@ export class LiveRunner {
 
   #outcomeOf(
     verdict: VerdictDocument,
-    { isOneOfMany }: Plan,
+    { driver, isOneOfMany }: Plan,
   ): { outcome: "failed" | "passed" | "unknown"; text: string } {
     const seen = fingerprintOf(verdict);
     this.fingerprint ??= seen;
+    const shows = (name: string | null): boolean =>
+      Object.keys(resultsNamed(verdict.checkers, name ?? "")).length > 0;
+    // One bug has many symptoms, and a simulated hunt often meets a rare one first.
+    const isUsual = driver === "sim" && seen !== null && this.others.has(seen);
+    if (isUsual && !this.#hasFailed && !shows(this.fingerprint)) {
+      this.others.delete(seen);
+      this.fingerprint = seen;
+    }
     const wanted = this.fingerprint ?? "";
+    this.#hasFailed ||= shows(wanted);
     // Which of several anomalies comes first varies from run to run.
-    if (Object.keys(resultsNamed(verdict.checkers, wanted)).length > 0)
+    if (shows(wanted))
       return { outcome: "failed", text: seen === null ? "did not recover" : "INVALID" };
     // A part of a hunt's plan need not test all that the whole did.
     const hasOnlyGaps = isOneOfMany && verdict.doubts?.length === 0;
