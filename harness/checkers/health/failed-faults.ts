@@ -1,5 +1,7 @@
 // Says whose failure a failed fault is: Faultline's, or that of a node that did not start again.
 
+import { evidenceByNode } from "../../core/faults/evidence.ts";
+import { AFTER_HEAL_MS } from "../../core/faults/excuses.ts";
 import { displayFaultName } from "../../core/faults/fault-types.ts";
 import {
   ADMINISTRATIVE_FAULTS,
@@ -8,11 +10,13 @@ import {
   faultRecords,
   faultWindows,
 } from "../../core/faults/faults.ts";
+import { causeIn, outputIn } from "../../core/history/crash-cause.ts";
 import type { History } from "../../core/history/history.ts";
 import { notedLines } from "../../core/history/notes.ts";
+import { NS_PER_MS } from "../../core/ids.ts";
 import { type Json, membersOf } from "../../core/values/json.ts";
 import type { Doubt } from "../../core/verdicts/verdict.ts";
-import { invokedIndex } from "./excused.ts";
+import { faultBehind, invokedIndex } from "./excused.ts";
 import { exitName } from "./exit-name.ts";
 import { faultEvents } from "./nemesis-coverage-events.ts";
 
@@ -78,6 +82,42 @@ export function failedRestarts(history: History): readonly (Doubt & { readonly f
       return { fault, ...exitName("no-restart", error), node, reason };
     }),
   );
+}
+
+/**
+ * The starts that failed after a crash point, although a later one worked. With no other fault and no other node down,
+ * only the node's own recovery can have failed.
+ */
+export function failedRecoveries(history: History): readonly Doubt[] {
+  const unhealed = lastFailedHeals(history);
+  const doubts = faultRecords(history).flatMap(({ op, record }) => {
+    if (
+      record.fault !== "crash-point" ||
+      record.phase !== "stop" ||
+      record.outcome !== "failed" ||
+      unhealed.includes(record)
+    )
+      return [];
+    const active = faultWindows(history).filter(
+      ({ fromNs, toNs }) =>
+        fromNs <= op.time && op.time <= (toNs ?? Infinity) + AFTER_HEAL_MS * NS_PER_MS,
+    );
+    const [own, ...others] = active.toReversed();
+    const isAlone =
+      own?.toNs !== null &&
+      own?.nodes.length === 1 &&
+      [own, ...others].every(
+        (it) => it.fault === "crash-point" && it.nodes.join() === own.nodes.join(),
+      );
+    return evidenceByNode(record).flatMap(({ error = "", how, node }) => {
+      const isExcused = faultBehind({ node, symptoms: ["crash"], op, isLate: false }, history);
+      if (!isAlone || how === undefined || !FAILED_START.test(error) || isExcused) return [];
+      const cause = causeIn(outputIn(error)) ?? outputIn(error).at(-1)?.trim();
+      const reason = `After a crash point, ${error.split("\n")[0]}${cause ? ` It logged: ${cause}.` : ""} A later start worked.`;
+      return { ...exitName("no-restart", error), node, reason, ops: [op.index] };
+    });
+  });
+  return doubts.filter((it, at) => doubts.findIndex(({ name }) => name === it.name) === at);
 }
 
 /** A heal is retried, so only the last one counts. A `recover` hook may have completed it. */

@@ -242,6 +242,28 @@ describe("the result is unknown for a run", () => {
     expect(await reasonOf(run)).toContain("n2 did not start: it exited. See nodes/n2/stderr.log.");
   });
 
+  test("whose node failed its first start after a crash point, unless another fault may be the cause", async () => {
+    const error =
+      "n1 did not start: it exited with status 1.\nIts last output:\n  error: empty table";
+    const own = (atMs, phase, outcome, evidence = { n1: { state: "down" } }) => ({
+      atMs,
+      nemesis: { fault: "crash-point", phase, outcome, nodes: ["n1"], evidence },
+    });
+    const run = (...others) => [
+      ...[ok("write", 20), ...others, own(100, "start", "installed"), ok("read", 110)],
+      own(150, "stop", "failed", { n1: { error, how: "exited with status 1" } }),
+      ...[own(200, "stop", "healed"), ok("write", 300)],
+    ];
+    expect((await check(run(), ["crash-point"])).doubts).toMatchObject([
+      {
+        name: "nodes/no-restart: error: empty table",
+        reason: expect.stringContaining("A later start worked"),
+      },
+    ]);
+    const withPause = run(installed("pause", 50), healed("pause", 60));
+    expect(await check(withPause, ["crash-point"])).toMatchObject({ valid: true });
+  });
+
   test("in which an admin operation was never seen to complete", async () => {
     const asked = GOOD.filter((each) => each.atMs !== 200).map((each) =>
       "nemesis" in each ? { ...each, nemesis: { ...each.nemesis, fault: "hand-over" } } : each,

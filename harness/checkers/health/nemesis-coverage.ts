@@ -14,7 +14,7 @@ import type { JsonObject } from "../../core/values/json.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
 import { type Doubt, withDoubts } from "../../core/verdicts/verdict.ts";
 import type { FaultCounts } from "../../core/verdicts/verdict-document.ts";
-import { failedRestarts } from "./failed-faults.ts";
+import { failedRecoveries, failedRestarts } from "./failed-faults.ts";
 import { failedInjections, incompleteFaults, unfiredTriggers, whyUntested } from "./fault-gaps.ts";
 import { type ExpectedOperations, maintenanceCoverage } from "./maintenance-coverage.ts";
 import { type Leadership, missingFailover } from "./missing-failover.ts";
@@ -91,7 +91,10 @@ export function nemesisCoverage(options: CoverageOptions): Checker {
       const operations = maintenanceCoverage(history, options.operations);
       gaps.push(...operations.gaps);
       // A stuck cluster cannot restore its members.
-      const doubts = mayStay || stuckIn(history) ? [] : unhealed(history);
+      const doubts = [
+        ...failedRecoveries(history),
+        ...(mayStay || stuckIn(history) ? [] : unhealed(history)),
+      ];
       // The events also have the faults that a test injected by hand.
       const others = [...new Set(events.map(({ fault }) => fault))].filter(
         (fault) => !untested.some((gap) => gap.fault === fault),

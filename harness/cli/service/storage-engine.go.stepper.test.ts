@@ -19,6 +19,7 @@ async function engineProject(edit = (source) => source) {
   writeFileSync(source, edit(readFileSync(source, "utf8")));
   await execa("go", ["build", "-o", "bin/server", "./server"], { cwd, env: { CGO_ENABLED: "0" } });
   return {
+    faultline,
     run: (flags) => faultline(...`${RUN} ${flags}`.split(" ")),
     verdict: () => JSON.parse(readFileSync(join(cwd, "results/latest/verdict.json"), "utf8")),
   };
@@ -33,10 +34,13 @@ function withFix(source) {
 test("crashes at each site find the tutorial's missing sync, and the story says what was lost", {
   timeout: TIMEOUT_MS,
 }, async () => {
-  const { exitCode, stderr, stdout } = await (await engineProject()).run("--faults crash-point");
+  const { faultline, run } = await engineProject();
+  const { exitCode, stderr, stdout } = await run("--faults crash-point");
   expect(exitCode, stdout + stderr).toBe(1);
   expect(stdout).toMatch(/crash-point: crashed n1; (before|after) \w+\("\/data/);
   expect(stdout).toMatch(/lost [\d,]+ unsynced bytes of log/);
+  const traced = await faultline("replay", "results/latest", "--trace");
+  expect(traced.stdout + traced.stderr).toMatch(/rename \/data\/log\.new \/data\/log/);
 });
 
 test("the fixed engine survives each disk fault, and the run repeats", {

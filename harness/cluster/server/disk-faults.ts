@@ -11,12 +11,12 @@ export const AFTER_ERROR_MS = 1_000;
 
 /**
  * A journal can commit at any time, and then keeps names without the data behind them. That is the worst case between a
- * rename and a sync. Before a rename and after a sync, the worst case is that the journal commits nothing.
- * @returns undefined at the other calls, where either can be worse.
+ * rename and a sync. Before a rename and after a sync, the worst case is that the journal commits nothing. At another
+ * change of names or sizes, a lost journal would only look like a crash at an earlier call.
+ * @returns undefined at a write, where either can be worse.
  */
 export function keepsMetadata({ at }: CrashPoint): boolean | undefined {
-  if (at === "after-rename" || at === "before-fsync") return true;
-  return at === "before-rename" || at === "after-fsync" ? false : undefined;
+  return at.endsWith("write") ? undefined : at !== "before-rename" && at !== "after-fsync";
 }
 
 export function notReached(

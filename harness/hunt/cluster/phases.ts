@@ -48,6 +48,10 @@ export const PHASE_MS = 5_000;
 const SPARE_EPISODES = 4;
 /** In the simulator, this many writes cost about as much CPU as a phase of faults. */
 const WRITES_PER_PHASE = 2_000;
+/** A tour of the I/O sites starts again in each run, so a short one would reach only the frequent calls. */
+const TOUR_MS = { alone: 60_000, inCluster: 20_000 } as const;
+/** For a single node, those tours get about half of the time. */
+const ALONE_TOUR_FACTOR = 24;
 /** More maintenance operations than these get no more time, so that faults keep most of it. */
 const MOST_OPERATIONS = 5;
 
@@ -62,6 +66,7 @@ export const SHARES: Readonly<Record<Kind, number>> = {
   // These multiply with the operations and the I/O sites of a system.
   "admin operations": 2,
   disks: 2,
+  "every I/O site": 1,
   // For each operation, because a race hits only some of its runs.
   maintenance: 1,
   "lagging nodes": 1.5,
@@ -109,7 +114,11 @@ export function choosePhase(
   const topic = `theme with ${at.nodeCount}`;
   const kinds = (Object.keys(SHARES) as Kind[]).filter((it) => canUse(it, at, choices));
   const unused = Object.entries(shares).filter(
-    ([name]) => name !== "untried" && name !== "maintenance" && kinds.every((it) => it !== name),
+    ([name]) =>
+      name !== "untried" &&
+      name !== "maintenance" &&
+      name !== "every I/O site" &&
+      kinds.every((it) => it !== name),
   );
   // Generated episodes never run out of new states, so they get the time of the themes that the run cannot have.
   const generated = unused.reduce((sum, [, share]) => sum + share, shares.generated);
@@ -118,10 +127,16 @@ export function choosePhase(
     ...shares,
     maintenance: shares.maintenance * Math.min(MOST_OPERATIONS, operationsIn(at).length),
     generated: shares.generated && generated,
-    ...(at.nodeCount === 1 && { "no fault": shares.disks }),
+    ...(at.nodeCount === 1 && {
+      "no fault": shares.disks,
+      "every I/O site": ALONE_TOUR_FACTOR * shares["every I/O site"],
+    }),
   };
   const kind = choices.pick(topic, kinds, (it) => own[it]);
-  const phase = filled(kind, at, choices, PHASE_MS, (own, n) => episodeOf(kind, n, at, own));
+  const tourMs = at.nodeCount === 1 ? TOUR_MS.alone : TOUR_MS.inCluster;
+  const phase = filled(kind, at, choices, kind === "every I/O site" ? tourMs : PHASE_MS, (own, n) =>
+    episodeOf(kind, n, at, own),
+  );
   const writes = at.isSimulated ? awaitedWrites(phase.episodes) : 0;
   choices.add(topic, kind, phase.lengthMs / PHASE_MS + writes / WRITES_PER_PHASE - 1);
   return phase;
@@ -154,6 +169,7 @@ function episodeOf(kind: Kind, n: number, at: Situation, choices: Choices): Draw
 /** Choices count each template under its `name`, which is the episode's id. */
 function possibleIn(theme: Theme, at: Situation) {
   if (at.nodeCount === 1 && (theme === "stale leaders" || theme === "late messages")) return [];
+  if (theme === "every I/O site" && !at.isSimulated) return [];
   const all = Object.entries<EpisodeTemplate>(CATALOG[theme]);
   return all.flatMap(([id, template]) => (isPossible(template, at) ? { name: id, template } : []));
 }

@@ -188,7 +188,7 @@ function optionsOf(topic: string, template: StepTemplate, setting: Setting, choo
   const site = sites[names.indexOf(name)];
   const options = {
     ...template.options,
-    ...(site && setting.keepsPower && { by: ["kill"] }),
+    ...(template.faults[0] === "crash-point" && setting.keepsPower && { by: ["kill"] }),
     ...(site && {
       file: [site.file],
       at: [`${site.call === "rename" ? "after" : "before"}-${site.call}`],

@@ -175,8 +175,6 @@ export interface ServiceObserver {
   /** Called just before the callback. @param timer its async resource. */
   onTimer?(node: string, type: "timeout" | "interval", ms: number, timer: object): void;
   onFile?(node: NodeId, call: FileCall): void;
-  /** A stepped program is about to change its disk: `rename("/data/a", "/data/b")`. */
-  onDiskCall?(node: NodeId, call: string): void;
   onSynced?(node: NodeId): void;
   onPowerLost?(
     node: NodeId,

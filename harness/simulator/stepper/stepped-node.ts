@@ -142,7 +142,7 @@ export class SteppedNode {
     disk.listeners.add({
       onCall: (call) => {
         this.#options.onDiskCall?.(call);
-        observer.onDiskCall?.(this.name, disk.textOf(call));
+        observer.onFile?.(this.name, disk.fileCallOf(call));
       },
     });
   }

@@ -149,6 +149,21 @@ export const REPAIR_EPISODES = {
       steps: [crashAt("restart", "followers", { during: ["failover"] })],
     },
   },
+  // Only a simulated hunt can afford a crash at every site. The fault itself gives each one its turn.
+  "every I/O site": {
+    "crash-at-next-site": {
+      name: "a crash at the next I/O site",
+      ...IN_SECONDS,
+      steps: [
+        {
+          faults: ["crash-point"],
+          targets: [["one", "leader"]],
+          delay: [0, 0.3],
+          duration: [0.01, 0.05],
+        },
+      ],
+    },
+  },
   retries: {
     "client-retries": {
       name: "clients retry",

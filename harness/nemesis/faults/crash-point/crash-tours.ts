@@ -5,11 +5,13 @@ import type { Random } from "../../../core/random.ts";
 
 /** A site that has had this many turns gets its crash at any of that many next calls. */
 const MAX_NTH = 8;
+/** A running node that has made a call this often will probably make it again soon. */
+const USUAL_CALLS = 12;
 
 /** The tours of one run: one for running nodes, and one for their recoveries. */
 export class CrashTours {
-  readonly running = new SiteTour();
-  readonly starting = new SiteTour();
+  readonly running = new SiteTour(({ calls }) => calls.running >= USUAL_CALLS);
+  readonly starting = new SiteTour(({ calls }) => calls.restart > 0);
   /** The time of the crashes that left a point without its turn. */
   extensionMs = 0;
   readonly #mostMs: number;
@@ -34,21 +36,31 @@ export function sitesIn(tour: "running" | "starting", sites: readonly IoSite[]):
   return tour === "starting" ? sites : sites.filter(({ calls }) => calls.running > 0);
 }
 
-/** Gives each I/O site its turn, before and after its call. A node crashes at the first of the least tried points that it reaches. */
+/** Gives each I/O site its turn, before and after its call. */
 class SiteTour {
   readonly #turns = new Map<string, number>();
+  readonly #isUsual: (site: IoSite) => boolean;
+
+  constructor(isUsual: (site: IoSite) => boolean) {
+    this.#isUsual = isUsual;
+  }
 
   hasCovered(sites: readonly IoSite[]): boolean {
     return pointsAt(sites).every((it) => this.#turnsOf(it) > 0);
   }
 
-  /** The points whose turn it is. */
+  /** One point at a usual call, and all those at rare calls, whose turn it is. With all points, the early calls would always win. */
   next(sites: readonly IoSite[], stream: Random): readonly CrashPoint[] {
-    const all = pointsAt(sites);
-    const least = Math.min(...all.map((it) => this.#turnsOf(it)));
-    return stream
-      .shuffle(all.filter((it) => this.#turnsOf(it) === least))
-      .map((it) => ({ ...it, nth: stream.between(1, Math.min(least + 1, MAX_NTH)) }));
+    const least = Math.min(...pointsAt(sites).map((it) => this.#turnsOf(it)));
+    const due = (own: readonly IoSite[]) =>
+      stream.shuffle(pointsAt(own).filter((it) => this.#turnsOf(it) === least));
+    const usual = sites.filter(this.#isUsual);
+    return [...due(sites.filter((it) => !usual.includes(it))), ...due(usual).slice(0, 1)].map(
+      (it) => ({
+        ...it,
+        nth: stream.between(1, Math.min(least + 1, MAX_NTH)),
+      }),
+    );
   }
 
   /** If the node reached none of the points, all have had their turn. Otherwise a call that never comes again would stop the tour. */

@@ -7,8 +7,8 @@ const site = (call, file, running) => ({
   calls: { firstStart: 1, restart: 0, running },
 });
 const SITES = [
-  site("write", "log", 9),
-  site("fsync", "log", 9),
+  site("write", "log", 20),
+  site("fsync", "log", 20),
   site("unlink", "*.tmp", 0),
   site("rename", "rare", 1),
 ];

@@ -1,6 +1,7 @@
 import { statfsSync } from "node:fs";
 import { posix } from "node:path";
 import type { Seed } from "../../../core/random.ts";
+import type { FileCall } from "../../engine/incarnation.ts";
 import { eventLabel, type World } from "../../engine/world.ts";
 import { outside } from "../../nodejs/sim-process.ts";
 import { type Frame, type Report, words } from "../protocol.ts";
@@ -135,14 +136,29 @@ export class SteppedDisk {
     this.#options.exchange({ command: "fillDisk", id: Number(isFull) });
   }
 
-  /** The call as a trace of system calls shows it, without the data. */
-  textOf({ name, oldPath, path }: Call): string {
+  /** The call as strace shows it, without the data. */
+  textOf(call: Call): string {
+    const paths = this.#pathsOf(call).map((it) => JSON.stringify(it));
+    return `${nameOf(call)}(${paths.join(", ")})`;
+  }
+
+  /** For the trace. Call this before the call's changes arrive. */
+  fileCallOf(call: Call): FileCall {
+    const [path = "", detail] = this.#pathsOf(call);
+    return { call: nameOf(call), path, detail, change: this.#changes.count + 1 };
+  }
+
+  #pathsOf({ oldPath, path }: Call): readonly string[] {
     const paths = oldPath === "" ? [path] : [oldPath, path];
-    const shown = paths.map((it) => JSON.stringify(posix.join(this.#options.dataFolder, it)));
-    return `${name.replace(/at2?$/, "")}(${shown.join(", ")})`;
+    return paths.map((it) => posix.join(this.#options.dataFolder, it));
   }
 
   #read(): UnsyncedChanges {
     return new UnsyncedChanges(outside(() => readFiles(this.folder)));
   }
+}
+
+/** The stepper knows only the newest form of each call, such as `renameat2`. */
+function nameOf({ name }: Call): string {
+  return name.replace(/at2?$/, "");
 }
