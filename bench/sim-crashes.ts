@@ -68,7 +68,7 @@ async function crashesPerMinute(on: string): Promise<number> {
     `hunt engine --on ${on} --faults power-loss,crash-point --budget ${budget} --seed 1 --json`,
   );
   const minutes = (performance.now() - startMs) / 60_000;
-  const { faults } = JSON.parse(stdout).coverage.reached;
+  const { faults } = JSON.parse(stdout).reached;
   console.log(`${on}: ${faults} crashes in ${minutes.toFixed(2)} minutes`);
   return faults / minutes;
 }

@@ -113,7 +113,7 @@ export function failedRecoveries(history: History): readonly Doubt[] {
       const isExcused = faultBehind({ node, symptoms: ["crash"], op, isLate: false }, history);
       if (!isAlone || how === undefined || !FAILED_START.test(error) || isExcused) return [];
       const cause = causeIn(outputIn(error)) ?? outputIn(error).at(-1)?.trim();
-      const reason = `After a crash point, ${error.split("\n")[0]}${cause ? ` It logged: ${cause}.` : ""} A later start worked.`;
+      const reason = `After a crash point, ${error.split("\n")[0]} A later start worked.${cause ? ` The first one logged: ${cause}` : ""}`;
       return { ...exitName("no-restart", error), node, reason, ops: [op.index] };
     });
   });

@@ -31,7 +31,8 @@ export function notReached(
 
 /** What a node failed to do if it reached none of the points. */
 export function pointsText({ points, startsNode }: InjectionOf<"crash-point">): string {
-  const calls = [...new Set(points.map(({ at }) => at.split("-")[1]))].join(" or ");
+  const kinds = [...new Set(points.map(({ at }) => at.split("-")[1]))];
+  const calls = kinds.length > 2 ? "disk" : kinds.join(" or ");
   const [file, ...others] = new Set(points.map((it) => it.file));
   const on = file === undefined || others.length > 0 ? "" : ` on ${file}`;
   return `did not reach the chosen ${calls} call${on}${startsNode ? " during its restart or" : ""}`;

@@ -48,8 +48,8 @@ export const PHASE_MS = 5_000;
 const SPARE_EPISODES = 4;
 /** In the simulator, this many writes cost about as much CPU as a phase of faults. */
 const WRITES_PER_PHASE = 2_000;
-/** A tour of the I/O sites starts again in each run, so a short one would reach only the frequent calls. */
-const TOUR_MS = { alone: 60_000, inCluster: 20_000 } as const;
+/** A tour of the I/O sites starts again in each run, so a short one would repeat more sites than it reaches. */
+const TOUR_MS = 25_000;
 /** For a single node, those tours get about half of the time. */
 const ALONE_TOUR_FACTOR = 24;
 /** More maintenance operations than these get no more time, so that faults keep most of it. */
@@ -133,9 +133,12 @@ export function choosePhase(
     }),
   };
   const kind = choices.pick(topic, kinds, (it) => own[it]);
-  const tourMs = at.nodeCount === 1 ? TOUR_MS.alone : TOUR_MS.inCluster;
-  const phase = filled(kind, at, choices, kind === "every I/O site" ? tourMs : PHASE_MS, (own, n) =>
-    episodeOf(kind, n, at, own),
+  const phase = filled(
+    kind,
+    at,
+    choices,
+    kind === "every I/O site" ? TOUR_MS : PHASE_MS,
+    (own, n) => episodeOf(kind, n, at, own),
   );
   const writes = at.isSimulated ? awaitedWrites(phase.episodes) : 0;
   choices.add(topic, kind, phase.lengthMs / PHASE_MS + writes / WRITES_PER_PHASE - 1);

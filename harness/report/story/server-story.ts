@@ -97,9 +97,11 @@ export function serverStoryOf(
   const knownRows = [...known, ...known.flatMap((it) => it.remarks), ...titles, ...stacks].length;
   const room = Math.max(1, Math.min(MAX_LOG_LINES, maxRows - knownRows));
   const fromNs = Math.min(goodNs, episodes[0]?.fromNs ?? goodNs - MARGIN_NS);
-  const logs = isUnrecovered
-    ? logEnd(data, room, known, node)
-    : logSteps(data.logLines ?? [], [fromNs, untilNs], room);
+  // A failed start that names its line was followed by one that worked, so the end of the log says nothing about it.
+  const logs =
+    isUnrecovered && !(checker === "nemesis" && ops.length > 0)
+      ? logEnd(data, room, known, node)
+      : logSteps(data.logLines ?? [], [fromNs, untilNs], room);
   const told = withEventNumbers([...titles, ...known, ...logs].sort(byTime), data);
   const steps = [...withLeaders(told, data), ...stacks];
   return { steps, race: null, finding, spanNs: faults.length > 0 ? [fromNs, untilNs] : undefined };
