@@ -23,7 +23,7 @@ if (baseline) {
   const { cpu, elections } = JSON.parse(execFileSync(baseline, args, { encoding: "utf8" }));
   const ratio = (ownSeconds / (cpu / elections)).toFixed(2);
   console.log(
-    `baseline: ${elections} elections in ${cpu} CPU s. An election of ours costs ${ratio} times as much.`,
+    `baseline: ${elections} elections in ${cpu} CPU s. Under the stepper, an election costs ${ratio} times as much.`,
   );
 }
 for (const seconds of [30, 300]) await measureRun(seconds);

@@ -5,37 +5,24 @@ import type { ProcessState } from "../../cluster/cluster.ts";
 import { HarnessError } from "../../core/errors.ts";
 import type { Cancel } from "../../core/time/clock.ts";
 import type { Ending, Machine } from "../engine/incarnation.ts";
-import { watchdogSeconds } from "../engine/watchdog.ts";
 import { type EventLabel, eventLabel, type World } from "../engine/world.ts";
 import { outside, type Simulation } from "../nodejs/sim-process.ts";
-import { WINDOW_BYTES } from "../tcp/end.ts";
 import type { SocketOwner, Tcp } from "../tcp/tcp.ts";
 import { stepperFiles } from "./build.ts";
 import { Channel } from "./channel.ts";
 import { Connections } from "./connections.ts";
 import { type Debuggee, debuggeeOf } from "./debuggee.ts";
 import { SteppedDisk } from "./disk/stepped-disk.ts";
+import { callsIn, configurationOf, dueUsOf, endingOf, turnOf } from "./layouts.ts";
 import { LIMITS } from "./limits.ts";
 import type { PlacedCommand } from "./placement.ts";
 import { limitProblem, outsideHostProblem, type Problem, problemOf } from "./problems.ts";
-import {
-  type Frame,
-  type Report,
-  STREAMS,
-  type Stream,
-  strings,
-  wordOfIp,
-  words,
-} from "./protocol.ts";
+import { type Frame, type Report, STREAMS, type Stream, strings, words } from "./protocol.ts";
 import { PLAIN_THREADING, type Threading } from "./threading.ts";
 import { type View, viewFrames } from "./view.ts";
 
-const NS_PER_US = 1_000;
-/** How long the machine has been up when the run starts. */
-const UPTIME_NS = 1e12;
 /** After this much real time without an answer, the real event loop runs, so that Ctrl-C is handled. */
 const PATIENCE_MS = 200;
-const HOST_NAME_BYTES = 64;
 
 export interface StepperOptions {
   readonly world: World;
@@ -188,14 +175,9 @@ export class Stepper {
     const { hasInput = false, machine, view } = this.#options;
     const { processors } = this.#options.threading ?? PLAIN_THREADING;
     const [[host, ip] = ["localhost", "127.0.0.1"]] = view.hosts;
-    const hostName = Buffer.alloc(HOST_NAME_BYTES);
-    hostName.write(host, 0, HOST_NAME_BYTES - 1);
-    const numbers = words(
-      ...[machine.seed, machine.seed / 2 ** 32, wordOfIp(ip), processors],
-      ...[LIMITS.threads, LIMITS.memoryMegabytes, watchdogSeconds() * 1_000],
-      ...[Number(machine.observer.onCalls !== undefined), Number(hasInput), WINDOW_BYTES],
-    );
-    this.#channel.post({ command: "configure", data: Buffer.concat([numbers, hostName]) });
+    const recordsCalls = machine.observer.onCalls !== undefined;
+    const settings = { seed: machine.seed, host, ip, processors, hasInput, recordsCalls };
+    this.#channel.post({ command: "configure", data: configurationOf(settings) });
     this.#channel.post({ command: "loadVdso", data: vdso });
     for (const frame of viewFrames(view, processors)) this.#channel.post(frame);
     this.#channel.post({ command: "enterRoot", data: strings(view.dataFolder) });
@@ -271,10 +253,8 @@ export class Stepper {
   #postTurn(aheadUs: number): void {
     const { machine, threading, world } = this.#options;
     const wallOffsetMs = machine.wallClockMs() - Math.floor(world.nowUs / 1_000);
-    const data = Buffer.allocUnsafe(24);
-    data.writeBigInt64LE(BigInt(UPTIME_NS + (world.nowUs + aheadUs) * NS_PER_US));
-    data.writeBigInt64LE(BigInt(wallOffsetMs) * 1_000_000n - BigInt(UPTIME_NS), 8);
-    data.writeBigInt64LE(threading?.hasStalls && world.nowUs < this.stallsUntilUs ? 1n : 0n, 16);
+    const mayStall = threading?.hasStalls === true && world.nowUs < this.stallsUntilUs;
+    const data = turnOf(world.nowUs + aheadUs, wallOffsetMs, mayStall);
     this.#channel.post({ command: "run", data });
   }
 
@@ -327,33 +307,4 @@ export class Stepper {
       hint: "Check whether this machine ran out of memory. To go on, run this system with --on docker.",
     });
   }
-}
-
-/** When an `idle` report wants the next turn. */
-function dueUsOf({ data }: Report): number {
-  const nextNs = Number(data.readBigInt64LE());
-  if (nextNs < 0) return Number.POSITIVE_INFINITY;
-  return Math.min(Math.ceil((nextNs - UPTIME_NS) / NS_PER_US), 2 ** 52);
-}
-
-/** @param status as `waitpid` reports it. */
-function endingOf(status: number): Ending {
-  const signal = status & 0x7f;
-  const name = Object.entries(constants.signals).find(([, number]) => number === signal)?.[0];
-  const how =
-    signal === 0
-      ? `exited with status ${status >> 8}`
-      : `was ended by ${name ?? `signal ${signal}`}`;
-  return { by: "itself", how };
-}
-
-const CALL_BYTES = 32;
-
-/** Describes each `struct call_record`. The hash covers the call's time, result and data, and all earlier calls. */
-function callsIn(data: Buffer): readonly string[] {
-  return Array.from({ length: data.length / CALL_BYTES }, (_, index) => {
-    const at = index * CALL_BYTES;
-    const name = data.toString("latin1", at + 8, data.indexOf(0, at + 8));
-    return `${name} in thread ${data.readUInt32LE(at)} (hash ${data.toString("hex", at + 4, at + 8)})`;
-  });
 }

@@ -88,6 +88,7 @@ describe("the search on real nodes", () => {
     expect(Object.keys(CATALOG).filter((it) => !used.includes(it))).toEqual([
       "admin operations",
       "maintenance",
+      "every I/O site",
     ]);
     expect(distinct(runs, (it) => it.faults)).toEqual(
       expect.arrayContaining(["clock", "clog", "disk-full", "packet", "reset"]),

@@ -1,0 +1,71 @@
+// Writes and reads the structures of native/protocol.h that configure a stepper and frame its turns.
+
+import { constants } from "node:os";
+import type { Ending } from "../engine/incarnation.ts";
+import { watchdogSeconds } from "../engine/watchdog.ts";
+import { WINDOW_BYTES } from "../tcp/end.ts";
+import { LIMITS } from "./limits.ts";
+import { type Report, wordOfIp, words } from "./protocol.ts";
+
+const NS_PER_US = 1_000;
+/** How long the machine has been up when the run starts. */
+const UPTIME_NS = 1e12;
+const HOST_NAME_BYTES = 64;
+
+interface Configuration {
+  readonly seed: number;
+  readonly host: string;
+  readonly ip: string;
+  readonly processors: number;
+  readonly hasInput: boolean;
+  readonly recordsCalls: boolean;
+}
+
+export function configurationOf(given: Configuration): Buffer {
+  const { hasInput, host, ip, processors, recordsCalls, seed } = given;
+  const hostName = Buffer.alloc(HOST_NAME_BYTES);
+  hostName.write(host, 0, HOST_NAME_BYTES - 1);
+  const numbers = words(
+    ...[seed, seed / 2 ** 32, wordOfIp(ip), processors],
+    ...[LIMITS.threads, LIMITS.memoryMegabytes, watchdogSeconds() * 1_000],
+    ...[Number(recordsCalls), Number(hasInput), WINDOW_BYTES],
+  );
+  return Buffer.concat([numbers, hostName]);
+}
+
+export function turnOf(nowUs: number, wallOffsetMs: number, mayStall: boolean): Buffer {
+  const data = Buffer.allocUnsafe(24);
+  data.writeBigInt64LE(BigInt(UPTIME_NS + nowUs * NS_PER_US));
+  data.writeBigInt64LE(BigInt(wallOffsetMs) * 1_000_000n - BigInt(UPTIME_NS), 8);
+  data.writeBigInt64LE(mayStall ? 1n : 0n, 16);
+  return data;
+}
+
+/** When an `idle` report wants the next turn. */
+export function dueUsOf({ data }: Report): number {
+  const nextNs = Number(data.readBigInt64LE());
+  if (nextNs < 0) return Number.POSITIVE_INFINITY;
+  return Math.min(Math.ceil((nextNs - UPTIME_NS) / NS_PER_US), 2 ** 52);
+}
+
+/** @param status as `waitpid` reports it. */
+export function endingOf(status: number): Ending {
+  const signal = status & 0x7f;
+  const name = Object.entries(constants.signals).find(([, number]) => number === signal)?.[0];
+  const how =
+    signal === 0
+      ? `exited with status ${status >> 8}`
+      : `was ended by ${name ?? `signal ${signal}`}`;
+  return { by: "itself", how };
+}
+
+const CALL_BYTES = 32;
+
+/** Describes each `struct call_record`. The hash covers the call's time, result and data, and all earlier calls. */
+export function callsIn(data: Buffer): readonly string[] {
+  return Array.from({ length: data.length / CALL_BYTES }, (_, index) => {
+    const at = index * CALL_BYTES;
+    const name = data.toString("latin1", at + 8, data.indexOf(0, at + 8));
+    return `${name} in thread ${data.readUInt32LE(at)} (hash ${data.toString("hex", at + 4, at + 8)})`;
+  });
+}
