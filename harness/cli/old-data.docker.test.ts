@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { countsByIds } from "../compat/episode-names.ts";
 import { unpack } from "./fixtures/releases/unpack.ts";
 
 const read = (...path) => readFileSync(join(...path), "utf8");
@@ -63,9 +64,12 @@ test("e222b9a: a hunt continues from the store, with its counts", async () => {
   expect(VERDICT_CODES, stderr).toContain(exitCode);
   const after = store();
   expect(after).toMatchObject({ runs: 2, nextSeed: 3 });
+  // That release counted episodes by their names.
+  const counts = { ...before, choices: countsByIds(before.choices) };
+  expect(Object.keys(counts.choices)).toHaveLength(Object.keys(before.choices).length);
   // A fault without effect lowers its count of tries.
   for (const part of ["choices", "behaviors"])
-    for (const [name, count] of Object.entries(before[part]))
+    for (const [name, count] of Object.entries(counts[part]))
       expect(after[part][name], name).toBeGreaterThanOrEqual(
         name.startsWith("tried") ? -Infinity : count,
       );

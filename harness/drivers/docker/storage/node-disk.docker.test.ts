@@ -143,10 +143,8 @@ describe("disks", () => {
       console.log("ready");
       setInterval(() => { fs.rmSync("/data/big", { force: true }); console.log(write()); }, 200);`);
     await node.lines(1);
-    expect(await disk.fill()).toMatchObject({
-      holds: true,
-      evidence: { availableBytes: 0, refusal: "ENOSPC" },
-    });
+    // The node may free its file just before the evidence is read.
+    expect(await disk.fill()).toMatchObject({ holds: true, evidence: { refusal: "ENOSPC" } });
     const seen = (await node.lines(0)).length;
     const lines = await node.lines(seen + 5);
     expect(lines.slice(seen + 1)).toEqual(lines.slice(seen + 1).map(() => "ENOSPC"));
