@@ -33,6 +33,9 @@ const VALUE_CHARS = 60;
 const WAIT_FOR_TASKS = "settle";
 const ERROR_LINE = /^\s*(?:[\w.]*(?:Error|Exception)\b|panic|fatal|error).*/im;
 
+/** A story gives it a line of its own. */
+const SECOND_CRASH = /; in its restart, [^;]*/g;
+
 const VERBS = new Map<string, readonly [start: string, end: string]>([
   ["kill", ["killed", "restarted after"]],
   ["terminate", ["terminated", "restarted after"]],
@@ -125,7 +128,10 @@ function likelyFaults(data: RunData, finding: ReportFinding, fromUs: number) {
 function faultSteps(data: RunData, faults: Faults, untilUs: number) {
   const records = faultRecords(data.history);
   return faults.flatMap(({ description, fault, fromNs, nodes, toNs }): readonly Step[] => {
-    const told = description.replace(`${nodes[0]}: `, "").replaceAll(LOSS_CLAUSE, "");
+    const told = description
+      .replace(`${nodes[0]}: `, "")
+      .replaceAll(LOSS_CLAUSE, "")
+      .replaceAll(SECOND_CRASH, "");
     const [name, what] = [displayFaultName(fault), told];
     const [start, end] = VERBS.get(fault) ?? [
       what.includes(name) ? what : `${name}: ${what}`,
@@ -155,12 +161,15 @@ function faultSteps(data: RunData, faults: Faults, untilUs: number) {
   });
 }
 
-/** What each stepped node lost, for each of its crashes. */
+/** What each stepped node lost, and where it crashed again. */
 function lossRemarks(record: FaultRecord | undefined): Step["remarks"] {
   const byNode = Object.entries(membersOf(record?.evidence));
   return byNode.flatMap(([node, own]) => {
     const who = byNode.length > 1 ? `${node} ` : "";
-    const later = lostDataLines(membersOf(own).again).map((it) => `in its restart, ${it}`);
+    const { again } = membersOf(own);
+    const { at, call } = membersOf(again);
+    const crash = typeof at === "string" ? [`crashed again ${at.split("-")[0]} ${call}`] : [];
+    const later = [...crash, ...lostDataLines(again)].map((it) => `in its restart, ${it}`);
     return [...lostDataLines(own), ...later].map((it) => ({ text: who + it, ...NO_CODE }));
   });
 }
