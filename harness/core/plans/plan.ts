@@ -220,7 +220,7 @@ export const planSchema = z
     nemesisIntervalMs: z.number().int().positive(),
     /** A fixed schedule of operations and faults. Null: they are generated from the seed during the run. */
     schedule: scheduleSchema.nullable(),
-    /** The faults of each phase of a cluster's hunt. A `schedule` replaces them. Default: `scenes` decides. */
+    /** The faults of each phase of a cluster's hunt. A `schedule` replaces them. Default: the run chooses its own faults. */
     phases: z.array(phaseSchema).readonly().exactOptional(),
     /** Seeds the simulator's network, disk and timing randomness. Other drivers ignore it. */
     noiseSeed: z.number().int().nonnegative(),

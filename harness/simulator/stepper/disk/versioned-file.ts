@@ -51,7 +51,7 @@ export interface FileLoss {
   readonly sizeBefore: number;
   readonly lost: readonly Piece[];
   readonly kept: readonly Piece[];
-  /** The blocks that no longer are what the programs saw. */
+  /** The blocks whose contents the power loss changes. */
   readonly blocks: readonly number[];
 }
 
