@@ -13,8 +13,8 @@ export const watchedKey = (n: number): string => `${ALL_KEYS}${n}.`;
 
 /** Is seldom written. A server keeps other state for an idle watch than for one that struggles to keep up. */
 export const QUIET_KEY = `${ALL_KEYS}-quiet.`;
-/** The lifetimes of its watches. Each is then replaced, because a compaction may have ended it unnoticed. */
-const QUIET_POLLS = [70, 110];
+/** The lifetimes of its watches, for thin and heavy loads. Each is then replaced, because a compaction may have ended it unnoticed. */
+const QUIET_POLLS = [5, 12, 70, 110];
 
 /** Writes to this key only lengthen the server's log. Each is repeated, which costs far less than as many operations. */
 export const UNWATCHED = "unwatched";
@@ -67,6 +67,7 @@ interface Watch {
   readonly from: number | null;
   /** Where to resume if the stream breaks. */
   next: number | null;
+  readonly lifetime: number;
   /** The remaining lifetime. Only polls with events count, so that a watch outlasts an outage of its node. */
   polls: number;
 }
@@ -89,7 +90,8 @@ class Watcher {
     const { open, paused } = pollValueSchema.parse(value);
     if (open && this.#watches.size < MAX_WATCHES) this.#add(open.prefix, open.from, open.polls);
     const quiet = [...this.#watches.values()].filter(({ prefix }) => prefix === QUIET_KEY);
-    for (const polls of QUIET_POLLS.slice(quiet.length)) this.#add(QUIET_KEY, null, polls);
+    for (const polls of QUIET_POLLS)
+      if (quiet.every((it) => it.lifetime !== polls)) this.#add(QUIET_KEY, null, polls);
     const all = [...this.#watches].map(([id, { from, prefix }]) => ({ id, prefix, from }));
     const watches = all.map((it) => ({ ...it, prefix: folder + it.prefix }));
     return {
@@ -139,10 +141,10 @@ class Watcher {
     this.#watches.clear();
     this.#stream++;
     this.#received = null;
-    for (const { next, polls, prefix } of broken) this.#add(prefix, next, polls);
+    for (const it of broken) this.#watches.set(++this.#lastId, { ...it, from: it.next });
   }
 
   #add(prefix: string, from: number | null, polls = Number.POSITIVE_INFINITY): void {
-    this.#watches.set(++this.#lastId, { prefix, from, next: from, polls });
+    this.#watches.set(++this.#lastId, { prefix, from, next: from, lifetime: polls, polls });
   }
 }

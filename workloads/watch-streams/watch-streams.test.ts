@@ -6,6 +6,7 @@ import { ServerAdapter } from "../../harness/cluster/server/server-adapter.ts";
 import { History } from "../../harness/core/history/history.ts";
 import { random } from "../../harness/core/random.ts";
 import { ThreadTable } from "../../harness/generator/index.ts";
+import { QUIET_KEY } from "./client.ts";
 import { watchStreams } from "./watch-streams.ts";
 
 const OPTIONS = { seed: 1, nodes: ["n1"], concurrency: 2, keyCount: 3, callTimeoutMs: 1_000 };
@@ -84,7 +85,7 @@ function storeWith(bugs) {
 }
 
 /** Runs one operation at a time. Some requests and replies are lost, streams break, and the node restarts once. */
-async function resultWith(bugs, count = 400) {
+async function opsWith(bugs, count, gapNs = 30e6) {
   const store = storeWith(bugs);
   const start = () => new ServerAdapter(INSTANT_CLOCK, { client: { open: () => store } }, ENDPOINT);
   const choice = random(1);
@@ -102,7 +103,7 @@ async function resultWith(bugs, count = 400) {
   let generator = watchStreams.generator(OPTIONS);
   for (let n = 0; n < count; n++) {
     if (n === 250) adapter = start();
-    const time = n * 30e6;
+    const time = n * gapNs;
     const { op, rest } = generator.next(threads.context(time));
     const { f, key, thread, value } = op;
     const invoke = { type: "invoke", process: threads.processOf(thread), time, f, key, value };
@@ -115,8 +116,22 @@ async function resultWith(bugs, count = 400) {
     }
     threads.release(thread);
   }
-  return watchStreams.checkers(null, {})[0].check(new History(ops), BUDGET);
+  return ops;
 }
+
+async function resultWith(bugs, count = 400) {
+  return watchStreams.checkers(null, {})[0].check(new History(await opsWith(bugs, count)), BUDGET);
+}
+
+test.each([30e6, 300e6])(
+  "the quiet key gets a few writes, with %d ns between requests",
+  async (gapNs) => {
+    const ops = await opsWith([], 12e9 / gapNs, gapNs);
+    const { length } = ops.filter((it) => it.type === "invoke" && it.value[0]?.[0] === QUIET_KEY);
+    expect(length).toBeGreaterThan(3);
+    expect(length).toBeLessThan(9);
+  },
+);
 
 test("a correct server passes, despite lost replies and broken streams", async () => {
   const { details, valid } = await resultWith([]);

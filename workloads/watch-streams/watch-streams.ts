@@ -19,6 +19,8 @@ import { ALL_KEYS, openStreamClient, QUIET_KEY, UNWATCHED, watchedKey } from "./
 /** Each event goes to many watches. To keep a high rate cheap, the writes beyond this rate go to {@link UNWATCHED}. */
 const WATCHED_WRITES_PER_MS = 0.08;
 const MAX_WATCHED_BURST = 30;
+/** A share of the writes would leave {@link QUIET_KEY} without any under a thin load. */
+const QUIET_GAP_MS = 1_500;
 /** Enough to read what a paused stream has left. Events may be delayed without limit, so a longer wait proves nothing. */
 const FINAL_POLLS = 5;
 
@@ -59,9 +61,16 @@ interface Known {
   /** The revisions of the last few events, newest first. */
   readonly recent: readonly number[];
   readonly compacted: number;
+  readonly quietDueMs: number;
 }
 
-const AT_START: Known = { timeMs: 0, allowance: MAX_WATCHED_BURST, recent: [], compacted: 0 };
+const AT_START: Known = {
+  timeMs: 0,
+  allowance: MAX_WATCHED_BURST,
+  recent: [],
+  compacted: 0,
+  quietDueMs: QUIET_GAP_MS,
+};
 
 /** The prefix of all keys of a run. */
 function folderOf({ seed }: WorkloadOptions): string {
@@ -105,7 +114,8 @@ function operationsOf(options: WorkloadOptions) {
       // Revision 1 discards nothing. A repeat of the last compaction would repair a node that has missed it.
       return { f: "compact", key, value: advances ? choice.pick(retained) : 1 };
     }
-    if (choice.chance(1, 120)) return { f: "write", key, value: [[QUIET_KEY, String(n)]] };
+    if (known.timeMs >= known.quietDueMs)
+      return { f: "write", key, value: [[QUIET_KEY, String(n)]] };
     const names = choice.shuffle(keys).slice(0, choice.pick([1, 1, 2, 3]));
     const value = names.map((name) => [name, choice.chance(deletePercent, 100) ? null : String(n)]);
     return { f: "write", key, value };
@@ -131,7 +141,9 @@ function learn(known: Known, { f, time, type, value }: GeneratorEvent): Known {
     const timeMs = time / NS_PER_MS;
     const spent = f === "write" && known.allowance >= 1 ? 1 : 0;
     const allowance = known.allowance - spent + (timeMs - known.timeMs) * WATCHED_WRITES_PER_MS;
-    return { ...known, timeMs, allowance: Math.min(MAX_WATCHED_BURST, allowance) };
+    const isQuiet = f === "write" && [value].flat(2)[0] === QUIET_KEY;
+    const quietDueMs = isQuiet ? timeMs + QUIET_GAP_MS : known.quietDueMs;
+    return { ...known, timeMs, quietDueMs, allowance: Math.min(MAX_WATCHED_BURST, allowance) };
   }
   if (type !== "ok") return known;
   if (f === "write") {
