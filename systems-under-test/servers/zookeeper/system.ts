@@ -39,6 +39,9 @@ const MAIN_CLASS = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
 const QUICK_START = [
   "-XX:+UseSerialGC",
   "-XX:TieredStopAtLevel=1",
+  "-XX:-UsePerfData",
+  "-XX:+UnlockDiagnosticVMOptions",
+  "-XX:-BytecodeVerificationRemote",
   "-XX:+IgnoreUnrecognizedVMOptions",
   "-XX:CompileThresholdScaling=5",
 ];
