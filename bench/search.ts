@@ -5,7 +5,6 @@ import { NS_PER_MS } from "../harness/core/ids.ts";
 import { median } from "../harness/core/values/statistics.ts";
 import { type ClusterHunt, clusterHuntOf } from "../harness/hunt/cluster/cluster-request.ts";
 import { observe } from "../harness/hunt/cluster/observe.ts";
-import { SHARES } from "../harness/hunt/cluster/phases.ts";
 import { Search } from "../harness/hunt/cluster/search.ts";
 import { firstMomentMs } from "../harness/hunt/cluster/shrink/timeline.ts";
 import { noKnowledge } from "../harness/hunt/cluster/store.ts";
@@ -25,15 +24,10 @@ const { positionals, values } = parseArgs({
     seeds: { type: "string", default: "3" },
     budget: { type: "string", default: "300" },
     rate: { type: "string", default: "50" },
-    flat: { type: "boolean" },
-    without: { type: "string" },
     correct: { type: "boolean" },
   },
 });
 const BUDGET_MS = 1_000 * Number(values.budget);
-const shares = { ...SHARES };
-for (const theme of Object.keys(shares) as (keyof typeof SHARES)[])
-  shares[theme] = theme === values.without ? 0 : values.flat ? 1 : SHARES[theme];
 
 interface Found {
   /** The virtual time of the first wrong result, or else of the end of its run. */
@@ -67,7 +61,7 @@ async function find(system: System, bug: PlantedBug | null, seed: number): Promi
     ...hunt,
     run: { ...hunt.run, rate: Math.min(hunt.run.rate, Number(values.rate)) },
   };
-  const search = new Search(lighter, simCapabilities(system), noKnowledge(), shares);
+  const search = new Search(lighter, simCapabilities(system), noKnowledge());
   for (let nowMs = 0; nowMs < BUDGET_MS; ) {
     const run = search.next({ leftMs: BUDGET_MS - nowMs, overheadMs: 0 });
     const plan = { ...run.plan, bugs: bug ? [bug.name] : [], ignoresInvariants: true };

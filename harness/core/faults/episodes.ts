@@ -62,6 +62,8 @@ export const episodeSchema = z
     unitMs: z.number().positive().exactOptional(),
     /** Whether the steps wait long for their writes, and the episode is abandoned if none succeeds. */
     needsProgress: z.literal(true).exactOptional(),
+    /** Whether the clients send nothing around its first fault, in a plan that has `volleys`. */
+    startsIdle: z.literal(true).exactOptional(),
     /** Starts with the episode, in a plan that has `volleys`. */
     burst: burstSchema.exactOptional(),
   })

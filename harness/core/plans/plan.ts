@@ -58,6 +58,8 @@ const auditSchema = z
     repairsOnRequest: z.boolean(),
     /** Whether the replicas are also compared after each episode. */
     betweenEpisodes: z.literal(true).exactOptional(),
+    /** Whether the last episode restarts all nodes, so that the audit need not. */
+    followsRestart: z.literal(true).exactOptional(),
   })
   .readonly();
 export type Audit = z.infer<typeof auditSchema>;

@@ -1,4 +1,4 @@
-// Chooses the faults of each phase: the basics first, and then the themes by their shares of the time.
+// Chooses the faults of each phase: the basics first, and then first tries, generated episodes and the themes.
 
 import type { Episode, EpisodeStep, Phase } from "../../core/faults/episodes.ts";
 import { isClientFault } from "../../core/faults/fault-types.ts";
@@ -48,40 +48,18 @@ const SPARE_EPISODES = 4;
 const MOST_OPERATIONS = 5;
 
 export type Kind = Exclude<Theme, "basics"> | "generated" | "no fault" | "untried" | "variations";
-/** Only a simulated hunt can afford the other themes. */
-type RealKind = Exclude<Kind, "every I/O site" | "bare majorities">;
-
-/** A theme's share follows the number of different states that it can reach. */
-export const SHARES: Readonly<Record<RealKind, number>> = {
-  // Until everything has been tried once. The first try of anything is the most likely to find a bug.
-  untried: 12,
-  // Sequences of failures outnumber all named episodes together.
-  generated: 10,
-  // These multiply with the operations and the I/O sites of a system.
-  "admin operations": 2,
-  disks: 2,
-  // For each operation, because a race hits only some of its runs.
-  maintenance: 1,
-  "lagging nodes": 1.5,
-  "single faults": 0.5,
-  "overlapping faults": 1,
-  crashes: 1,
-  retries: 1,
-  // Generated episodes reach much of the same.
-  "stale leaders": 0.5,
-  "late messages": 0.5,
-  // Faults starve the load that a race needs.
-  "no fault": 0.5,
-  variations: 0.5,
-};
+export const THEMES = [
+  ...Object.keys(CATALOG).filter((it) => it !== "basics"),
+  "variations",
+] as readonly Kind[];
+/** Only a simulated hunt can afford the other themes. Faults starve the load that a race needs, so one theme has none. */
+const REAL_THEMES: readonly Kind[] = [
+  ...THEMES.filter((it) => it !== "every I/O site" && it !== "bare majorities"),
+  "no fault",
+];
 
 /** @param workload the run's main workload. */
-export function choosePhase(
-  at: Situation,
-  workload: string,
-  choices: Choices,
-  shares: typeof SHARES,
-) {
+export function choosePhase(at: Situation, workload: string, choices: Choices) {
   if (at.isUntriedFirst && canUse("untried", at, choices))
     return filled("untried", at, choices, PHASE_MS, (own, n) => episodeOf("untried", n, at, own));
   const basics = possibleIn("basics", at).filter(
@@ -97,7 +75,7 @@ export function choosePhase(
   const due = at.faults.filter(
     ({ name }) => isClientFault(name) && choices.countOf(retries, name) <= 0,
   );
-  if (due.length > 0 && shares.retries > 0)
+  if (due.length > 0)
     return filled("retries", at, choices, Infinity, (own, n) => {
       const faults = due.slice(n, n + 1).map((it) => own.pickNamed(retries, [it], () => 1));
       return (
@@ -105,20 +83,15 @@ export function choosePhase(
       );
     });
   const topic = `theme with ${at.nodeCount}`;
-  const kinds = (Object.keys(SHARES) as RealKind[]).filter((it) => canUse(it, at, choices));
-  const unused = Object.entries(shares).filter(
-    ([name]) => name !== "untried" && name !== "maintenance" && kinds.every((it) => it !== name),
+  const themes = REAL_THEMES.filter((it) => canUse(it, at, choices));
+  const open = (["untried", "generated"] as const).filter((it) => canUse(it, at, choices));
+  // Each maintenance operation counts as a theme, because a race hits only some of its runs.
+  const turnsOf = (theme: Kind): number =>
+    theme === "maintenance" ? Math.min(MOST_OPERATIONS, operationsIn(at).length) : 1;
+  // First tries and generated episodes always reach new states, so each gets as much time as all themes.
+  const kind = choices.pick(topic, [...open, ...themes], (it) =>
+    themes.includes(it) ? turnsOf(it) : REAL_THEMES.length,
   );
-  // Generated episodes never run out of new states, so they get the time of the themes that the run cannot have.
-  const generated = unused.reduce((sum, [, share]) => sum + share, shares.generated);
-  // A single node fails mostly by its disk and by its races.
-  const own = {
-    ...shares,
-    maintenance: shares.maintenance * Math.min(MOST_OPERATIONS, operationsIn(at).length),
-    generated: shares.generated && generated,
-    ...(at.nodeCount === 1 && { "no fault": shares.disks }),
-  };
-  const kind = choices.pick(topic, kinds, (it) => own[it]);
   const phase = filled(kind, at, choices, PHASE_MS, (own, n) => episodeOf(kind, n, at, own));
   choices.add(topic, kind, phase.lengthMs / PHASE_MS - 1);
   return phase;

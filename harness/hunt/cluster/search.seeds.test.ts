@@ -254,7 +254,7 @@ describe("the search on real nodes", () => {
 
   it("tries a fault again sooner if it did not take effect", async () => {
     const observe = (_, faults) => ({ faults: faults.filter((it) => it.fault !== "clock") });
-    const countIn = (runs) => stepsOf(runs.slice(0, 6)).filter((it) => it.fault === "clock").length;
+    const countIn = (runs) => stepsOf(runs.slice(0, 8)).filter((it) => it.fault === "clock").length;
     expect(countIn(await runsOf(varied, {}, { observe }))).toBeGreaterThan(
       countIn(await runsOf(varied)),
     );
@@ -343,6 +343,15 @@ describe("the search in the simulator", () => {
     const system = plain.with({ settings: { tick } });
     const runs = [...(await simulated(system, {}, 1)), ...(await runsOf(system, {}, { count: 1 }))];
     expect(runs.map(({ plan }) => plan.settings.tick)).toEqual(["40", "10"]);
+  });
+
+  it("restarts a JVM only for the basics that are about crashes, and not again for the audit", async () => {
+    const [first, second] = await simulated(varied.with({ command: ["java", "Store"] }), {}, 2);
+    const crashing = first.plan.phases[0].episodes.filter(({ steps }) =>
+      steps.some((it) => faultNamed(it.fault).isCrash),
+    );
+    expect(crashing.map((it) => it.id)).toEqual(["leader-killed", "all-restart"]);
+    expect([first, second].map((it) => it.plan.audit.followsRestart)).toEqual([true, undefined]);
   });
 
   it("gives a JVM fewer crashes", async () => {

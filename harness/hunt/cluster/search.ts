@@ -24,12 +24,13 @@ import {
   steadyLoads,
 } from "./loads.ts";
 import type { Observation } from "./observe.ts";
-import { type PlannedPhase, SHARES } from "./phases.ts";
+import type { PlannedPhase } from "./phases.ts";
 import { chooseCluster, usualPlan, withGivenLoad, workloadsOf } from "./search-space.ts";
 import type { Knowledge } from "./store.ts";
 import { type TimeLeft, Timetable } from "./timetable.ts";
 import { TRIED } from "./untried.ts";
 import { chooseLatency, hasLongLag, inVolleys, UNPACED_RATE } from "./virtual-load.ts";
+import { endsWithRestart } from "./virtual-phase.ts";
 
 export interface PlannedRun {
   readonly plan: Plan;
@@ -64,13 +65,8 @@ export class Search {
   #scale = 1;
   #tableScale = 1;
 
-  constructor(
-    hunt: ClusterHunt,
-    capabilities: Capabilities,
-    knowledge: Knowledge,
-    shares = SHARES,
-  ) {
-    this.#timetable = new Timetable(hunt, knowledge, shares);
+  constructor(hunt: ClusterHunt, capabilities: Capabilities, knowledge: Knowledge) {
+    this.#timetable = new Timetable(hunt, knowledge);
     this.#hunt = hunt;
     this.#capabilities = capabilities;
     this.#knowledge = knowledge;
@@ -150,7 +146,13 @@ export class Search {
       ...(latency === undefined && {
         latency: latencyDist ? { ...chosen, kind: this.#hunt.run.latencyDist } : chosen,
       }),
-      ...(audit && { audit: { ...audit, betweenEpisodes: true } }),
+      ...(audit && {
+        audit: {
+          ...audit,
+          betweenEpisodes: true,
+          ...(endsWithRestart(plan) && { followsRestart: true }),
+        },
+      }),
     };
   }
 

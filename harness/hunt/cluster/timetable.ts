@@ -8,7 +8,7 @@ import { Choices } from "./choices.ts";
 import type { ClusterHunt } from "./cluster-request.ts";
 import { variation } from "./feedback.ts";
 import type { Observation } from "./observe.ts";
-import { choosePhase, PHASE_MS, type PlannedPhase, type SHARES, type Situation } from "./phases.ts";
+import { choosePhase, PHASE_MS, type PlannedPhase, type Situation } from "./phases.ts";
 import { RestingFaults } from "./resting-faults.ts";
 import { faultsFor } from "./search-space.ts";
 import type { Knowledge } from "./store.ts";
@@ -31,7 +31,6 @@ export class Timetable {
   readonly resting = new RestingFaults();
   readonly #hunt: ClusterHunt;
   readonly #knowledge: Knowledge;
-  readonly #shares: typeof SHARES;
   readonly #restartsMs: number[] = [];
   /** For runs with and without stress values, which can shorten timeouts. */
   readonly #failoversMs: readonly [number[], number[]] = [[], []];
@@ -41,10 +40,9 @@ export class Timetable {
   readonly #startsSlowly: boolean;
   #plannedRuns = 0;
 
-  constructor(hunt: ClusterHunt, knowledge: Knowledge, shares: typeof SHARES) {
+  constructor(hunt: ClusterHunt, knowledge: Knowledge) {
     this.#hunt = hunt;
     this.#knowledge = knowledge;
-    this.#shares = shares;
     this.#startsSlowly =
       hunt.run.on === "sim" && startsSlowly(hunt.subject.system, hunt.run.settings);
   }
@@ -161,12 +159,7 @@ export class Timetable {
       const situation = this.#situationOf(base, choices, runMs - fromMs < 2 * PHASE_MS);
       // Another of the basics may leave the cluster stuck in the same way, and end this run too.
       const isUntriedFirst = this.resting.names.length > 0 && fromMs < runMs / 2;
-      const phase = choosePhase(
-        { ...situation, isUntriedFirst },
-        mainWorkload,
-        choices,
-        this.#shares,
-      );
+      const phase = choosePhase({ ...situation, isUntriedFirst }, mainWorkload, choices);
       // A phase that is cut short is wasted, so the last one may overrun, within the user's time and budget.
       const untilMs = Math.min(fromMs + phase.lengthMs, this.#hunt.runTimeMs ?? fittingMs);
       phases.push({ ...phase, fromMs, untilMs, workloads: [] });

@@ -2,6 +2,7 @@
 // divides counted work instead of time. The unit of *cost* is about the CPU time of one failover.
 
 import type { EpisodeStep } from "../../core/faults/episodes.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { CATALOG, type EpisodeId, TEMPLATES } from "../../nemesis/episodes/catalog.ts";
 import { isPossible } from "../../nemesis/episodes/draw.ts";
 import { canInterruptElections, interruptElections } from "../../nemesis/episodes/generate.ts";
@@ -15,8 +16,8 @@ import {
   estimatedMs,
   type Kind,
   type PlannedPhase,
-  possibleIn,
   type Situation,
+  THEMES,
 } from "./phases.ts";
 import { itemsOf, TRIED } from "./untried.ts";
 import { awaitedWrites, withAffordableLag, withLongLag } from "./virtual-load.ts";
@@ -50,10 +51,16 @@ const FIRST_TOUR_RUN = 8;
 const LONG_LAG_RUNS = { first: 2, firstIfSlow: 10, every: 4, shareOfOthers: 1 / 3 } as const;
 /** The run ends with its last episode, so this only bounds episodes that take far longer than expected. */
 const WINDOW = { factor: 4, extraMs: 30_000 } as const;
-const NAMED = [
-  ...Object.keys(CATALOG).filter((it) => it !== "basics"),
-  "variations",
-] as readonly Kind[];
+/** Every node must then recover from its own disk what the other basics did to it. */
+const LAST_BASIC = "all-restart";
+/** Most replicated systems have quorums, snapshots and transfers. In virtual time, their tests are cheap enough to be basics. */
+const BASICS: readonly EpisodeId[] = [
+  ...(Object.keys(CATALOG.basics) as EpisodeId[]).filter((it) => it !== LAST_BASIC),
+  "laggard-needed-for-election",
+  "catch-up-from-snapshot",
+  "transfer-to-failed-node",
+  LAST_BASIC,
+];
 
 type Chosen = Drawn & { readonly choices: Choices };
 
@@ -62,7 +69,7 @@ export function virtualPhase(run: VirtualRun): PlannedPhase {
   const { number, runMs, situationOf, startsSlowly } = run;
   const { first, growth, last, most, slowStartFactor } = RUN_COST;
   const at = situationOf(false);
-  const all = at.isUntriedFirst ? [] : basics(at, run.choices);
+  const all = at.isUntriedFirst ? [] : basics(at, run);
   const totalMs = (): number => all.reduce((sum, it) => sum + estimatedMs(it.episode, at), 0);
   const lag = all.length === 0 && runMs === null ? longLag(at, run) : [];
   const usual = Math.min(most, first + growth * number) * (startsSlowly ? slowStartFactor : 1);
@@ -91,14 +98,21 @@ export function virtualPhase(run: VirtualRun): PlannedPhase {
   };
 }
 
-/** Every replicated system has quorums and sends snapshots. In virtual time, their tests are cheap enough to be basics. */
-function basics(at: Situation, parent: Choices): Chosen[] {
-  const more = ["laggard-needed-for-election", "catch-up-from-snapshot"] as const;
-  return [...possibleIn("basics", at), ...more.flatMap((id) => ifPossible(id, at))]
-    .filter(({ name }) => parent.countOf("basics", name) <= 0)
-    .flatMap(({ name, template }) =>
-      counted(at, parent, (own) => drawn(own.pick("basics", [name]), template, at, own)),
-    );
+/** If starts cost much CPU, only the basics that are about a crash have one. */
+function basics(at: Situation, { choices, startsSlowly }: VirtualRun): Chosen[] {
+  return BASICS.flatMap((id) => ifPossible(id, at))
+    .filter(({ name }) => choices.countOf("basics", name) <= 0)
+    .flatMap(({ name, template }) => {
+      const setting = startsSlowly ? avoidingCrashes(name, at) : at;
+      return counted(at, choices, (own) =>
+        drawn(own.pick("basics", [name]), template, setting, own),
+      );
+    });
+}
+
+/** The audit after such an episode need not restart the nodes again. */
+export function endsWithRestart({ phases }: Plan): boolean {
+  return phases?.at(-1)?.endsRun === true && phases.at(-1)?.episodes.at(-1)?.id === LAST_BASIC;
 }
 
 function ifPossible(name: EpisodeId, at: Situation) {
@@ -122,11 +136,15 @@ function longLag(at: Situation, run: VirtualRun): Chosen[] {
   const topic = "run that suits a long lag";
   if (Math.ceil(own.countOf(topic, own.pick(topic, [mainWorkload]))) % every !== 1) return [];
   const id = "catch-up-from-snapshot";
-  const setting = isPossible(TEMPLATES[id], withoutCrashes(at)) ? withoutCrashes(at) : at;
+  const setting = avoidingCrashes(id, at);
   return ifPossible(id, setting).map(({ name, template }) => {
     const { episode, needsBurst } = drawn(name, template, setting, own);
     return { episode: withLongLag(episode), needsBurst, choices: own };
   });
+}
+
+function avoidingCrashes(id: EpisodeId, at: Situation): Situation {
+  return isPossible(TEMPLATES[id], withoutCrashes(at)) ? withoutCrashes(at) : at;
 }
 
 function withoutCrashes(at: Situation): Situation {
@@ -140,7 +158,7 @@ function withoutCrashes(at: Situation): Situation {
 function nextEpisodes(at: Situation, { choices, isUsual, number, startsSlowly }: VirtualRun) {
   const isAlone = at.nodeCount === 1;
   const open: Kind = isAlone ? "every I/O site" : "generated";
-  const themes = NAMED.filter(
+  const themes = THEMES.filter(
     (it) =>
       it !== open &&
       (it !== "every I/O site" || number >= FIRST_TOUR_RUN) &&

@@ -58,6 +58,21 @@ test("no volley starts while the replicas are compared", () => {
   expect(volleys.at(2e9).startNs).toBe(2e9);
 });
 
+test.each([true, undefined])(
+  "an episode with startsIdle: %s holds the volleys back",
+  (startsIdle) => {
+    const volleys = new Volleys(
+      { ...PLAN, phases: [{ episodes: [{ startsIdle }] }] },
+      { gapMs: 100 },
+    );
+    volleys.after({ heldUntilNs: () => null }).heldUntilNs(1e9);
+    volleys.onOp({ ...nemesis({ note: "leader" }), time: 1.1e9 });
+    volleys.onOp({ ...KILLED, time: 1.3e9 });
+    expect(volleys.at(1.35e9).startNs < 0).toBe(startsIdle === true);
+    expect(volleys.at(1.6e9).startNs).toBe(1.6e9);
+  },
+);
+
 test("a burst belongs to one group, and ends after its operations or with its episode", () => {
   const between = sent(0, 200, {
     100: episode(0),

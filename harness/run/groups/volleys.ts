@@ -29,6 +29,8 @@ const CALM = { afterNs: 4 * NS_PER_S, afterStalledGaps: 3, most: 5 } as const;
 const IN_BURST = { requestsBetween: 20, mostVolleys: 120 } as const;
 /** The first fault of one episode in this many gets no volleys, because an idle system has states of its own. */
 const QUIET_ODDS = 5;
+/** An episode that starts idle gets no volley until one gap after its first fault, or for this many gaps. */
+const IDLE_GAPS = 12;
 const TICK_NS = 1_000;
 
 /** Starts a volley before most episodes, after each injection, heal and election, when writes resume, and now and then. */
@@ -42,6 +44,7 @@ export class Volleys {
   #requests = 0;
   #episode = 0;
   #isQuiet = false;
+  #idleUntilNs: TimeNs = 0;
   /** New writes could hide a difference between replicas. */
   #isPaused = (): boolean => false;
   #changedNs: TimeNs = 0;
@@ -72,6 +75,8 @@ export class Volleys {
 
   #heldUntilNs(nowNs: TimeNs): TimeNs | null {
     if (this.#cueNs !== null) return nowNs < this.#cueNs ? this.#cueNs : null;
+    if (this.#plan.phases?.[0]?.episodes[this.#episode]?.startsIdle)
+      this.#idleUntil(nowNs + IDLE_GAPS * this.#gapNs);
     this.#isQuiet = this.#random.chance(1, QUIET_ODDS);
     if (!this.#isQuiet) this.#start(nowNs);
     const { widthNs } = this.#latest;
@@ -104,8 +109,14 @@ export class Volleys {
     }
     if (!faultRecord(op)?.nodes.length) return;
     this.#changedNs = this.#stalledNs = op.time;
+    if (op.time + this.#gapNs < this.#idleUntilNs) this.#idleUntil(op.time + this.#gapNs);
     if (!this.#isQuiet) this.#start(op.time);
     this.#isQuiet = false;
+  }
+
+  #idleUntil(nextNs: TimeNs): void {
+    this.#idleUntilNs = nextNs;
+    this.#latest = { ...this.#latest, nextNs };
   }
 
   get #delayNs(): number {
@@ -114,6 +125,7 @@ export class Volleys {
 
   /** Events at nearly the same moment share a volley. */
   #start(startNs: TimeNs): void {
+    if (startNs < this.#idleUntilNs) return;
     if (startNs < this.#latest.startNs + this.#latest.widthNs / 2) return;
     const widthNs = this.#delayNs * logUniform(this.#random, WIDTH.least, WIDTH.most);
     const afterNs = this.#stalledNs === null ? CALM.afterNs : CALM.afterStalledGaps * this.#gapNs;

@@ -57,7 +57,7 @@ export async function auditReplicas(options: Options, journal: Journal): Promise
     if (cluster.processes.isCorrupted(node)) continue;
     log(`Auditing the replica on ${node}.`);
     try {
-      if (audit.restarts)
+      if (audit.restarts && !audit.followsRestart)
         await withDeadline(
           options.clock,
           RESTART_MS + (options.startMs ?? 0),

@@ -107,6 +107,21 @@ export const REPAIR_EPISODES = {
         { faults: ANY_ADMIN_OPERATION, targets: [PREVIOUS_NODE], start: "during", use: "required" },
       ],
     },
+    // Under load, a failed node is behind at once, and a leader only waits for it. Without load, it looks ready to lead.
+    "transfer-to-failed-node": {
+      name: "leadership is transferred to a node that has just failed",
+      startsIdle: true,
+      steps: [
+        {
+          faults: [...KILL, "partition"],
+          targets: ["followers"],
+          start: "during",
+          delay: [1, 3],
+          duration: [1, 3],
+        },
+        { faults: ["hand-over"], targets: [SAME_NODE], start: "during", use: "required" },
+      ],
+    },
     // Each node must recover the operation from its own disk, before a snapshot or another node covers a mistake.
     "restart-after-admin": {
       name: "a restart after an admin operation",

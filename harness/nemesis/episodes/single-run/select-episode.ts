@@ -87,7 +87,11 @@ export function selectEpisode(given: Situation, n: number): Episode {
     (possible.length > 0 && stream.chance(1, 2) && stream.pick(possible));
   if (id) return named(id);
   const others = (Object.keys(TEMPLATES) as EpisodeId[]).filter(
-    (it) => canDraw(it) && !TEMPLATES[it].unitMs && !(it in CATALOG["bare majorities"]),
+    (it) =>
+      canDraw(it) &&
+      !TEMPLATES[it].unitMs &&
+      !TEMPLATES[it].startsIdle &&
+      !(it in CATALOG["bare majorities"]),
   );
   // The other episodes can be long, and leave a fault no time to be tested.
   if (
