@@ -174,7 +174,12 @@ function momentsOf(finding: ReportFinding, { blame }: Finding, { history }: RunD
     (first ?? history.operations.findLast((it) => it.completion?.type === "ok"))?.invoke;
   const isRevealed = checker === "audit" || (wrong?.index ?? 0) > finalPhaseIndex(history);
   const wrongNs = isRevealed && ordinary.length > 0 ? null : (wrong?.time ?? history.endNs);
-  return { goodNs: good?.time ?? 0, wrongNs };
+  // Replicas are compared after each episode, so the last one made them differ, however old the write is.
+  const diverged = notedLines(history).find(({ note }) => note.note === "diverged")?.op;
+  return {
+    goodNs: good?.time ?? 0,
+    wrongNs: checker === "audit" && diverged ? diverged.time : wrongNs,
+  };
 }
 
 function withLeaders(steps: readonly Step[], { history }: RunData): readonly Step[] {

@@ -63,6 +63,15 @@ test("a loss that is revealed at the end is told with the episode around the wri
   expect(runOf(lines, [["write"]], "audit").words).toBe("e2 paused write killed");
 });
 
+test("replicas that differ are told with the last episode too", () => {
+  const diverged = { note: "diverged", key: "k", values: {}, keyCount: 1, waitedMs: 1 };
+  const lines = [
+    [whole("pause", 1), call("write"), whole("pause", 1), whole("clog", 2), whole("kill", 3)],
+    line("diverged", diverged),
+  ];
+  expect(runOf(lines, [["write"]], "audit").words).toBe("e1 paused write paused e3 killed");
+});
+
 test("without labels, a calm period separates episodes", () => {
   const lines = [whole("kill"), note("leader", "n1"), whole("pause"), whole("clog")];
   expect(runOf([lines, call("write"), call("read")]).words).toBe("paused clog write read");
