@@ -84,6 +84,7 @@ export default defineConfig({
       configurationsOf: SERVERS,
       hunts: [
         { system: HUNTED, driver: "docker", budget: 300, options: { knownFailures } },
+        { system: "etcd", driver: "sim", budget: 300, options: { knownFailures } },
         { system: "raft-kv", driver: "docker", budget: 150 },
         { system: "two-phase-commit", driver: "docker", budget: 150 },
         { system: ABD, driver: "docker", budget: 150 },
