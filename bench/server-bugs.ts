@@ -11,7 +11,7 @@ import { bugOf, SERVER_BUGS, type ServerBug } from "./fixtures/server-bugs.ts";
 /**
  * Hunts for published bugs in servers, and prints the time until each is found. Run it again to resume.
  *
- *     npm run bench:server-bugs -- [--only NAME,...] [--seed N] [--budget SECONDS] [--no-feedback] [--out FOLDER]
+ *     npm run bench:server-bugs -- [--only NAME,...] [--on sim] [--seed N] [--budget SECONDS] [--no-feedback] [--out FOLDER]
  */
 
 /** A line of a hunt's finds.jsonl. */
@@ -35,6 +35,7 @@ const { values: options } = parseArgs({
   options: {
     budget: { type: "string", default: "600" },
     "no-feedback": { type: "boolean", default: false },
+    on: { type: "string" },
     only: { type: "string", default: "" },
     out: { type: "string", default: "results/server-bugs" },
     seed: { type: "string", default: "1" },
@@ -42,6 +43,7 @@ const { values: options } = parseArgs({
 });
 const chosen = chosenBugs();
 const flags = ["--seed", options.seed, "--budget", options.budget];
+if (options.on) flags.push("--on", options.on);
 if (options["no-feedback"]) flags.push("--no-feedback");
 let isInterrupted = false;
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"])
