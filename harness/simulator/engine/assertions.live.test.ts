@@ -45,6 +45,10 @@ function options(limit, file = "server.mjs") {
   return { system, workload: "sessions", nemesis: "none", out: join(folder, "results") };
 }
 
+// A configuration can load a second copy of Faultline, which must not take the calls of this one.
+await import("./assertions.ts");
+await import(`${new URL("assertions.ts", import.meta.url)}?copy.ts`);
+
 const runOnce = (seed) => run({ ...options(2), on: "sim", seed, timeLimit: 2 });
 
 test("a failed always makes the run invalid, with the node, the line and the details", async () => {

@@ -35,6 +35,11 @@ export class Assertions {
     this.#world = world;
     this.#seed = seed;
     byWorld.set(world, this);
+    // Another copy of Faultline in this process may have installed its own hooks, which do not know this run.
+    Object.defineProperty(globalThis, Symbol.for("faultline.assert"), {
+      configurable: true,
+      value: HOOKS,
+    });
   }
 
   /** `listener` is called once, for the first violation, even if that happened while the nodes were starting. */
@@ -97,14 +102,11 @@ function inRun<T>(call: (assertions: Assertions, process: SimProcess) => T): T |
   return process && assertions ? outside(() => call(assertions, process)) : undefined;
 }
 
-// node/assert.ts calls these. They do nothing unless a simulated process is running.
-Object.defineProperty(globalThis, Symbol.for("faultline.assert"), {
-  configurable: true,
-  value: {
-    violated: (message: unknown, details: unknown) =>
-      inRun((it, process) => it.violated(process, String(message), details)),
-    sometimes: (held: boolean, message: unknown) =>
-      inRun((it) => it.sometimes(held, String(message))),
-    buggify: (name?: string) => inRun((it, process) => it.buggify(process, name)) ?? false,
-  },
-});
+/** node/assert.ts calls these. They do nothing unless a simulated process is running. */
+const HOOKS = {
+  violated: (message: unknown, details: unknown) =>
+    inRun((it, process) => it.violated(process, String(message), details)),
+  sometimes: (held: boolean, message: unknown) =>
+    inRun((it) => it.sometimes(held, String(message))),
+  buggify: (name?: string) => inRun((it, process) => it.buggify(process, name)) ?? false,
+};
