@@ -33,11 +33,16 @@ export function configurationOf(given: Configuration): Buffer {
   return Buffer.concat([numbers, hostName]);
 }
 
-export function turnOf(nowUs: number, wallOffsetMs: number, mayStall: boolean): Buffer {
+export function turnOf(
+  nowUs: number,
+  wallOffsetMs: number,
+  stalls: "nowhere" | "at new files" | "anywhere",
+): Buffer {
   const data = Buffer.allocUnsafe(24);
   data.writeBigInt64LE(BigInt(UPTIME_NS + nowUs * NS_PER_US));
   data.writeBigInt64LE(BigInt(wallOffsetMs) * 1_000_000n - BigInt(UPTIME_NS), 8);
-  data.writeBigInt64LE(mayStall ? 1n : 0n, 16);
+  data.writeInt32LE(Number(stalls !== "nowhere"), 16);
+  data.writeInt32LE(Number(stalls === "anywhere"), 20);
   return data;
 }
 

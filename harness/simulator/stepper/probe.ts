@@ -7,7 +7,7 @@ import { LIMITS } from "./limits.ts";
 import { type HostCommand, hostPathOf, placedCommand, placedFiles } from "./placement.ts";
 import type { Problem } from "./problems.ts";
 import { Stepper } from "./stepper.ts";
-import { PLAIN_THREADING } from "./threading.ts";
+import type { Threading } from "./threading.ts";
 
 const HOST = "n1";
 const DATA_FOLDER = "/data";
@@ -26,7 +26,7 @@ export function runAlone(
   given: HostCommand,
   seed = 1,
   observer: ServiceObserver = {},
-  threading = PLAIN_THREADING,
+  threading?: Threading,
 ): LoneRun {
   const world = new World();
   const hosts = new Map([[HOST, []]]);

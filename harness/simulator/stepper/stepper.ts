@@ -59,7 +59,7 @@ interface Life extends SocketOwner {
  */
 export class Stepper {
   readonly disk: SteppedDisk;
-  /** Until when threads are stalled, if the threading has stalls. */
+  /** Until when threads are stalled, if there is a `threading`. */
   stallsUntilUs = 0;
   readonly #options: StepperOptions;
   readonly #channel: Channel;
@@ -253,8 +253,9 @@ export class Stepper {
   #postTurn(aheadUs: number): void {
     const { machine, threading, world } = this.#options;
     const wallOffsetMs = machine.wallClockMs() - Math.floor(world.nowUs / 1_000);
-    const mayStall = threading?.hasStalls === true && world.nowUs < this.stallsUntilUs;
-    const data = turnOf(world.nowUs + aheadUs, wallOffsetMs, mayStall);
+    const wanted = threading?.hasStalls ? "anywhere" : "at new files";
+    const stalls = threading && world.nowUs < this.stallsUntilUs ? wanted : "nowhere";
+    const data = turnOf(world.nowUs + aheadUs, wallOffsetMs, stalls);
     this.#channel.post({ command: "run", data });
   }
 

@@ -22,3 +22,14 @@ test("a write to a file is stalled more often than another call", () => {
   });
   expect(atWrite).toBeGreaterThan(2 * atCall);
 });
+
+test("every seed stalls at a new file, but not at its later writes", () => {
+  const racesAt = (name) => {
+    const command = { command: ["./program", name, "."], env: {}, project };
+    const { output } = runAlone(command, 1, {}, { processors: 1, hasStalls: false });
+    return Number(/(\d+) seats/.exec(output)[1]);
+  };
+  expect(racesAt("at_creation")).toBeGreaterThan(10);
+  expect(racesAt("at_first_write")).toBeGreaterThan(10);
+  expect(racesAt("at_file_write")).toBeLessThanOrEqual(1);
+});

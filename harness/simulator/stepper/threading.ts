@@ -4,7 +4,7 @@ import { random, type Seed } from "../../core/random.ts";
 export interface Threading {
   /** The number that programs see. Only one thread runs at a time anyway. */
   readonly processors: number;
-  /** Whether threads are stalled at calls and clock reads while the workload runs. */
+  /** Whether threads are stalled at any call and clock read while the workload runs, and not only at new files. */
   readonly hasStalls: boolean;
 }
 

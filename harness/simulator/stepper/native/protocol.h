@@ -83,7 +83,7 @@ struct configuration {
 struct turn {
   int64_t monotonic_ns;
   int64_t wall_offset_ns;
-  int64_t stalls_threads;
+  int32_t stalls_at_new_files, stalls_anywhere;
 };
 
 struct idle {

@@ -142,7 +142,7 @@ static void set_clocks(const struct turn *turn) {
 
 int64_t run_turn(const struct turn *turn) {
   set_clocks(turn);
-  set_stalling(turn->stalls_threads);
+  set_stalling(turn);
   check_memory();
   int64_t end_ns = turn->monotonic_ns + TURN_NS;
   for (;;) {

@@ -1,5 +1,7 @@
 // Stalls threads at calls and clock reads, as a busy kernel may. Other threads then run inside windows of a few
 // microseconds, which exposes races.
+#include <fcntl.h>
+
 #include "stepper.h"
 
 #define SHORTEST_STALL_NS (100 * NS_PER_US)
@@ -12,20 +14,26 @@
 // of its own for its writes to files.
 #define WRITE_ODDS 3
 #define WRITE_STALL_SHARE 16
+// A real snapshot takes long enough for requests to overlap with it. All seeds therefore have long stalls where a
+// thread creates a file and where it first writes to it. A thread may overdraw its share by one stall, to get both.
+#define NEW_FILE_DOUBLINGS 5
+#define NEW_FILE_CREDIT_NS (WRITE_STALL_SHARE * (SHORTEST_STALL_NS << STALL_DOUBLINGS))
+#define NEW_FILE_SKIP_ODDS 4
 #define CLOCK_READ_ODDS 2
 #define MAX_CLOCK_READS 2000
 #define MAX_CLOCK_READS_WHILE_STALLING 100
 
-static bool is_stalling;
+static bool stalls_at_new_files, stalls_anywhere;
 static int64_t next_stall_ns;
 
-void set_stalling(bool is_on) {
-  if (is_stalling && !is_on)
+void set_stalling(const struct turn *turn) {
+  if (stalls_at_new_files && !turn->stalls_at_new_files)
     EACH_THREAD(it) it->stalled_until_ns = 0;
-  is_stalling = is_on;
+  stalls_at_new_files = turn->stalls_at_new_files;
+  stalls_anywhere = turn->stalls_anywhere;
 }
 
-static bool may_stall(void) { return is_stalling && NOW >= next_stall_ns; }
+static bool may_stall(void) { return stalls_anywhere && NOW >= next_stall_ns; }
 
 void allow_clock_reads(void) {
   int most = may_stall() ? MAX_CLOCK_READS_WHILE_STALLING : MAX_CLOCK_READS;
@@ -33,31 +41,41 @@ void allow_clock_reads(void) {
     clock_page->reads_left = (int64_t)(random_word() % most);
 }
 
-static bool is_before_file_write(struct thread *thread) {
+// Null unless the call writes data to a file.
+static struct descriptor *written_file(struct thread *thread) {
   long call = thread->call;
-  if (thread->state != CALLING || thread->attempt.is_retry) return false;
-  if (call != SYS_write && call != SYS_writev && call != SYS_pwrite64) return false;
-  const struct descriptor *file = descriptor_of(thread->process, thread->args[0]);
-  return file && file->kind == DISK_FILE && !file->is_log;
+  if (call != SYS_write && call != SYS_writev && call != SYS_pwrite64) return NULL;
+  struct descriptor *file = descriptor_of(thread->process, thread->args[0]);
+  return file && file->kind == DISK_FILE && !file->is_log ? file : NULL;
 }
 
 // Returns the length of the stall.
-static int64_t stall(struct thread *thread) {
-  int64_t least = SHORTEST_STALL_NS << random_word() % STALL_DOUBLINGS;
+static int64_t stall(struct thread *thread, int least_doublings) {
+  int64_t least = SHORTEST_STALL_NS << (least_doublings + random_word() % (STALL_DOUBLINGS - least_doublings));
   int64_t ns = least + (int64_t)(random_word() % least);
   thread->stalled_until_ns = NOW + ns;
+  thread->attempt.was_stalled = true;
   return ns;
 }
 
+static bool try_file_stall(struct thread *thread) {
+  if (thread->state != CALLING || thread->attempt.is_retry || thread->attempt.was_stalled) return false;
+  struct descriptor *file = written_file(thread);
+  bool is_new = file ? !file->was_written : thread->call == SYS_openat && thread->args[2] & O_CREAT;
+  if (file) file->was_written = true;
+  int64_t debt_ns = MAX(0, thread->next_write_stall_ns - NOW);
+  bool is_due = is_new ? debt_ns <= NEW_FILE_CREDIT_NS && random_word() % NEW_FILE_SKIP_ODDS != 0
+                       : file && stalls_anywhere && debt_ns == 0 && random_word() % WRITE_ODDS == 0;
+  if (!is_due) return false;
+  thread->next_write_stall_ns = NOW + debt_ns + WRITE_STALL_SHARE * stall(thread, is_new ? NEW_FILE_DOUBLINGS : 0);
+  return true;
+}
+
 bool try_stall(struct thread *thread) {
-  bool may_stall_write = is_stalling && NOW >= thread->next_write_stall_ns && is_before_file_write(thread);
-  if (may_stall_write && random_word() % WRITE_ODDS == 0) {
-    thread->next_write_stall_ns = NOW + WRITE_STALL_SHARE * stall(thread);
-    return true;
-  }
+  if (stalls_at_new_files && try_file_stall(thread)) return true;
   if (!may_stall()) return false;
   bool is_at_clock_read = thread->call == SYS_sched_yield && clock_page->reads_left < 0;
   if (random_word() % (is_at_clock_read ? CLOCK_READ_ODDS : CALL_ODDS) != 0) return false;
-  next_stall_ns = NOW + STALL_SHARE * stall(thread);
+  next_stall_ns = NOW + STALL_SHARE * stall(thread, 0);
   return true;
 }

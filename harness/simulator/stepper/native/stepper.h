@@ -73,7 +73,7 @@ struct watch {
 
 // What a thread keeps from the start of a call to its result.
 struct attempt {
-  bool is_retry, is_woken, has_mask;
+  bool is_retry, is_woken, has_mask, was_stalled;
   // The registers are those of a call that the kernel has finished.
   bool is_performed;
   // That call had the first argument of the thread's own.
@@ -278,7 +278,7 @@ void note_file_change(void);
 extern const char any_release;
 
 // stalls.c
-void set_stalling(bool is_on);
+void set_stalling(const struct turn *turn);
 // Sets how often the next thread can read the clock before it stops.
 void allow_clock_reads(void);
 // Returns whether the thread, which could go on, has been stalled.
@@ -339,7 +339,7 @@ struct descriptor {
   dev_t device;
   ino_t inode;
   enum stream stream;
-  bool is_log;
+  bool is_log, was_written;
   struct proxy *proxy;
 };
 // Null if the number is not open.
