@@ -354,6 +354,19 @@ describe("the search in the simulator", () => {
     expect([first, second].map((it) => it.plan.audit.followsRestart)).toEqual([true, undefined]);
   });
 
+  it("cuts the power of a JVM's shared node twice, so that it also leads once", async () => {
+    const [native, jvm] = await Promise.all(
+      [varied, varied.with({ command: ["java", "Store"] })].map(async (system) => {
+        const [, second] = await simulated(system, { nodeCount: 3 }, 2);
+        return second.plan.phases[0].episodes
+          .filter((it) => it.id === "shared-node-loses-power")
+          .map(({ steps }) => steps.find((it) => it.fault === "power-loss").target);
+      }),
+    );
+    expect(native).toHaveLength(1);
+    expect(jvm).toEqual([jvm[0], jvm[0]]);
+  });
+
   it("gives a JVM fewer crashes", async () => {
     const [native, jvm] = await Promise.all(
       [varied, varied.with({ command: ["java", "Store"] })].map(async (system) => {

@@ -37,7 +37,9 @@ export interface VirtualRun {
 }
 
 /** The first runs are short, because a failure shows only at the end of its run. */
-const RUN_COST = { first: 35, growth: 10, most: 110, slowStartFactor: 1.5, last: 8 } as const;
+const RUN_COST = { first: 35, growth: 10, most: 110, last: 8 } as const;
+/** A longer run pays for a slow start. One node of a replicated system has little to test but more starts. */
+const SLOW_RUN = { usual: 1.5, alone: 0.4 } as const;
 const COST = { start: 1, slowStart: 5, burst: 3, perWrite: 1 / 100 } as const;
 /** If starts cost much CPU, only this share of the generated episodes may have crashes. */
 const SLOW_CRASH_SHARE = 0.4;
@@ -67,12 +69,13 @@ type Chosen = Drawn & { readonly choices: Choices };
 /** A first run that has any of the basics has nothing else. */
 export function virtualPhase(run: VirtualRun): PlannedPhase {
   const { number, runMs, situationOf, startsSlowly } = run;
-  const { first, growth, last, most, slowStartFactor } = RUN_COST;
+  const { first, growth, last, most } = RUN_COST;
   const at = situationOf(false);
   const all = at.isUntriedFirst ? [] : basics(at, run);
   const totalMs = (): number => all.reduce((sum, it) => sum + estimatedMs(it.episode, at), 0);
   const lag = all.length === 0 && runMs === null ? longLag(at, run) : [];
-  const usual = Math.min(most, first + growth * number) * (startsSlowly ? slowStartFactor : 1);
+  const slowFactor = at.nodeCount === 1 && !run.isUsual ? SLOW_RUN.alone : SLOW_RUN.usual;
+  const usual = Math.min(most, first + growth * number) * (startsSlowly ? slowFactor : 1);
   const wanted = lag.length > 0 ? LONG_LAG_RUNS.shareOfOthers * usual : usual;
   for (
     let left = all.length > 0 && number === 0 ? 0 : wanted;
@@ -85,7 +88,7 @@ export function virtualPhase(run: VirtualRun): PlannedPhase {
   }
   // Each restart after a long lag would replay its writes, and a power loss can leave a node down.
   if (lag.length > 0) all.push(...lag);
-  else if (number > 0 && runMs === null) all.push(...lastPowerLoss(situationOf(true), run.choices));
+  else if (number > 0 && runMs === null) all.push(...lastPowerLoss(situationOf(true), run));
   return {
     theme: "mixed",
     fromMs: 0,
@@ -119,11 +122,17 @@ function ifPossible(name: EpisodeId, at: Situation) {
   return isPossible(TEMPLATES[name], at) ? [{ name, template: TEMPLATES[name] }] : [];
 }
 
-/** Looks for an acknowledgment before a sync. Each try tests one node in one role, so most runs have one. */
-function lastPowerLoss(at: Situation, parent: Choices): Chosen[] {
+/**
+ * Looks for an acknowledgment before a sync. Each try tests one node in one role, so most runs have one. A system that
+ * starts slowly has few runs, so its node gets a second try. It then leads, because it had the newer log of its majority.
+ */
+function lastPowerLoss(at: Situation, { choices, startsSlowly }: VirtualRun): Chosen[] {
   if (at.faults.every((it) => it.name !== "power-loss")) return [];
-  return ifPossible("shared-node-loses-power", at).flatMap(({ name, template }) =>
-    counted(at, parent, (own) => drawn(name, template, at, own)),
+  const once = ifPossible("shared-node-loses-power", at);
+  // Two majorities of an even size share two nodes.
+  const tries = startsSlowly && at.nodeCount % 2 === 1 ? [...once, ...once] : once;
+  return tries.flatMap(({ name, template }) =>
+    counted(at, choices, (own) => drawn(name, template, at, own)),
   );
 }
 
