@@ -354,6 +354,14 @@ describe("the search in the simulator", () => {
     expect([first, second].map((it) => it.plan.audit.followsRestart)).toEqual([true, undefined]);
   });
 
+  it("does not restart the node that gets the first snapshot", async () => {
+    for (const seed of [1, 2, 3, 4, 5, 6]) {
+      const [{ plan }] = await simulated(varied, { seed }, 1);
+      const { steps } = plan.phases[0].episodes.find((it) => it.id === "catch-up-from-snapshot");
+      expect(steps.filter((it) => faultNamed(it.fault).isCrash)).toEqual([]);
+    }
+  });
+
   it("cuts the power of a JVM's shared node twice, so that it also leads once", async () => {
     const [native, jvm] = await Promise.all(
       [varied, varied.with({ command: ["java", "Store"] })].map(async (system) => {

@@ -106,7 +106,9 @@ function basics(at: Situation, { choices, startsSlowly }: VirtualRun): Chosen[] 
   return BASICS.flatMap((id) => ifPossible(id, at))
     .filter(({ name }) => choices.countOf("basics", name) <= 0)
     .flatMap(({ name, template }) => {
-      const setting = startsSlowly ? avoidingCrashes(name, at) : at;
+      // A restart would repair what a snapshot did wrong in memory, before the replicas are compared.
+      const isGentle = startsSlowly || name === "catch-up-from-snapshot";
+      const setting = isGentle ? avoidingCrashes(name, at) : at;
       return counted(at, choices, (own) =>
         drawn(own.pick("basics", [name]), template, setting, own),
       );
