@@ -19,6 +19,12 @@ export const SETTINGS = defineServerSettings("zookeeper", {
       { least: 500 },
     ),
     stress: ["20000"],
+    simulatedStress: ["500", "20000"],
+  },
+  // A follower catches up from the leader's log files only if they are much smaller than its snapshot.
+  "pre-alloc-size": {
+    ...integer(1_024, "kilobytes by which a transaction log grows"),
+    simulatedStress: ["4"],
   },
   // A shorter tick would also shorten the time that a follower has to load a snapshot.
   "sync-limit": {

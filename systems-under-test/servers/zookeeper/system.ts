@@ -134,7 +134,7 @@ function configurationOf({ dataFolder, host, nodes, ports, settings }: ServerNod
     `syncLimit=${SETTINGS.read(settings).syncLimit}`,
     "maxClientCnxns=0",
     `maxSessionTimeout=${SESSION_MS}`,
-    "preAllocSize=1024",
+    `preAllocSize=${SETTINGS.read(settings).preAllocSize}`,
     "admin.enableServer=false",
     // Each start would fill hundreds of histograms.
     "metricsProvider.className=org.apache.zookeeper.metrics.impl.NullMetricsProvider",
