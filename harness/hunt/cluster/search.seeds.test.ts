@@ -359,7 +359,14 @@ describe("the search in the simulator", () => {
       const [{ plan }] = await simulated(varied, { seed }, 1);
       const { steps } = plan.phases[0].episodes.find((it) => it.id === "catch-up-from-snapshot");
       expect(steps.filter((it) => faultNamed(it.fault).isCrash)).toEqual([]);
+      expect(steps[0].duration).toBeGreaterThan(1);
     }
+  });
+
+  it("gives a JVM's lagging nodes more elections than the one of the basics", async () => {
+    const runs = await simulated(varied.with({ command: ["java", "Store"] }), { nodeCount: 3 }, 3);
+    const { episodes } = runs[2].plan.phases[0];
+    expect(episodes.filter((it) => it.id === "laggard-needed-for-election")).toHaveLength(3);
   });
 
   it("cuts the power of a JVM's shared node twice, so that it also leads once", async () => {

@@ -51,6 +51,10 @@ const TOUR_EPISODES = { singleNodeSystem: 40, other: 10 } as const;
 const FIRST_TOUR_RUN = 8;
 /** A long lag costs about as much as a run. One run in `every` of each main workload has one, from run number `first` on. */
 const LONG_LAG_RUNS = { first: 2, firstIfSlow: 10, every: 4, shareOfOthers: 1 / 3 } as const;
+/** Timers or names decide whether a lagging node asks for votes first, so one try says little. */
+const LAGGARD_TRIES = { count: 3, firstRun: 2 } as const;
+/** A server may cut its log on a timer, and the other workloads must change their keys too. */
+const BASIC_LAG_SECONDS = 8;
 /** The run ends with its last episode, so this only bounds episodes that take far longer than expected. */
 const WINDOW = { factor: 4, extraMs: 30_000 } as const;
 /** Every node must then recover from its own disk what the other basics did to it. */
@@ -75,7 +79,8 @@ export function virtualPhase(run: VirtualRun): PlannedPhase {
   const totalMs = (): number => all.reduce((sum, it) => sum + estimatedMs(it.episode, at), 0);
   const lag = all.length === 0 && runMs === null ? longLag(at, run) : [];
   const slowFactor = at.nodeCount === 1 && !run.isUsual ? SLOW_RUN.alone : SLOW_RUN.usual;
-  const usual = Math.min(most, first + growth * number) * (startsSlowly ? slowFactor : 1);
+  const usual = Math.min(most, (first + growth * number) * (startsSlowly ? slowFactor : 1));
+  if (runMs === null) all.push(...laggardElections(at, run));
   const wanted = lag.length > 0 ? LONG_LAG_RUNS.shareOfOthers * usual : usual;
   for (
     let left = all.length > 0 && number === 0 ? 0 : wanted;
@@ -107,12 +112,21 @@ function basics(at: Situation, { choices, startsSlowly }: VirtualRun): Chosen[] 
     .filter(({ name }) => choices.countOf("basics", name) <= 0)
     .flatMap(({ name, template }) => {
       // A restart would repair what a snapshot did wrong in memory, before the replicas are compared.
-      const isGentle = startsSlowly || name === "catch-up-from-snapshot";
-      const setting = isGentle ? avoidingCrashes(name, at) : at;
-      return counted(at, choices, (own) =>
+      const isSnapshot = name === "catch-up-from-snapshot";
+      const setting = startsSlowly || isSnapshot ? avoidingCrashes(name, at) : at;
+      const chosen = counted(at, choices, (own) =>
         drawn(own.pick("basics", [name]), template, setting, own),
       );
+      // A large JVM system uses CPU even while it waits.
+      return isSnapshot && !startsSlowly ? chosen.map(withLastingLag) : chosen;
     });
+}
+
+function withLastingLag({ episode, ...rest }: Chosen): Chosen {
+  const steps = episode.steps.map((it, n) =>
+    n === 0 ? { ...it, duration: BASIC_LAG_SECONDS } : it,
+  );
+  return { ...rest, episode: { ...episode, steps } };
 }
 
 /** The audit after such an episode need not restart the nodes again. */
@@ -130,12 +144,22 @@ function ifPossible(name: EpisodeId, at: Situation) {
  */
 function lastPowerLoss(at: Situation, { choices, startsSlowly }: VirtualRun): Chosen[] {
   if (at.faults.every((it) => it.name !== "power-loss")) return [];
-  const once = ifPossible("shared-node-loses-power", at);
   // Two majorities of an even size share two nodes.
-  const tries = startsSlowly && at.nodeCount % 2 === 1 ? [...once, ...once] : once;
-  return tries.flatMap(({ name, template }) =>
-    counted(at, choices, (own) => drawn(name, template, at, own)),
-  );
+  const count = startsSlowly && at.nodeCount % 2 === 1 ? 2 : 1;
+  return triesOf("shared-node-loses-power", count, at, choices);
+}
+
+/** A system that starts slowly rarely gets to this theme in its turn, although it needs no start. */
+function laggardElections(at: Situation, run: VirtualRun): Chosen[] {
+  const { count, firstRun } = LAGGARD_TRIES;
+  if (!run.startsSlowly || !run.isUsual || run.number < firstRun) return [];
+  return triesOf("laggard-needed-for-election", count, at, run.choices);
+}
+
+function triesOf(id: EpisodeId, length: number, at: Situation, parent: Choices): Chosen[] {
+  return Array.from({ length })
+    .flatMap(() => ifPossible(id, at))
+    .flatMap(({ template }) => counted(at, parent, (own) => drawn(id, template, at, own)));
 }
 
 /** The node does not crash, so its snapshot must replace what it has in memory, under clients that are still connected. */
