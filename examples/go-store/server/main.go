@@ -22,6 +22,7 @@ var (
 	data          = flag.String("data", ".", "the folder for the log and the snapshots")
 	electionMs    = flag.Int("election-ms", 1000, "the election timeout")
 	snapshotEvery = flag.Uint64("snapshot-every", 10000, "the number of log entries between snapshots")
+	fastPath      = flag.Bool("heartbeat-fast-path", false, "handle heartbeats outside Raft's main loop, as the library does by default")
 	bugs          = flag.String("bugs", "", "the planted bugs to enable, separated by commas")
 )
 
@@ -58,7 +59,17 @@ func startRaft(state *store) (*raft.Raft, error) {
 	if err != nil && err != raft.ErrCantBootstrap {
 		return nil, err
 	}
-	return raft.NewRaft(config, state, entries, entries, snapshots, transport)
+	return raft.NewRaft(config, state, entries, entries, snapshots, orderedTransport{transport})
+}
+
+// An orderedTransport sends heartbeats through Raft's main loop. Their fast path has a race that makes replicas
+// diverge: https://github.com/hashicorp/raft/issues/695.
+type orderedTransport struct{ *raft.NetworkTransport }
+
+func (t orderedTransport) SetHeartbeatHandler(handler func(raft.RPC)) {
+	if *fastPath {
+		t.NetworkTransport.SetHeartbeatHandler(handler)
+	}
 }
 
 func parsePeers() (members raft.Configuration, ownAddress string) {
