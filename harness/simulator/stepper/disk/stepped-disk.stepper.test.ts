@@ -169,6 +169,16 @@ test("an append cannot outlive an earlier change of names, but an overwrite can"
   expect(await after("write a - 0 1 2")).toEqual(["a=1", "a=1 c=", "a=2", "a=2 c="]);
 });
 
+test("synced zeros at the end of a mapped file survive", async () => {
+  const calls = [["store a - 0 1 2", "append a - 0 3 0", "fsync a - 0 0 0", "write a - 0 1 3"]];
+  expect(await outcomes(OLD, calls)).toEqual(["a=2000", "a=3000"]);
+});
+
+test("a hole in a sector cannot outlive an earlier store to that sector", async () => {
+  const calls = [["store a - 0 2 2", "punch a - 0 1 0"]];
+  expect(await outcomes("printf '\\1\\1' >a", calls)).toEqual(["a=02", "a=11", "a=22"]);
+});
+
 test("the kernel writes changes back after 30 seconds", async () => {
   expect(
     await outcomes(OLD, [["write a - 0 1 2", "sleep - - 0 31 0", "create b - 0 0 0"]]),

@@ -8,7 +8,7 @@
 // `buffers` is null after a copy between files, whose bytes are read back.
 static void report_written(struct thread *thread, const struct descriptor *to, const struct buffers *buffers,
                            off_t offset, size_t size) {
-  if (compare_mapped(to->inode, offset, (off_t)size)) return;
+  if (compare_written(to->inode, offset, (off_t)size)) return;
   int file = buffers ? -1 : open_again(to->file);
   for (size_t done = 0; done < size; done += CHUNK_BYTES) {
     size_t part = MIN(CHUNK_BYTES, size - done);
@@ -91,6 +91,13 @@ static long perform_fallocate(struct thread *thread, ino_t inode) {
   return is_zeroing ? perform_with(thread, 1, kept) : result;
 }
 
+// Stores through a mapping must be reported before the call that removes a part of their sector.
+static void compare_before_resize(const struct thread *thread, ino_t inode) {
+  bool has_range = thread->call == SYS_fallocate;
+  off_t offset = thread->args[has_range ? 2 : 1];
+  if (offset >= 0) compare_mapped(inode, offset, has_range ? thread->args[3] : 1);
+}
+
 // `path` leads to the file in the stepper too.
 static long resize(struct thread *thread, const char *path) {
   char real[PATH_MAX];
@@ -99,6 +106,7 @@ static long resize(struct thread *thread, const char *path) {
   bool is_followed = is_on_disk(before.st_dev);
   long result = is_followed && realpath(path, real) ? announce(thread, TRUNCATES, real, NULL) : 0;
   if (result != 0) return result;
+  if (is_followed) compare_before_resize(thread, before.st_ino);
   result = thread->call == SYS_fallocate && is_followed ? perform_fallocate(thread, before.st_ino) : perform(thread);
   if (result < 0 || stat(path, &after) < 0) return result;
   note_modified(after.st_dev, after.st_ino);

@@ -22,8 +22,10 @@ long announce(struct thread *thread, enum disk_call call, const char *real_path,
 long conclude(struct thread *thread, long result, long (*next_step)(struct thread *thread));
 
 // mappings.c
-// Reports what has changed in a range of a mapped file. Returns false if the file is not mapped.
-bool compare_mapped(ino_t inode, off_t offset, off_t size);
+// Reports what has changed in a range of a mapped file.
+void compare_mapped(ino_t inode, off_t offset, off_t size);
+// The same after a write to that range. Returns false if the file is not mapped.
+bool compare_written(ino_t inode, off_t offset, off_t size);
 void compare_all_mapped(void);
 // Call this after a range has been cut off or made a hole.
 void clear_mapped(ino_t inode, off_t offset, off_t size);

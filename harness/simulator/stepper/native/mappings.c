@@ -64,10 +64,20 @@ static void compare(struct mapped *it, off_t offset, off_t size, bool is_reporte
   if (offset == 0 && end >= file_size) it->compared_ns = NOW;
 }
 
-bool compare_mapped(ino_t inode, off_t offset, off_t size) {
+void compare_mapped(ino_t inode, off_t offset, off_t size) {
   struct mapped *it = find_mapped(inode);
   if (it) compare(it, offset, size, true);
-  return it;
+}
+
+bool compare_written(ino_t inode, off_t offset, off_t size) {
+  struct mapped *it = find_mapped(inode);
+  if (!it) return false;
+  compare(it, offset, size, true);
+  off_t last = offset + size - 1;
+  // Appended zeros equal the copy, but they change the size.
+  if (last + 1 == lseek(it->file, 0, SEEK_END) && it->copy[last] == 0)
+    memset(begin_event(NULL, (struct disk_event){WROTE, .inode = inode, .offset = last}, 1), 0, 1);
+  return true;
 }
 
 void compare_all_mapped(void) {
