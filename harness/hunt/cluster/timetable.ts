@@ -6,6 +6,7 @@ import { replicasOf } from "../../run/system-shape.ts";
 import { startsSlowly } from "../../simulator/engines.ts";
 import { Choices } from "./choices.ts";
 import type { ClusterHunt } from "./cluster-request.ts";
+import { type CostProfile, QUICK_STARTS, SLOW_STARTS } from "./cost-profiles.ts";
 import { variation } from "./feedback.ts";
 import type { Observation } from "./observe.ts";
 import { choosePhase, PHASE_MS, type PlannedPhase, type Situation } from "./phases.ts";
@@ -37,14 +38,14 @@ export class Timetable {
   readonly #leaderHits: boolean[] = [];
   /** A fault that has left a node down ends its run, so it comes only in a last phase from then on. */
   readonly #fatal = new Set<string>();
-  readonly #startsSlowly: boolean;
+  readonly #profile: CostProfile;
   #plannedRuns = 0;
 
   constructor(hunt: ClusterHunt, knowledge: Knowledge) {
     this.#hunt = hunt;
     this.#knowledge = knowledge;
-    this.#startsSlowly =
-      hunt.run.on === "sim" && startsSlowly(hunt.subject.system, hunt.run.settings);
+    const isSlow = hunt.run.on === "sim" && startsSlowly(hunt.subject.system, hunt.run.settings);
+    this.#profile = isSlow ? SLOW_STARTS : QUICK_STARTS;
   }
 
   learn(plan: Plan, observation: Observation): void {
@@ -142,7 +143,7 @@ export class Timetable {
       isUsual: !this.#isReduced(base),
       situationOf: (isLast) => ({ ...this.#situationOf(base, choices, isLast), isUntriedFirst }),
       number: this.#plannedRuns,
-      startsSlowly: this.#startsSlowly,
+      profile: this.#profile,
       runMs: this.#hunt.runTimeMs,
     });
     return phase.episodes.length > 0 ? [phase] : null;

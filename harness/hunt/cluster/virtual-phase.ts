@@ -8,6 +8,7 @@ import { isPossible } from "../../nemesis/episodes/draw.ts";
 import { canInterruptElections, interruptElections } from "../../nemesis/episodes/generate.ts";
 import { hasTrait } from "../../nemesis/faults/registry.ts";
 import type { Choices } from "./choices.ts";
+import type { CostProfile } from "./cost-profiles.ts";
 import {
   canUse,
   type Drawn,
@@ -28,7 +29,7 @@ export interface VirtualRun {
   readonly situationOf: (isLast: boolean) => Situation;
   /** How many runs this hunt has planned before. */
   readonly number: number;
-  readonly startsSlowly: boolean;
+  readonly profile: CostProfile;
   readonly mainWorkload: string;
   /** Whether the cluster has its usual size and its stress values. */
   readonly isUsual: boolean;
@@ -38,23 +39,16 @@ export interface VirtualRun {
 
 /** The first runs are short, because a failure shows only at the end of its run. */
 const RUN_COST = { first: 35, growth: 10, most: 110, last: 8 } as const;
-/** A longer run pays for a slow start. One node of a replicated system has little to test but more starts. */
-const SLOW_RUN = { usual: 1.5, alone: 0.4 } as const;
-const COST = { start: 1, slowStart: 5, burst: 3, perWrite: 1 / 100 } as const;
-/** If starts cost much CPU, only this share of the generated episodes may have crashes. */
-const SLOW_CRASH_SHARE = 0.4;
+const COST = { burst: 3, perWrite: 1 / 100 } as const;
 /** This share of the generated episodes interrupts elections. The others change the leader more often for the same cost. */
 const INTERRUPTED_SHARE = 1 / 4;
 /** A tour of the I/O sites starts again in each run, so a short one would repeat more sites than it reaches. */
 const TOUR_EPISODES = { singleNodeSystem: 40, other: 10 } as const;
 /** In a cluster, a tour costs as much as an early run. */
 const FIRST_TOUR_RUN = 8;
-/** A long lag costs about as much as a run. One run in `every` of each main workload has one, from run number `first` on. */
-const LONG_LAG_RUNS = { first: 2, firstIfSlow: 10, every: 4, shareOfOthers: 1 / 3 } as const;
-/** Timers or names decide whether a lagging node asks for votes first, so one try says little. */
-const LAGGARD_TRIES = { count: 3, firstRun: 2 } as const;
-/** A server may cut its log on a timer, and the other workloads must change their keys too. */
-const BASIC_LAG_SECONDS = 8;
+/** A long lag costs about as much as a run. One run in `every` of each main workload has one. */
+const LONG_LAG_RUNS = { every: 4, shareOfOthers: 1 / 3 } as const;
+const FIRST_LAGGARD_RUN = 2;
 /** The run ends with its last episode, so this only bounds episodes that take far longer than expected. */
 const WINDOW = { factor: 4, extraMs: 30_000 } as const;
 /** Every node must then recover from its own disk what the other basics did to it. */
@@ -72,14 +66,14 @@ type Chosen = Drawn & { readonly choices: Choices };
 
 /** A first run that has any of the basics has nothing else. */
 export function virtualPhase(run: VirtualRun): PlannedPhase {
-  const { number, runMs, situationOf, startsSlowly } = run;
+  const { number, profile, runMs, situationOf } = run;
   const { first, growth, last, most } = RUN_COST;
   const at = situationOf(false);
   const all = at.isUntriedFirst ? [] : basics(at, run);
   const totalMs = (): number => all.reduce((sum, it) => sum + estimatedMs(it.episode, at), 0);
   const lag = all.length === 0 && runMs === null ? longLag(at, run) : [];
-  const slowFactor = at.nodeCount === 1 && !run.isUsual ? SLOW_RUN.alone : SLOW_RUN.usual;
-  const usual = Math.min(most, (first + growth * number) * (startsSlowly ? slowFactor : 1));
+  const factor = profile.runLength[at.nodeCount === 1 && !run.isUsual ? "alone" : "usual"];
+  const usual = Math.min(most, (first + growth * number) * factor);
   if (runMs === null) all.push(...laggardElections(at, run));
   const wanted = lag.length > 0 ? LONG_LAG_RUNS.shareOfOthers * usual : usual;
   for (
@@ -106,26 +100,23 @@ export function virtualPhase(run: VirtualRun): PlannedPhase {
   };
 }
 
-/** If starts cost much CPU, only the basics that are about a crash have one. */
-function basics(at: Situation, { choices, startsSlowly }: VirtualRun): Chosen[] {
+function basics(at: Situation, { choices, profile }: VirtualRun): Chosen[] {
   return BASICS.flatMap((id) => ifPossible(id, at))
     .filter(({ name }) => choices.countOf("basics", name) <= 0)
     .flatMap(({ name, template }) => {
       // A restart would repair what a snapshot did wrong in memory, before the replicas are compared.
       const isSnapshot = name === "catch-up-from-snapshot";
-      const setting = startsSlowly || isSnapshot ? avoidingCrashes(name, at) : at;
+      const setting = profile.crashShare < 1 || isSnapshot ? avoidingCrashes(name, at) : at;
       const chosen = counted(at, choices, (own) =>
         drawn(own.pick("basics", [name]), template, setting, own),
       );
-      // A large JVM system uses CPU even while it waits.
-      return isSnapshot && !startsSlowly ? chosen.map(withLastingLag) : chosen;
+      const seconds = isSnapshot ? profile.firstLagSeconds : null;
+      return seconds === null ? chosen : chosen.map((it) => withLagOf(seconds, it));
     });
 }
 
-function withLastingLag({ episode, ...rest }: Chosen): Chosen {
-  const steps = episode.steps.map((it, n) =>
-    n === 0 ? { ...it, duration: BASIC_LAG_SECONDS } : it,
-  );
+function withLagOf(seconds: number, { episode, ...rest }: Chosen): Chosen {
+  const steps = episode.steps.map((it, n) => (n === 0 ? { ...it, duration: seconds } : it));
   return { ...rest, episode: { ...episode, steps } };
 }
 
@@ -138,22 +129,17 @@ function ifPossible(name: EpisodeId, at: Situation) {
   return isPossible(TEMPLATES[name], at) ? [{ name, template: TEMPLATES[name] }] : [];
 }
 
-/**
- * Looks for an acknowledgment before a sync. Each try tests one node in one role, so most runs have one. A system that
- * starts slowly has few runs, so its node gets a second try. It then leads, because it had the newer log of its majority.
- */
-function lastPowerLoss(at: Situation, { choices, startsSlowly }: VirtualRun): Chosen[] {
+/** Looks for an acknowledgment before a sync. Each try tests one node in one role, so most runs have one. */
+function lastPowerLoss(at: Situation, { choices, profile }: VirtualRun): Chosen[] {
   if (at.faults.every((it) => it.name !== "power-loss")) return [];
   // Two majorities of an even size share two nodes.
-  const count = startsSlowly && at.nodeCount % 2 === 1 ? 2 : 1;
+  const count = at.nodeCount % 2 === 1 ? profile.lastPowerLosses : 1;
   return triesOf("shared-node-loses-power", count, at, choices);
 }
 
-/** A system that starts slowly rarely gets to this theme in its turn, although it needs no start. */
 function laggardElections(at: Situation, run: VirtualRun): Chosen[] {
-  const { count, firstRun } = LAGGARD_TRIES;
-  if (!run.startsSlowly || !run.isUsual || run.number < firstRun) return [];
-  return triesOf("laggard-needed-for-election", count, at, run.choices);
+  if (!run.isUsual || run.number < FIRST_LAGGARD_RUN) return [];
+  return triesOf("laggard-needed-for-election", run.profile.laggardElections, at, run.choices);
 }
 
 function triesOf(id: EpisodeId, length: number, at: Situation, parent: Choices): Chosen[] {
@@ -164,9 +150,9 @@ function triesOf(id: EpisodeId, length: number, at: Situation, parent: Choices):
 
 /** The node does not crash, so its snapshot must replace what it has in memory, under clients that are still connected. */
 function longLag(at: Situation, run: VirtualRun): Chosen[] {
-  const { choices, isUsual, mainWorkload, number, startsSlowly } = run;
-  const { every, first, firstIfSlow } = LONG_LAG_RUNS;
-  if (!isUsual || number < (startsSlowly ? firstIfSlow : first)) return [];
+  const { choices, isUsual, mainWorkload, number, profile } = run;
+  const { every } = LONG_LAG_RUNS;
+  if (!isUsual || number < profile.firstLongLagRun) return [];
   const own = choices.fork();
   const topic = "run that suits a long lag";
   if (Math.ceil(own.countOf(topic, own.pick(topic, [mainWorkload]))) % every !== 1) return [];
@@ -190,7 +176,8 @@ function withoutCrashes(at: Situation): Situation {
  * Half of the work goes to the kind that never runs out of new states: chains of failures, or the I/O sites of a single
  * node. The other half goes to what has not been tried yet, and then to the themes in turn.
  */
-function nextEpisodes(at: Situation, { choices, isUsual, number, startsSlowly }: VirtualRun) {
+function nextEpisodes(at: Situation, { choices, isUsual, number, profile }: VirtualRun) {
+  const { crashShare, startCost } = profile;
   const isAlone = at.nodeCount === 1;
   const open: Kind = isAlone ? "every I/O site" : "generated";
   const themes = THEMES.filter(
@@ -211,8 +198,8 @@ function nextEpisodes(at: Situation, { choices, isUsual, number, startsSlowly }:
   const tour = TOUR_EPISODES[isAlone && isUsual ? "singleNodeSystem" : "other"];
   const length = kind === "every I/O site" ? tour : 1;
   const gentle = withoutCrashes(at);
-  const avoidsStarts = startsSlowly && kind === "generated" && canUse(kind, gentle, choices);
-  const setting = avoidsStarts && !choices.share("crashes", SLOW_CRASH_SHARE) ? gentle : at;
+  const avoidsStarts = crashShare < 1 && kind === "generated" && canUse(kind, gentle, choices);
+  const setting = avoidsStarts && !choices.share("crashes", crashShare) ? gentle : at;
   const interrupts =
     kind === "generated" &&
     canInterruptElections(at) &&
@@ -224,7 +211,6 @@ function nextEpisodes(at: Situation, { choices, isUsual, number, startsSlowly }:
         : episodeOf(kind, 0, setting, own),
     ),
   );
-  const startCost = startsSlowly ? COST.slowStart : COST.start;
   const cost = chosen.reduce((sum, it) => sum + costOf(it, at.nodeCount, startCost), 0);
   choices.add(topic, part, cost - 1);
   if (part === "themes") choices.add(`${topic} of theme`, kind, cost - 1);

@@ -253,7 +253,7 @@ export class Stepper {
   #postTurn(aheadUs: number): void {
     const { machine, threading, world } = this.#options;
     const wallOffsetMs = machine.wallClockMs() - Math.floor(world.nowUs / 1_000);
-    const wanted = threading?.hasStalls ? "anywhere" : "at new files";
+    const wanted = threading?.stallsAnywhere ? "anywhere" : "at new files";
     const stalls = threading && world.nowUs < this.stallsUntilUs ? wanted : "nowhere";
     const data = turnOf(world.nowUs + aheadUs, wallOffsetMs, stalls);
     this.#channel.post({ command: "run", data });
