@@ -201,3 +201,17 @@ test("the story of an exit has the panic, and the unverified removal before it",
     "nodes/n2/stderr ends with:",
   ]);
 });
+
+test("a story has the fault that began during a wrongly refused compare-and-set", () => {
+  const [invoke, refusal] = operation("cas", [1, 2], "fail");
+  const lines = [
+    ...operation("write", 1),
+    invoke,
+    kill("start", "installed"),
+    { ...refusal, error: "precondition-failed" },
+  ];
+  const history = new History(lines.map((it, index) => ({ index, time: index * SECOND, ...it })));
+  const checkers = { register: invalid("wrong", [1, 4]) };
+  const { steps } = serverStoryOf(runData(history, { valid: false, checkers }), "register/wrong");
+  expect(steps.map((it) => it.kind)).toEqual(["operation", "operation", "fault"]);
+});

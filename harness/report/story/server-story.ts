@@ -5,6 +5,7 @@ import { templateOf } from "../../core/history/log-lines.ts";
 import { messageIn } from "../../core/history/log-record.ts";
 import { harnessNotes, notedLines, stuckIn } from "../../core/history/notes.ts";
 import { isWrite } from "../../core/history/operation-types.ts";
+import { wasExecuted } from "../../core/history/served.ts";
 import { groupName } from "../../core/verdicts/failure-groups.ts";
 import { failuresIn, resultsNamed } from "../../core/verdicts/named-failure.ts";
 import type { Finding } from "../../core/verdicts/verdict.ts";
@@ -163,7 +164,7 @@ function momentsOf(finding: ReportFinding, { blame }: Finding, { history }: RunD
   const stuck = operations.filter(({ invoke }) => invoke.index === placement?.stuck);
   // An operation that timed out ended long after its effect.
   const results = (stuck.length > 0 ? stuck : operations).map(({ completion, invoke }) =>
-    completion?.type === "ok" ? completion : invoke,
+    completion && wasExecuted(completion) ? completion : invoke,
   );
   const [wrong] = [...results, ...nemesisOps].sort((a, b) => b.index - a.index);
   // A watch or a session may have begun long before the write that it got wrong.
