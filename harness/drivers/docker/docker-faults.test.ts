@@ -110,3 +110,12 @@ test("a fault that crashed a node is healed only once the node starts again", as
   const heal = async () => (await restartIfCrashed(node, "disk-error", { holds: true })).holds;
   expect([await heal(), await heal(), await heal()]).toEqual([false, false, true]);
 });
+
+test("a node that was killed after a disk error gets another start if the first fails", async () => {
+  const starts = [false, true];
+  const node = { state: "down", endedBy: null, restart: async () => ({ holds: starts.shift() }) };
+  const heals = [{ holds: true, wasKilled: true }, { holds: true }];
+  const member = { node, serverDisk: { heal: async () => heals.shift() } };
+  const heal = async () => (await DOCKER_FAULTS["disk-error"].heal(member)).holds;
+  expect([await heal(), await heal(), starts]).toEqual([false, true, []]);
+});

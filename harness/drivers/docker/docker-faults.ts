@@ -18,7 +18,7 @@ import { EXIT_REPORT_DELAY_MS, type NodeLimits } from "./limits/node-limits.ts";
 import type { Ended } from "./node-container.ts";
 import type { Pod } from "./pod.ts";
 import type { NodeDisk, StorageCapabilities } from "./storage/node-disk.ts";
-import type { ServerDisk } from "./syscalls/server-disk.ts";
+import type { Healed, ServerDisk } from "./syscalls/server-disk.ts";
 
 /** How long it may take until a node that a crash point has stopped is known to be down. */
 const KILL_MS = 3_000;
@@ -183,10 +183,10 @@ const failedRestarts = new WeakMap<DockerNode, FaultName>();
 export async function restartIfCrashed(
   node: DockerNode,
   fault: FaultName,
-  healed: Verification,
+  { wasKilled, ...healed }: Healed,
 ): Promise<Verification> {
   const isRetry = failedRestarts.get(node) === fault && failedRestarts.delete(node);
-  if (node.state !== "down" || (node.endedBy !== fault && !isRetry)) return healed;
+  if (node.state !== "down" || (node.endedBy !== fault && !wasKilled && !isRetry)) return healed;
   failedRestarts.set(node, fault);
   const restart = await node.restart();
   if (restart.holds) failedRestarts.delete(node);

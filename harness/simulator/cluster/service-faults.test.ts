@@ -114,3 +114,24 @@ test.each([
   });
   expect({ endings, incidents }).toEqual({ endings: [ending], incidents: [] });
 });
+
+test("a full disk that crashed a node is healed only once the node starts again", async () => {
+  const program = `
+    import fs from "node:fs";
+    fs.appendFileSync("starts", "x");
+    if (fs.statSync("starts").size === 2) process.exit(1);
+    setInterval(() => fs.appendFileSync("log", "x".repeat(5_000)), 100);`;
+  await runPrograms({
+    files: { "main.mjs": program },
+    ready: () => new Promise((resolve) => setTimeout(resolve, 500, true)),
+    async drive({ nodeFaults }, wait) {
+      await nodeFaults.inject("n1", { kind: "disk-full" });
+      await wait(1_000);
+      expect(await nodeFaults.heal("n1", "disk-full")).toMatchObject({ holds: false });
+      expect(await nodeFaults.heal("n1", "disk-full")).toMatchObject({
+        holds: true,
+        evidence: { state: "running" },
+      });
+    },
+  });
+});

@@ -101,7 +101,7 @@ export const SERVICE_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
     },
     async heal(target) {
       if (target.node instanceof ServiceNode) target.node.disk.isFull = false;
-      if (target.member.downFor === "disk-full") return restart(target);
+      if (target.member.downFor === "disk-full") return restartAfter("disk-full", target);
       return { holds: true, evidence: { full: false, restarted: false } };
     },
   },
@@ -122,6 +122,16 @@ export async function restart({ id, node, start }: ServiceTarget): Promise<Verif
   if (state !== "down") return { holds: true, evidence: { state, notYet: problem } };
   const exit = node.ending?.by === "itself" && { how: node.ending.how };
   return { holds: false, evidence: { error: `${id} did not start: ${problem}`, ...exit } };
+}
+
+/** The fault is not healed until the node is back, so after a failed start the next heal tries again. */
+export async function restartAfter(
+  fault: NonNullable<ServiceMember["downFor"]>,
+  target: ServiceTarget,
+): Promise<Verification> {
+  const restarted = await restart(target);
+  if (!restarted.holds && target.node.ending?.by === "itself") target.member.downFor ??= fault;
+  return restarted;
 }
 
 export function end({ member, node }: ServiceTarget, ending: Ending): Verification {

@@ -27,7 +27,14 @@ import { sleep, withDeadline } from "../../core/time/waiting.ts";
 import { outside } from "../nodejs/sim-process.ts";
 import type { Reached, Tampering } from "../stepper/disk/call-faults.ts";
 import { SteppedNode } from "../stepper/stepped-node.ts";
-import { ENDINGS, end, restart, SERVICE_FAULTS, type ServiceTarget } from "./service-faults.ts";
+import {
+  ENDINGS,
+  end,
+  restart,
+  restartAfter,
+  SERVICE_FAULTS,
+  type ServiceTarget,
+} from "./service-faults.ts";
 
 interface SteppedTarget extends ServiceTarget {
   readonly node: SteppedNode;
@@ -50,7 +57,7 @@ export const STEPPED_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
     heal(target) {
       const { disk } = target.node;
       disk.setFull(false);
-      if (target.member.downFor === "disk-full") return restart(target);
+      if (target.member.downFor === "disk-full") return restartAfter("disk-full", target);
       return { holds: true, evidence: { full: false, availableBytes: disk.freeBytes } };
     },
   }),
@@ -186,6 +193,6 @@ async function healDiskError(target: SteppedTarget): Promise<Verification> {
     node.disk.calls.hasFailedCalls && node.incarnation === incarnation && node.state === "running";
   if (isSuspect) end(target, ENDINGS.kill);
   else if (member.downFor !== "disk-error") return healed;
-  const { evidence, holds } = await restart(target);
+  const { evidence, holds } = await restartAfter("disk-error", target);
   return { holds, evidence: { lifted: healed.evidence, restart: evidence } };
 }

@@ -20,6 +20,7 @@ import type { IoWatch } from "./io-watch.ts";
 import { type Interceptor, STOP, Strace, type StraceSpec, type Tampering } from "./strace.ts";
 
 export type TracedNodeFault = Extract<NodeFault, { kind: "disk-error" | "disk-slow" }>;
+export type Healed = Verification & { readonly wasKilled?: true };
 type Crash = InjectionOf<"crash-point">;
 
 const CALLS = {
@@ -155,9 +156,9 @@ export class ServerDisk {
 
   /**
    * A server that has seen a disk error may exit much later, or refuse writes from then on. It therefore runs for a
-   * moment on the healed disk, and is then restarted, as an operator would do.
+   * moment on the healed disk, and is then killed. The caller restarts it, as an operator would do.
    */
-  async heal(kind: TracedNodeFault["kind"]): Promise<Verification> {
+  async heal(kind: TracedNodeFault["kind"]): Promise<Healed> {
     const node = this.#node;
     const { killed, ...healed } = await this.#queue.take(async () => {
       if (this.#active?.kind !== kind) return { holds: true, evidence: { calls: 0 } };
@@ -176,9 +177,7 @@ export class ServerDisk {
     });
     if (!killed) return healed;
     await killed;
-    const restart = await node.restart();
-    const evidence = { lifted: healed.evidence, restart: restart.evidence };
-    return { holds: healed.holds && restart.holds, evidence };
+    return { ...healed, wasKilled: true };
   }
 
   /** Attaches to the node's new incarnation, so that the node fault outlasts a restart. */

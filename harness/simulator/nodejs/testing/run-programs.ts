@@ -20,6 +20,8 @@ export interface Scenario {
   readonly env?: Readonly<Record<string, string>>;
   /** Default: `node` and the first file. */
   readonly command?: readonly string[];
+  /** Default: a node is ready at once. */
+  readonly ready?: () => Promise<boolean>;
   /** Runs in the clients' process after the nodes have been started. Default: waits for a minute. */
   readonly drive?: (cluster: Cluster, wait: (ms: number) => Promise<void>) => Promise<unknown>;
 }
@@ -70,7 +72,7 @@ export async function runInFolder(folder: string, scenario: Scenario): Promise<O
       command: () => scenario.command ?? ["node", Object.keys(files)[0] ?? ""],
       env: ({ name }) => ({ NODE: name, PORT: String(PORT), ...scenario.env }),
       ports: { client: PORT },
-      ready: () => true,
+      ready: scenario.ready ?? (() => true),
     },
     nodes: Array.from({ length: nodeCount }, (_, at) => `n${at + 1}`),
     settings: {},
