@@ -1,4 +1,4 @@
-// Gives sockets and servers simulated handles, through undocumented parts of `node:net`. `sockets.test.ts` runs one
+// Gives sockets and servers simulated handles, through undocumented parts of `node:net`. `sockets.live.test.ts` runs one
 // contract against real and simulated sockets, and shows when a new version of Node.js has changed one of those parts.
 import net from "node:net";
 import { assertReachable, tcpOf } from "../hosts.ts";
