@@ -100,7 +100,7 @@ test.each([
 ])("refuses %s in a client", async (what, drive) => {
   const run = runPrograms({ files: { "main.mjs": "" }, drive });
   await expect(run).rejects.toThrow(
-    new RegExp(`^The client used ${what}.* at \\S*escapes\\.test\\.ts:`),
+    new RegExp(`^The client used ${what}.* at \\S*escapes\\.seeds\\.test\\.ts:`),
   );
 });
 
