@@ -100,6 +100,12 @@ test("a loop that counts while it waits is not preempted", () => {
   expect(run("count_until_set").problems[0].error.message).toContain("spins");
 });
 
+test("virtual time passes while a thread makes calls without a pause, unless it reads its data", () => {
+  expect(run("retry_without_pause").output).toBe(
+    "at first: 0 s\nlater: 8 s\nfrom a file: 0 s\nafter a wait: 0 s\n",
+  );
+});
+
 test("a call that blocks in the kernel ends the run with its name", () => {
   const [{ error, kind }] = run("block_in_kernel").problems;
   expect([kind, error.hint]).toEqual(["fatal", expect.stringContaining("--on docker")]);

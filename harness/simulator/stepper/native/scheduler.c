@@ -25,6 +25,7 @@ long block(struct thread *thread, enum interruption interruption) {
   if (thread->state == DEAD) return SETTLED;
   if (interruption != UNINTERRUPTIBLE && is_signaled(thread)) return interrupt(thread, interruption);
   thread->state = BLOCKED;
+  thread->blocked_at_ns = NOW;
   return WAITS;
 }
 
@@ -52,6 +53,7 @@ static void stop_watching(struct thread *thread) {
 void wake(struct thread *thread) {
   if (thread->state != BLOCKED) return;
   stop_watching(thread);
+  note_wait(thread, NOW - thread->blocked_at_ns);
   thread->state = CALLING;
 }
 

@@ -1,5 +1,5 @@
 // Stalls threads at calls and clock reads, as a busy kernel may. Other threads then run inside windows of a few
-// microseconds, which exposes races.
+// microseconds, which exposes races. Stalls also let time pass while a thread loops without waiting.
 #include <fcntl.h>
 
 #include "stepper.h"
@@ -22,6 +22,12 @@
 #define CLOCK_READ_ODDS 2
 #define MAX_CLOCK_READS 2000
 #define MAX_CLOCK_READS_WHILE_STALLING 100
+// A thread that polls or retries without a pause makes a million calls in a virtual second, which costs most of a real
+// minute. After this many calls, it gets only 1,000 a second. It earns calls back while it waits.
+#define MAX_BUSY_CALLS 100000
+#define BUSY_STALL_NS (10 * NS_PER_MS)
+#define CALLS_PER_BUSY_STALL 10
+#define WAIT_PER_CALL_NS (10 * NS_PER_US)
 
 static bool stalls_at_new_files, stalls_anywhere;
 static int64_t next_stall_ns;
@@ -41,12 +47,15 @@ void allow_clock_reads(void) {
     clock_page->reads_left = (int64_t)(random_word() % most);
 }
 
+static struct descriptor *data_file(struct thread *thread) {
+  struct descriptor *file = descriptor_of(thread->process, thread->args[0]);
+  return file && file->kind == DISK_FILE && !file->is_log ? file : NULL;
+}
+
 // Null unless the call writes data to a file.
 static struct descriptor *written_file(struct thread *thread) {
   long call = thread->call;
-  if (call != SYS_write && call != SYS_writev && call != SYS_pwrite64) return NULL;
-  struct descriptor *file = descriptor_of(thread->process, thread->args[0]);
-  return file && file->kind == DISK_FILE && !file->is_log ? file : NULL;
+  return call == SYS_write || call == SYS_writev || call == SYS_pwrite64 ? data_file(thread) : NULL;
 }
 
 // Returns the length of the stall.
@@ -59,7 +68,6 @@ static int64_t stall(struct thread *thread, int least_doublings) {
 }
 
 static bool try_file_stall(struct thread *thread) {
-  if (thread->state != CALLING || thread->attempt.is_retry || thread->attempt.was_stalled) return false;
   struct descriptor *file = written_file(thread);
   bool is_new = file ? !file->was_written : thread->call == SYS_openat && thread->args[2] & O_CREAT;
   if (file) file->was_written = true;
@@ -71,8 +79,23 @@ static bool try_file_stall(struct thread *thread) {
   return true;
 }
 
+void note_wait(struct thread *thread, int64_t ns) {
+  thread->busy_calls = (int)MAX(0, thread->busy_calls - ns / WAIT_PER_CALL_NS);
+}
+
+static bool try_busy_stall(struct thread *thread) {
+  // A recovery that reads its files in small pieces would otherwise look like a stuck node.
+  bool moves_data = thread->call == SYS_read ? data_file(thread) : written_file(thread);
+  if (moves_data || ++thread->busy_calls <= MAX_BUSY_CALLS) return false;
+  thread->busy_calls -= CALLS_PER_BUSY_STALL;
+  thread->stalled_until_ns = NOW + BUSY_STALL_NS;
+  thread->attempt.was_stalled = true;
+  return true;
+}
+
 bool try_stall(struct thread *thread) {
-  if (stalls_at_new_files && try_file_stall(thread)) return true;
+  bool is_new_call = thread->state == CALLING && !thread->attempt.is_retry && !thread->attempt.was_stalled;
+  if (is_new_call && (try_busy_stall(thread) || (stalls_at_new_files && try_file_stall(thread)))) return true;
   if (!may_stall()) return false;
   bool is_at_clock_read = thread->call == SYS_sched_yield && clock_page->reads_left < 0;
   if (random_word() % (is_at_clock_read ? CLOCK_READ_ODDS : CALL_ODDS) != 0) return false;

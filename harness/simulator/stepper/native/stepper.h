@@ -116,8 +116,8 @@ struct thread {
   struct watch *watches;
   int watch_count, watch_capacity;
   bool may_have_signal, goes_first;
-  int yields, short_sleeps, spins;
-  int64_t stalled_until_ns, next_write_stall_ns;
+  int yields, short_sleeps, spins, busy_calls;
+  int64_t blocked_at_ns, stalled_until_ns, next_write_stall_ns;
   int64_t cpu_ns;
   // The word that the kernel clears when the thread exits.
   long exit_word;
@@ -283,6 +283,7 @@ void set_stalling(const struct turn *turn);
 void allow_clock_reads(void);
 // Returns whether the thread, which could go on, has been stalled.
 bool try_stall(struct thread *thread);
+void note_wait(struct thread *thread, int64_t ns);
 
 // spins.c
 bool may_preempt(const struct thread *thread);
