@@ -1,4 +1,5 @@
 import { PAUSE } from "../../nemesis/episodes/catalog/steps.ts";
+import { hasTrait } from "../../nemesis/faults/registry.ts";
 import type { Observation } from "./observe.ts";
 
 /** This covers most of a default hunt. The number doubles each time that the same fault is blamed. */
@@ -17,14 +18,19 @@ export class RestingFaults {
     return [...this.#rests].flatMap(([name, { untilRun }]) => (untilRun > this.#runs ? name : []));
   }
 
-  learn({ faults, stuckAfter = [] }: Observation): void {
+  learn({ faults, stuckAfter = [], unhealed }: Observation): void {
     this.#runs++;
     for (const { fault } of faults)
       this.#injections.set(fault, (this.#injections.get(fault) ?? 0) + 1);
     // Of an episode's faults, the likeliest cause is the one that the system has survived least often.
     const survivals = (fault: string): number =>
       (this.#injections.get(fault) ?? 0) - stuckAfter.filter((it) => it === fault).length;
-    const [blamed] = stuckAfter.toSorted((a, b) => survivals(a) - survivals(b));
+    // A slow disk or link only widens the window for the crash after which a node does not start.
+    const isBystander = (fault: string): number =>
+      Number(unhealed.length > 0 && hasTrait(fault, "onlyDegrades"));
+    const [blamed] = stuckAfter.toSorted(
+      (a, b) => isBystander(a) - isBystander(b) || survivals(a) - survivals(b),
+    );
     if (blamed === undefined) return;
     const runs = 2 * (this.#rests.get(blamed)?.runs ?? FIRST_REST_RUNS / 2);
     // Episodes use a freeze if they cannot have a pause, with the same effect.
