@@ -96,6 +96,7 @@ export async function huntCluster(
     search,
     elapsedMs,
     interrupt,
+    printStatus,
     runner: (plan, its) => runner({ plan, out, context, registry, prune: hunt.prune }, its),
     onStart: (planned) => show?.(() => progressLine(outcome, planned, elapsedMs())),
     onResult(planned, run) {
@@ -118,7 +119,8 @@ export async function huntCluster(
   return clusterReport(outcome);
 }
 
-type Options = RunsOptions & { readonly search: Search };
+type Options = RunsOptions &
+  Pick<ClusterHuntObservers, "printStatus"> & { readonly search: Search };
 
 function executeRuns(options: Options, { driver }: Plan, clock: Clock): Promise<void> {
   const { timeLimitMs } = options;

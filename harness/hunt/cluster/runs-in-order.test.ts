@@ -1,3 +1,6 @@
+import { existsSync, mkdtempSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { UsageError } from "../../core/errors.ts";
@@ -9,7 +12,7 @@ const SPUN = { ...unfinishedRun(new UsageError("a thread spins")), isSkipped: tr
 /** @param turnsOf the turns of the event loop that a seed takes. */
 async function hunted({ resultOf = (_) => true, turnsOf = (_) => 1, ...options }) {
   const [events, budget] = [[], new AbortController()];
-  let [count, running, mostRunning] = [0, 0, 0];
+  let [count, running, mostRunning, turns] = [0, 0, 0, 0];
   await huntRunsInOrder({
     ...{ jobs: 2, keepGoing: false, seedCount: 6, budget: budget.signal, ...options },
     search: {
@@ -20,14 +23,15 @@ async function hunted({ resultOf = (_) => true, turnsOf = (_) => 1, ...options }
       learn: ({ plan }) => events.push(`learn ${plan.seed}`),
       abandon() {},
     },
-    elapsedMs: () => 0,
+    elapsedMs: () => 1_000 * turns,
+    printStatus: (line) => events.push(line),
     interrupt: new AbortController().signal,
     onStart: ({ plan }) => plan.seed === options.lastSeed && budget.abort(),
     onResult: ({ plan }, { summary, wasInterrupted }) =>
       events.push(`${summary.valid} ${plan.seed}${wasInterrupted ? " cut" : ""}`),
     async runner({ seed }, { interrupt }) {
       mostRunning = Math.max(mostRunning, ++running);
-      for (let turn = 0; turn < turnsOf(seed); turn++) await setImmediate();
+      for (let turn = 0; turn < turnsOf(seed); turn++, turns++) await setImmediate();
       running--;
       const valid = resultOf(seed);
       if (typeof valid === "object") return valid;
@@ -56,6 +60,17 @@ test("the budget spares the first run, and a failing run that it cut short is re
   expect((await hunted({ lastSeed: 2 })).results).toBe("true 1");
   const resultOf = (seed) => seed === 1;
   expect((await hunted({ lastSeed: 2, resultOf })).results).toBe("true 1, false 2");
+});
+
+test("an unfinished run is named and kept only if it took most of the hunt", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "unfinished-"));
+  const resultOf = (seed) => seed === 1 || { summary: {}, wasInterrupted: true, folder };
+  const resultsAfter = async (...turns) =>
+    (await hunted({ jobs: 1, lastSeed: 2, resultOf, turnsOf: (seed) => turns[seed - 1] })).results;
+  expect(await resultsAfter(10, 90)).toContain("Seed 2 had not finished after 90 s");
+  expect(existsSync(folder)).toBe(true);
+  expect(await resultsAfter(100, 90)).toBe("true 1");
+  expect(existsSync(folder)).toBe(false);
 });
 
 test("goes on after seeds that spin, unless the first three do", async () => {

@@ -7,6 +7,7 @@ export interface OrderedRunsOptions extends Omit<RunsOptions, "search" | "timeLi
   readonly search: Pick<Search, "abandon" | "learn" | "next">;
   /** Fires when the budget is spent. */
   readonly budget: AbortSignal;
+  readonly printStatus: (line: string) => void;
 }
 
 interface Task {
@@ -17,6 +18,8 @@ interface Task {
 
 /** The search plans in virtual time alone. */
 const NO_DEADLINE = { leftMs: Infinity, overheadMs: 0 };
+/** A hunt that one run held up has tested far less than its budget suggests. */
+const SLOW_RUN = { leastMs: 60_000, shareOfHunt: 1 / 2 } as const;
 
 /**
  * Keeps `jobs` simulations busy. The search learns in the order of seeds, and stays a fixed number of plans ahead, so no
@@ -69,16 +72,23 @@ export async function huntRunsInOrder(options: OrderedRunsOptions): Promise<void
 
 async function simulate(
   planned: PlannedRun,
-  { budget, interrupt, onStart, runner }: OrderedRunsOptions,
+  { budget, elapsedMs, interrupt, onStart, printStatus, runner }: OrderedRunsOptions,
 ): Promise<ClusterRun | null> {
   const ending = planned.isFirst ? interrupt : AbortSignal.any([interrupt, budget]);
   if (ending.aborted) return null;
   onStart(planned);
+  const startedMs = elapsedMs();
   const run = await runner(planned.plan, { interrupt: ending });
   if (!ending.aborted || !(run.wasInterrupted || run.error)) return run;
   const hasFailed = run.summary.valid === false;
   if (hasFailed && interrupt.aborted) return run;
-  discard(run);
+  const tookMs = elapsedMs() - startedMs;
+  const isSlow = tookMs > Math.max(SLOW_RUN.leastMs, SLOW_RUN.shareOfHunt * elapsedMs());
+  if (isSlow && !hasFailed && run.folder)
+    printStatus(
+      `Seed ${planned.plan.seed} had not finished after ${Math.round(tookMs / 1_000)} s, and is not counted. Its logs are in ${run.folder}.`,
+    );
+  else discard(run);
   // A replay executes the whole plan, so it must find the whole run's history and hash.
   return hasFailed ? runner(planned.plan, { interrupt }) : null;
 }
