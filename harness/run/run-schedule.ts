@@ -24,6 +24,7 @@ import { traitsOf } from "../system/node-traits.ts";
 import type { Case } from "./case.ts";
 import { clusterForFaults, type FaultEvents, usesRareLogs } from "./fault-events.ts";
 import { normalizePlan } from "./normalize-schedule.ts";
+import { READS_AFTER_HEAL } from "./plan/fault-timing.ts";
 import { atRate } from "./request-rate.ts";
 import { FINAL_TIMEOUT_MS } from "./runner/run-end.ts";
 import type { RunOptions } from "./runner/run-options.ts";
@@ -38,14 +39,13 @@ import { wantsAllNodes } from "./wants-all-nodes.ts";
  * Clients switch to reads after a fault heals, because new writes would overwrite lost or stale values. For power loss
  * they switch at injection, or else writes that wait for the restart would be executed first.
  */
-const READ_AFTER_FAULTS: Spell = {
+const READ_AFTER_FAULTS: Omit<Spell, "successes"> = {
   begins: ({ thread, value }) =>
     typeof thread === "string" &&
     isFaultRecord(value) &&
     value.nodes.length > 0 &&
     (value.outcome === "healed" ||
       (value.outcome === "installed" && ["power-loss", "crash-point"].includes(value.fault))),
-  successes: 20,
   durationMs: 1_000,
 };
 
@@ -235,7 +235,8 @@ function operationsOf({ plan, workload }: Case, options: WorkloadOptions): Gener
   const { lookInstead } = workload;
   const all = workload.generator(options);
   if (!plan.scenes || !lookInstead) return all;
-  return mapAfter(READ_AFTER_FAULTS, (op) => ({ ...op, value: null, ...lookInstead(op) }), all);
+  const spell = { ...READ_AFTER_FAULTS, successes: plan.readsAfterHeal ?? READS_AFTER_HEAL };
+  return mapAfter(spell, (op) => ({ ...op, value: null, ...lookInstead(op) }), all);
 }
 
 function addedMsOf({ crashTours, failovers }: FaultSetting): number {

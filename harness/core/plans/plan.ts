@@ -199,6 +199,8 @@ export const planSchema = z
     extendsForFailover: z.boolean().exactOptional(),
     /** The most time that the run adds until each I/O site has had its crashes. Default: none. */
     crashTourMs: z.number().nonnegative().exactOptional(),
+    /** With `scenes`, clients only read after a heal, until this many reads succeed. Default: 20. */
+    readsAfterHeal: z.int().nonnegative().exactOptional(),
     /** A simulated plan without it is from an earlier release, and keeps that release's waits for stuck nodes. */
     strictRecovery: z.boolean().exactOptional(),
     /** Faults omitted from the defaults or from `all` because the driver, the machine or the system's claims exclude them. */

@@ -19,6 +19,7 @@ const CRASH_INTERVAL_MS = 500;
 
 /** The partitions that Jepsen uses when it knows no leader. With two nodes, only the first is possible. */
 const JEPSEN_PARTITIONS = ["one", "minority-third", "halves", "majorities-ring"] as const;
+export const READS_AFTER_HEAL = 20;
 
 type Timing = Pick<
   Plan,
@@ -28,6 +29,7 @@ type Timing = Pick<
   | "faultTargets"
   | "flipFlops"
   | "overload"
+  | "readsAfterHeal"
   | "recoveryMs"
   | "scenes"
   | "timeLimitMs"
@@ -91,10 +93,21 @@ export function faultTimingOf(
   };
   const targets = targetsWithoutLeaders(plan.faults);
   if (!flipFlop)
-    return { ...timing, scenes: true, ...(hasLeaders === false && { faultTargets: targets }) };
+    return {
+      ...timing,
+      scenes: true,
+      ...readsAfterHealOf(flags),
+      ...(hasLeaders === false && { faultTargets: targets }),
+    };
   const partition = plan.nodes.length > 2 ? JEPSEN_PARTITIONS : JEPSEN_PARTITIONS.slice(0, 1);
   const faultTargets = targets.partition ? { ...targets, partition } : targets;
   return { ...timing, flipFlops: true, faultTargets };
+}
+
+/** At a low rate, the usual reads would last until the next heal, and nothing would be written. */
+function readsAfterHealOf({ faultInterval, rate }: RunFlags): Pick<Timing, "readsAfterHeal"> {
+  const readsAfterHeal = Math.ceil((rate * faultInterval) / 2.5);
+  return readsAfterHeal < READS_AFTER_HEAL ? { readsAfterHeal } : {};
 }
 
 /** In the simulator, a run goes on until each I/O site has had its crashes, unless the user has aimed them. */
