@@ -219,6 +219,8 @@ export const planSchema = z
       .object({ gapMs: z.number().positive(), firstBurst: burstSchema.exactOptional() })
       .readonly()
       .exactOptional(),
+    /** A simulated partition holds TCP's packets back until its heal. Default: it drops them, and they are retransmitted. */
+    holdsPackets: z.boolean().exactOptional(),
     /** Seeds the simulator's network, disk and timing randomness. Other drivers ignore it. */
     noiseSeed: z.number().int().nonnegative(),
     /**

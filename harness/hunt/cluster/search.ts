@@ -49,6 +49,12 @@ interface Outline {
   readonly isAlone: boolean;
 }
 
+/**
+ * After dropped packets, TCP's backoff keeps a node away for up to as long again. It then misses the next election of
+ * a chain, in which its old messages would do most harm.
+ */
+const HELD_PACKETS_SHARE = 3 / 4;
+
 export class Search {
   readonly workloads: readonly string[];
   readonly isAudited: boolean;
@@ -146,6 +152,7 @@ export class Search {
       ...(latency === undefined && {
         latency: latencyDist ? { ...chosen, kind: this.#hunt.run.latencyDist } : chosen,
       }),
+      ...(choices.share("held packets", HELD_PACKETS_SHARE) && { holdsPackets: true }),
       ...(audit && {
         audit: {
           ...audit,

@@ -70,7 +70,7 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
   #isStopped = false;
 
   constructor(options: ServiceClusterOptions) {
-    const { linkConditions: conditions, nodes, observer, server, world } = options;
+    const { holdsPackets, linkConditions: conditions, nodes, observer, server, world } = options;
     super(nodes, world.clock);
     this.#options = options;
     this.isStepped = Boolean(options.stepped?.size);
@@ -85,7 +85,16 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
       }),
     );
     const seed = deriveSeed(options.seed, "network");
-    this.#tcp = new Tcp({ mocks, world, seed, conditions, observer, hosts, io: this.#io });
+    this.#tcp = new Tcp({
+      mocks,
+      world,
+      seed,
+      conditions,
+      observer,
+      hosts,
+      holdsPackets,
+      io: this.#io,
+    });
     useNetwork(this.#loop, this.#tcp);
     this.#client = clientProcessOf(options, this.#loop);
     this.#clientFaults = options.hasClientProxy ? new ClientFaults(this, options.seed) : null;

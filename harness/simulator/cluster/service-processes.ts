@@ -60,6 +60,7 @@ export interface ServiceClusterOptions {
   readonly folder: string;
   readonly seed: Seed;
   readonly linkConditions: LinkConditions;
+  readonly holdsPackets?: boolean | undefined;
   /** As in the plan. Default: 0. */
   readonly diskLatencyMs?: number | undefined;
   readonly refusesAddons?: boolean;

@@ -1,4 +1,4 @@
-import { drawBelow } from "../../core/random.ts";
+import { drawBelow, logUniform, random } from "../../core/random.ts";
 import type { Segment } from "../engine/incarnation.ts";
 import type { Link } from "./links.ts";
 import type { Tcp } from "./tcp.ts";
@@ -14,6 +14,8 @@ const DATA_WAITS_MS = [
 ];
 /** The kernel's timers are coarse, and expire a few percent late. */
 const LATE_PERMILLE = { least: 10, spread: 35 } as const;
+/** Each connection has its own delay, so a node hears from some peers well before others. */
+const RELEASE_US = { least: 1_000, most: 200_000 } as const;
 
 /**
  * `refusal` is the reset that answers a SYN or data. The peer would retransmit until it got one, which comes to the same
@@ -82,6 +84,17 @@ export class SendQueue {
     this.#sender.onDiscarded(this.#packets.splice(0));
   }
 
+  /** Lets the packets that a partition has held back arrive before their next retransmission, if it has healed. */
+  release(place: number): void {
+    const [[first], { world }] = [this.#packets, this.#tcp.options];
+    if (first === undefined || this.#link.isBlocked) return;
+    const stream = random(this.#link.seed, world.nowUs, place);
+    world.after(logUniform(stream, RELEASE_US.least, RELEASE_US.most), this.#link.label, () => {
+      if (this.#packets[0] === first && !this.#isAbandoned(first) && !this.#isLost(first))
+        this.#deliver();
+    });
+  }
+
   #resetLosses(): void {
     if (this.#losses > 0) this.#tcp.setRecovering(this, this.#link, false);
     this.#losses = this.#waitedMs = 0;
@@ -91,23 +104,25 @@ export class SendQueue {
     this.#tcp.options.world.post(dueUs, this.#link.label, this.#arrive, packet);
   }
 
-  /** Packets that were waiting behind the first arrive with it, so separate writes can be read as one chunk. */
   readonly #arrive = (first: Packet): void => {
-    const packets = this.#packets;
-    if (packets[0] !== first) return;
+    if (this.#packets[0] !== first) return;
     const waitMs = this.#nextWaitMs(first);
     if (this.#isAbandoned(first)) this.discard();
     else if (waitMs <= 0) this.#sender.onTimeout();
     else if (this.#isLost(first)) this.#retransmit(first, waitMs);
-    else {
-      const { nowUs } = this.#tcp.options.world;
-      const next = packets.findIndex(({ dueUs }) => dueUs > nowUs);
-      const arrived = packets.splice(0, next === -1 ? packets.length : next);
-      this.#resetLosses();
-      if (packets[0]) this.#post(packets[0], packets[0].dueUs);
-      this.#sender.onArrived(arrived);
-    }
+    else this.#deliver();
   };
+
+  /** Packets that were waiting behind the first arrive with it, so separate writes can be read as one chunk. */
+  #deliver(): void {
+    const packets = this.#packets;
+    const { nowUs } = this.#tcp.options.world;
+    const next = packets.findIndex(({ dueUs }) => dueUs > nowUs);
+    const arrived = packets.splice(0, next === -1 ? packets.length : next);
+    this.#resetLosses();
+    if (packets[0]) this.#post(packets[0], packets[0].dueUs);
+    this.#sender.onArrived(arrived);
+  }
 
   /** Zero once the kernel gives up. */
   #nextWaitMs({ kind }: Packet): number {

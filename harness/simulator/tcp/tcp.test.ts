@@ -27,8 +27,9 @@ const BOTH_WAYS = new Map([
 ]);
 
 /** Runs `drive` at 2 s. Returns the second at which each event happened, by its name. */
-async function timesOf(drive: Scenario["drive"]) {
+async function timesOf(drive: Scenario["drive"], holdsPackets = false) {
   const { lines } = await runPrograms({
+    holdsPackets,
     files: { "main.mjs": THREE_CONNECTIONS },
     nodeCount: 2,
     async drive(cluster, wait) {
@@ -51,6 +52,17 @@ test("after a partition, data waits for the next retransmission", async () => {
     await network.heal();
   });
   expect(times).toEqual({ "new connect": about(14.4), "writer echo": about(16.4) });
+});
+
+test("held packets arrive soon after a heal that lasts", async () => {
+  const times = await timesOf(async ({ network }, wait) => {
+    for (const ms of [4_000, 4_500]) {
+      await network.partition(BOTH_WAYS);
+      await wait(ms);
+      await network.heal();
+    }
+  }, true);
+  expect(times).toEqual({ "new connect": about(10.6), "writer echo": about(10.6) });
 });
 
 test.each([

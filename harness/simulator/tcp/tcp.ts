@@ -41,6 +41,9 @@ export interface Connected {
   abort(): void;
 }
 
+/** A send queue or a keep-alive timer that waits because of a fault. */
+type Waiter = object & { release?(place: number): void };
+
 export interface Listener {
   readonly process: SocketOwner;
   readonly address: Address;
@@ -52,6 +55,8 @@ export interface TcpOptions extends LinksOptions {
   readonly world: World;
   readonly observer: ServiceObserver;
   readonly io?: IoHooks;
+  /** Whether partitions hold packets back until their heal. Default: they drop them. */
+  readonly holdsPackets?: boolean | undefined;
   /** The declared ports of each host. */
   readonly hosts: ReadonlyMap<string, readonly number[]>;
 }
@@ -75,15 +80,18 @@ export class Tcp {
   readonly #unpowered = new Set<string>();
   /** The number of the event in which each host last lost power. */
   readonly #powerLosses = new Map<string, number>();
-  /** The send queues and keep-alive timers that wait because of a fault. */
-  readonly #recovering = new Set<object>();
+  readonly #recovering = new Set<Waiter>();
   #settledUs = Number.NEGATIVE_INFINITY;
   readonly #explained = new WeakSet<Listener>();
 
   constructor(options: TcpOptions) {
     this.options = options;
     this.links = new Links(options);
-    this.links.onPartition = () => this.#watchAll();
+    this.links.onPartition = () => {
+      this.#watchAll();
+      if (options.holdsPackets)
+        for (const [place, waiter] of [...this.#recovering].entries()) waiter.release?.(place);
+    };
     this.chunking = random(options.seed, "splits").pick(CHUNKINGS);
   }
 
@@ -92,7 +100,7 @@ export class Tcp {
     return this.#recovering.size > 0 ? 0 : this.options.world.nowUs - this.#settledUs;
   }
 
-  setRecovering(waiter: object, link: Link, isRecovering: boolean): void {
+  setRecovering(waiter: Waiter, link: Link, isRecovering: boolean): void {
     if (isRecovering && link.isBetweenNodes) this.#recovering.add(waiter);
     else if (this.#recovering.delete(waiter)) this.#settledUs = this.options.world.nowUs;
   }

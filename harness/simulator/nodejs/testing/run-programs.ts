@@ -16,6 +16,7 @@ export interface Scenario {
   /** Default: one. The nodes are named n1, n2, and so on, and get their name in NODE. */
   readonly nodeCount?: number;
   readonly seed?: number;
+  readonly holdsPackets?: boolean;
   /** More environment variables for every node. */
   readonly env?: Readonly<Record<string, string>>;
   /** Default: `node` and the first file. */
@@ -78,6 +79,7 @@ export async function runInFolder(folder: string, scenario: Scenario): Promise<O
     settings: {},
     folder,
     seed,
+    holdsPackets: scenario.holdsPackets,
     linkConditions: PERFECT_LINKS,
     observer: {
       onOutput(node, _, text) {
