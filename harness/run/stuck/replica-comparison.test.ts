@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { NS_PER_MS } from "../../core/ids.ts";
+import { NEMESIS, NS_PER_MS } from "../../core/ids.ts";
 import { VirtualClock } from "../runner/testing/virtual-clock.ts";
 import { ReplicaComparison } from "./replica-comparison.ts";
 
@@ -49,7 +49,7 @@ test("a replica that lacks the marker may only be behind", async () => {
   expect(await compared(() => null, { isMarked: false })).toBeNull();
 });
 
-test("a comparison also reads the newest keys of earlier episodes, and those with an unknown outcome", async () => {
+test("a comparison also reads the newest keys of earlier episodes, unknown outcomes, and old keys after a crash", async () => {
   const comparison = new ReplicaComparison(PLAN, 20_000);
   let read = [];
   const call = async (_, { arguments: [keys] }) => {
@@ -64,4 +64,9 @@ test("a comparison also reads the newest keys of earlier episodes, and those wit
   await comparison.compare(NODES, options);
   await comparison.compare(NODES, options);
   expect(["0", "49", "50", "99"].filter((it) => read.includes(it))).toEqual(["50", "99"]);
+  const record = { fault: "kill", phase: "start", target: "one", description: "", evidence: null };
+  const value = { ...record, outcome: "installed", nodes: ["n1"] };
+  comparison.onOp({ process: NEMESIS, type: "info", f: "kill", value });
+  await comparison.compare(NODES, options);
+  expect(["0", "1"].filter((it) => read.includes(it))).toEqual(["0"]);
 });

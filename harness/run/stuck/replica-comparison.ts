@@ -1,3 +1,4 @@
+import { faultRecord } from "../../core/faults/faults.ts";
 import type { HarnessNote } from "../../core/history/notes.ts";
 import type { Op } from "../../core/history/op.ts";
 import type { NodeId } from "../../core/ids.ts";
@@ -6,6 +7,7 @@ import type { Plan } from "../../core/plans/plan.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { sleep } from "../../core/time/waiting.ts";
 import type { Json } from "../../core/values/json.ts";
+import { hasTrait } from "../../nemesis/faults/registry.ts";
 import { invokeUnrecorded } from "../runner/audit.ts";
 import { readKeys } from "../runner/read-replica.ts";
 import type { Access } from "./markers.ts";
@@ -16,7 +18,7 @@ type Values = Divergence["values"];
 type Options = Access & { readonly clock: Clock };
 
 /** Each key costs a read on each node. The audit at the end of the run reads all keys. */
-const MOST_KEYS = { first: 20, last: 20, earlier: 20, unknown: 20 } as const;
+const MOST_KEYS = { first: 20, last: 20, earlier: 20, unknown: 20, old: 40 } as const;
 const FIRST_WAIT_MS = 20;
 
 /**
@@ -32,6 +34,10 @@ export class ReplicaComparison {
   #earlier: readonly string[] = [];
   /** The keys of writes with an unknown outcome, which can come back from any node's log much later. */
   readonly #unknown: string[] = [];
+  /** The first acknowledged key after each fault and heal. A node that recovers from old files can lack any period. */
+  readonly #old: string[] = [];
+  #wantsOld = true;
+  #hasCrashed = false;
   #count = 0;
 
   /** @param timeoutMs how long a difference must last. */
@@ -40,12 +46,21 @@ export class ReplicaComparison {
     this.#timeoutMs = timeoutMs;
   }
 
-  onOp({ f, key, process, type }: Op): void {
-    if (type === "ok" || type === "fail" || !["write", "create", "delete"].includes(f)) return;
+  onOp(op: Op): void {
+    const { f, key, process, type } = op;
+    const fault = faultRecord(op)?.fault;
+    this.#wantsOld ||= fault !== undefined;
+    this.#hasCrashed ||= fault !== undefined && hasTrait(fault, "isCrash");
+    if (type === "fail" || !["write", "create", "delete"].includes(f)) return;
     const group = typeof process === "number" ? groupOfProcess(this.#plan, process) : undefined;
     if (!group?.isAudited) return;
     if (type === "info") this.#unknown.push(String(key));
-    else this.#keys.set(group, (this.#keys.get(group) ?? new Set()).add(String(key)));
+    else if (type === "invoke")
+      this.#keys.set(group, (this.#keys.get(group) ?? new Set()).add(String(key)));
+    else if (this.#wantsOld) {
+      this.#old.push(String(key));
+      this.#wantsOld = false;
+    }
   }
 
   /**
@@ -59,7 +74,10 @@ export class ReplicaComparison {
     // Writes are most at risk at the start of a fault and at its end.
     const first = all.flatMap((it) => it.slice(0, MOST_KEYS.first));
     const newest = [...this.#earlier, ...all.flatMap((it) => it.slice(-MOST_KEYS.last))];
-    const keys = new Set([...first, ...newest, ...this.#unknown.slice(-MOST_KEYS.unknown)]);
+    const unknown = this.#unknown.slice(-MOST_KEYS.unknown);
+    const old = this.#hasCrashed ? this.#old.slice(-MOST_KEYS.old) : [];
+    const keys = new Set([...first, ...newest, ...unknown, ...old]);
+    this.#hasCrashed = false;
     this.#earlier = newest.slice(-MOST_KEYS.earlier * Math.max(1, all.length));
     if (nodes.length < 2 || keys.size === 0) return null;
     return this.#lastingDifference(nodes, [...keys], options).catch(() => null);
