@@ -72,7 +72,8 @@ class Paced implements Generator {
       state = { ...state, burst, leftInBurst: burst?.firstKey === firstKey ? burst.operations : 0 };
     if (volley.startNs === state.volley?.startNs) return state;
     const stream = random(seed, "volley", volley.startNs);
-    const length = Math.floor((perVolley * stream.between(25, 175) + stream.below(100)) / 100);
+    const mean = volley.share * perVolley;
+    const length = Math.floor((mean * stream.between(25, 175) + stream.below(100)) / 100);
     const timesNs = Array.from({ length }, () => volley.startNs + stream.below(volley.widthNs));
     return { ...state, volley, timesNs: timesNs.sort((a, b) => a - b) };
   }

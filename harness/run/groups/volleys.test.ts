@@ -49,6 +49,16 @@ test("an outage gets fewer volleys, and one as soon as a write succeeds again", 
   expect(stalled(3_500, 3_540)).toBeGreaterThan(sent(8, 100, { 100: KILLED })(3_500, 3_540));
 });
 
+test("volleys are smaller while all writes fail, except after an election", () => {
+  const volleys = new Volleys(PLAN, { gapMs: 100 });
+  const events = [KILLED, null, KILLED, nemesis({ note: "leader" }), KILLED, null, WRITTEN, null];
+  const areFull = events.map((op, second) => {
+    if (op) volleys.onOp({ ...op, time: second * 1e9 });
+    return volleys.at(second * 1e9).share === 1;
+  });
+  expect(areFull).toEqual([true, false, false, true, true, false, true, true]);
+});
+
 test("no volley starts while the replicas are compared", () => {
   const volleys = new Volleys(PLAN, { gapMs: 100 });
   const gate = { isComparing: true };

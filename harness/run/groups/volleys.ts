@@ -17,6 +17,8 @@ export interface Volley {
   readonly startNs: TimeNs;
   /** The time over which its requests are spread. */
   readonly widthNs: number;
+  /** Its size, compared with the usual one. */
+  readonly share: number;
   /** When the next one starts, unless an event starts it earlier. */
   readonly nextNs: TimeNs;
 }
@@ -25,6 +27,8 @@ export interface Volley {
 const WIDTH = { least: 1, most: 12 } as const;
 /** A long wait without any fault or heal gets up to this many times fewer volleys. That starts sooner while all writes fail. */
 const CALM = { afterNs: 4 * NS_PER_S, afterStalledGaps: 3, most: 5 } as const;
+/** While all writes fail, a few requests test as much as many. Each that fails can also cost a new connection. */
+const STALLED_SHARE = 1 / 3;
 /** The other groups' keys must change during a burst too. */
 const IN_BURST = { requestsBetween: 20, mostVolleys: 120 } as const;
 /** The first fault of one episode in this many gets no volleys, because an idle system has states of its own. */
@@ -40,7 +44,7 @@ export class Volleys {
   readonly #plan: Plan;
   readonly #gapNs: number;
   readonly #random: Random;
-  #latest: Volley = { startNs: -Infinity, widthNs: 0, nextNs: 0 };
+  #latest: Volley = { startNs: -Infinity, widthNs: 0, share: 1, nextNs: 0 };
   #requests = 0;
   #episode = 0;
   #isQuiet = false;
@@ -63,7 +67,7 @@ export class Volleys {
   at(nowNs: TimeNs): Volley {
     if (nowNs < this.#latest.nextNs) return this.#latest;
     if (this.#isPaused()) this.#latest = { ...this.#latest, nextNs: nowNs + this.#gapNs };
-    else this.#start(nowNs);
+    else this.#start(nowNs, this.#stalledNs === null ? 1 : STALLED_SHARE);
     return this.#latest;
   }
 
@@ -96,7 +100,7 @@ export class Volleys {
     const between = Math.max(requestsBetween, (this.burst?.operations ?? 0) / mostVolleys);
     if (op.type === "invoke" && ++this.#requests >= between) this.#start(op.time);
     if (op.type !== "ok" || this.#stalledNs === null || !isWrite(op)) return;
-    if (op.time - this.#stalledNs > 2 * this.#gapNs) this.#start(op.time);
+    if (op.time - this.#stalledNs > 2 * this.#gapNs || this.#latest.share < 1) this.#start(op.time);
     // An earlier write may have been in flight at the fault.
     if (op.time - this.#stalledNs > WIDTH.most * this.#delayNs) this.#stalledNs = null;
   }
@@ -108,9 +112,10 @@ export class Volleys {
       this.burst = episode?.burst ? { ...episode.burst } : null;
     }
     if (!faultRecord(op)?.nodes.length) return;
+    const share = this.#stalledNs === null ? 1 : this.#latest.share;
     this.#changedNs = this.#stalledNs = op.time;
     if (op.time + this.#gapNs < this.#idleUntilNs) this.#idleUntil(op.time + this.#gapNs);
-    if (!this.#isQuiet) this.#start(op.time);
+    if (!this.#isQuiet) this.#start(op.time, share);
     this.#isQuiet = false;
   }
 
@@ -124,14 +129,15 @@ export class Volleys {
   }
 
   /** Events at nearly the same moment share a volley. */
-  #start(startNs: TimeNs): void {
+  #start(startNs: TimeNs, share = 1): void {
     if (startNs < this.#idleUntilNs) return;
-    if (startNs < this.#latest.startNs + this.#latest.widthNs / 2) return;
+    const latest = this.#latest;
+    if (startNs < latest.startNs + latest.widthNs / 2 && share <= latest.share) return;
     const widthNs = this.#delayNs * logUniform(this.#random, WIDTH.least, WIDTH.most);
     const afterNs = this.#stalledNs === null ? CALM.afterNs : CALM.afterStalledGaps * this.#gapNs;
     const calm = Math.min(CALM.most, Math.max(1, (startNs - this.#changedNs) / afterNs));
     const gapNs = (calm * this.#gapNs * this.#random.between(50, 150)) / 100;
-    this.#latest = { startNs, widthNs, nextNs: startNs + widthNs + Math.round(gapNs) };
+    this.#latest = { startNs, widthNs, share, nextNs: startNs + widthNs + Math.round(gapNs) };
     this.#requests = 0;
   }
 }
