@@ -56,6 +56,19 @@ test("reports the lowest failing seed, even if a later one fails sooner", async 
   expect((await hunted({ ...options, keepGoing: true })).results).toContain("false 6");
 });
 
+test("without a number of seeds, a violation does not wait for a slow run, and the plans stay the same", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "overtaking-"));
+  const failed = { summary: { valid: false }, observation: { workMs: 1 }, folder };
+  const resultOf = (seed) => seed !== 3 || failed;
+  const options = { seedCount: null, resultOf, turnsOf: (seed) => (seed === 2 ? 30 : 1) };
+  expect((await hunted(options)).results).toBe("true 1, false 3");
+  expect(existsSync(folder)).toBe(true);
+  const { events } = await hunted({ ...options, keepGoing: true, lastSeed: 6 });
+  expect(events.slice(5, 12).join()).toBe("plan 4,false 3,learn 2,true 2,plan 5,learn 3,plan 6");
+  const slowFirst = { seedCount: null, resultOf: () => false, turnsOf: (seed) => 30 / seed };
+  expect((await hunted(slowFirst)).results).toBe("false 1");
+});
+
 test("the budget spares the first run, and a failing run that it cut short is repeated", async () => {
   expect((await hunted({ lastSeed: 2 })).results).toBe("true 1");
   const resultOf = (seed) => seed === 1;

@@ -24,6 +24,7 @@ const SLOW_RUN = { leastMs: 60_000, shareOfHunt: 1 / 2 } as const;
 /**
  * Keeps `jobs` simulations busy. The search learns in the order of seeds, and stays a fixed number of plans ahead, so no
  * plan depends on which run was faster. The budget only ends the hunt, and never its first run.
+ * Without a number of seeds, the result depends on time anyway, so a violation waits only for the first and simplest run.
  * @throws if the first cluster does not start.
  */
 export async function huntRunsInOrder(options: OrderedRunsOptions): Promise<void> {
@@ -33,12 +34,27 @@ export async function huntRunsInOrder(options: OrderedRunsOptions): Promise<void
   const inTurn = limitedTo(jobs);
   const tasks: Task[] = [];
   let [plannedCount, spoiledRuns, hasResult] = [0, 0, false];
+  const reported = new Set<PlannedRun>();
+  const report = (planned: PlannedRun, run: ClusterRun): void => {
+    if (reported.has(planned)) return;
+    reported.add(planned);
+    options.onResult(planned, run);
+    if (run.summary.valid === false && !keepGoing) stop.abort();
+  };
+  const reportEarly = (planned: PlannedRun, run: ClusterRun | null): ClusterRun | null => {
+    const mayOvertake =
+      seedCount === null && hasResult && tasks.some((it) => it.planned === planned);
+    if (mayOvertake && run?.summary.valid === false && !stop.signal.aborted) report(planned, run);
+    return run;
+  };
   const planAhead = (): void => {
     // With the extra plans, one long run does not leave the other jobs idle.
     while (tasks.length < 2 * jobs - 1 && plannedCount < (seedCount ?? Infinity)) {
       if (interrupt.aborted || (budget.aborted && plannedCount > 0)) return;
       const planned = search.next(NO_DEADLINE);
-      const result = inTurn(() => simulate(planned, { ...options, interrupt }));
+      const result = inTurn(() => simulate(planned, { ...options, interrupt })).then((run) =>
+        reportEarly(planned, run),
+      );
       // The error is thrown when its run is next in order.
       result.catch(() => {});
       tasks.push({ planned, result });
@@ -49,24 +65,25 @@ export async function huntRunsInOrder(options: OrderedRunsOptions): Promise<void
     for (planAhead(); tasks.length > 0; planAhead()) {
       const { planned, result } = tasks.shift() as Task;
       const run = await result;
-      if (run === null || stop.signal.aborted) {
+      if (run === null || (stop.signal.aborted && !reported.has(planned))) {
         search.abandon(planned);
         discard(run);
         continue;
       }
-      const { error, isSkipped, summary } = run;
+      const { error, isSkipped } = run;
       spoiledRuns = error || run.hasProblems ? spoiledRuns + 1 : 0;
       const isOver = spoiledRuns >= MAX_SPOILED_RUNS && !(isSkipped && hasResult);
       if (error && !hasResult && (isOver || !isSkipped)) throw errorOf(error);
       hasResult ||= !isSkipped;
       if (run.observation.workMs > 0) search.learn(planned, run.observation, elapsedMs());
       else search.abandon(planned);
-      options.onResult(planned, run);
-      if (isOver || (summary.valid === false && !keepGoing)) stop.abort();
+      report(planned, run);
+      if (isOver) stop.abort();
     }
   } finally {
     stop.abort();
-    await Promise.allSettled(tasks.map(({ result }) => result.then(discard)));
+    const unreported = tasks.filter(({ planned }) => !reported.has(planned));
+    await Promise.allSettled(unreported.map(({ result }) => result.then(discard)));
   }
 }
 
