@@ -10,6 +10,8 @@ export interface CostProfile {
   readonly crashShare: number;
   /** How long a node lags after its missed writes, in the first test of snapshots. Null keeps the episode's own time. */
   readonly firstLagSeconds: number | null;
+  /** Whether the second run repeats the basics whose outcome depends on chance. */
+  readonly repeatsBasics: boolean;
   readonly firstLongLagRun: number;
   /** How many power losses end a run. */
   readonly lastPowerLosses: number;
@@ -23,6 +25,7 @@ export const QUICK_STARTS: CostProfile = {
   crashShare: 1,
   // A server may cut its log on a timer, and the other workloads must change their keys too.
   firstLagSeconds: 8,
+  repeatsBasics: true,
   firstLongLagRun: 2,
   lastPowerLosses: 1,
   laggardElections: 0,
@@ -35,6 +38,7 @@ export const SLOW_STARTS: CostProfile = {
   crashShare: 0.4,
   // A large JVM system uses CPU even while it waits.
   firstLagSeconds: null,
+  repeatsBasics: false,
   firstLongLagRun: 10,
   // In the second try the node leads, because it had the newer log of its majority.
   lastPowerLosses: 2,

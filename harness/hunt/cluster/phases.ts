@@ -70,18 +70,9 @@ export function choosePhase(at: Situation, workload: string, choices: Choices) {
       const basic = basics[n];
       return basic && drawn(own.pick("basics", [basic.name]), basic.template, at, own);
     });
-  // A client fault tests only the requests that it meets, and costs no recovery, so each workload gets all of them early.
-  const retries = `retries of ${workload}`;
-  const due = at.faults.filter(
-    ({ name }) => isClientFault(name) && choices.countOf(retries, name) <= 0,
-  );
-  if (due.length > 0)
-    return filled("retries", at, choices, Infinity, (own, n) => {
-      const faults = due.slice(n, n + 1).map((it) => own.pickNamed(retries, [it], () => 1));
-      return (
-        faults[0] && drawn("client-retries", TEMPLATES["client-retries"], { ...at, faults }, own)
-      );
-    });
+  const retries = dueRetries(at, workload, choices);
+  if (retries.length > 0)
+    return filled("retries", at, choices, Infinity, (own, n) => retries[n]?.(own));
   const topic = `theme with ${at.nodeCount}`;
   const themes = REAL_THEMES.filter((it) => canUse(it, at, choices));
   const open = (["untried", "generated"] as const).filter((it) => canUse(it, at, choices));
@@ -95,6 +86,20 @@ export function choosePhase(at: Situation, workload: string, choices: Choices) {
   const phase = filled(kind, at, choices, PHASE_MS, (own, n) => episodeOf(kind, n, at, own));
   choices.add(topic, kind, phase.lengthMs / PHASE_MS - 1);
   return phase;
+}
+
+/**
+ * A client fault tests only the requests that it meets, and costs no recovery, so each workload gets all of them early.
+ * @returns a function that draws the episode, for each fault that the workload has not had.
+ */
+export function dueRetries(at: Situation, workload: string, choices: Choices) {
+  const topic = `retries of ${workload}`;
+  return at.faults
+    .filter(({ name }) => isClientFault(name) && choices.countOf(topic, name) <= 0)
+    .map((fault) => (own: Choices): Drawn => {
+      const faults = [own.pickNamed(topic, [fault], () => 1)];
+      return drawn("client-retries", TEMPLATES["client-retries"], { ...at, faults }, own);
+    });
 }
 
 export function canUse(kind: Kind, at: Situation, choices: Choices): boolean {

@@ -299,6 +299,17 @@ describe("the search in the simulator", () => {
     for (const { plan } of runs) expect(planSchema.parse(plan).audit.betweenEpisodes).toBe(true);
   });
 
+  it("repeats two basics in its second run, has each client fault in its third, and varies the partitions", async () => {
+    const runs = await simulated(varied, { nodeCount: 3 });
+    const [, second, third] = runs.map(({ plan }) => plan.phases[0].episodes.slice(0, 2));
+    expect(second.map((it) => it.id)).toEqual([
+      "leader-resumes-isolated",
+      "catch-up-from-snapshot",
+    ]);
+    expect(third.map((it) => it.steps[0].fault)).toEqual(["lost-response", "late-request"]);
+    expect(distinct(runs, (it) => it.holdsPackets ?? false)).toEqual([false, true]);
+  });
+
   it("keeps a given rate and latency", async () => {
     const runs = await simulated(varied, { rate: 30, latency: 0 }, 2);
     expect(

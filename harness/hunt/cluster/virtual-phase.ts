@@ -13,6 +13,7 @@ import {
   canUse,
   type Drawn,
   drawn,
+  dueRetries,
   episodeOf,
   estimatedMs,
   type Kind,
@@ -48,7 +49,8 @@ const TOUR_EPISODES = { singleNodeSystem: 40, other: 10 } as const;
 const FIRST_TOUR_RUN = 8;
 /** A long lag costs about as much as a run. One run in `every` of each main workload has one. */
 const LONG_LAG_RUNS = { every: 4, shareOfOthers: 1 / 3 } as const;
-const FIRST_LAGGARD_RUN = 2;
+/** Earlier runs get neither the additional elections nor the retries, and so stay short. */
+const FIRST_FULL_RUN = 2;
 /** The run ends with its last episode, so this only bounds episodes that take far longer than expected. */
 const WINDOW = { factor: 4, extraMs: 30_000 } as const;
 /** Every node must then recover from its own disk what the other basics did to it. */
@@ -61,6 +63,8 @@ const BASICS: readonly EpisodeId[] = [
   "transfer-to-failed-node",
   LAST_BASIC,
 ];
+/** A read must win a race with the old leader's timer, and a snapshot must cover the right change. */
+const REPEATED_BASICS: readonly EpisodeId[] = ["leader-resumes-isolated", "catch-up-from-snapshot"];
 
 type Chosen = Drawn & { readonly choices: Choices };
 
@@ -74,7 +78,7 @@ export function virtualPhase(run: VirtualRun): PlannedPhase {
   const lag = all.length === 0 && runMs === null ? longLag(at, run) : [];
   const factor = profile.runLength[at.nodeCount === 1 && !run.isUsual ? "alone" : "usual"];
   const usual = Math.min(most, (first + growth * number) * factor);
-  if (runMs === null) all.push(...laggardElections(at, run));
+  if (runMs === null) all.push(...laggardElections(at, run), ...retries(at, run));
   const wanted = lag.length > 0 ? LONG_LAG_RUNS.shareOfOthers * usual : usual;
   for (
     let left = all.length > 0 && number === 0 ? 0 : wanted;
@@ -100,9 +104,10 @@ export function virtualPhase(run: VirtualRun): PlannedPhase {
   };
 }
 
-function basics(at: Situation, { choices, profile }: VirtualRun): Chosen[] {
+function basics(at: Situation, { choices, number, profile }: VirtualRun): Chosen[] {
+  const repeated = number === 1 && profile.repeatsBasics ? REPEATED_BASICS : [];
   return BASICS.flatMap((id) => ifPossible(id, at))
-    .filter(({ name }) => choices.countOf("basics", name) <= 0)
+    .filter(({ name }) => choices.countOf("basics", name) <= Number(repeated.includes(name)))
     .flatMap(({ name, template }) => {
       // A restart would repair what a snapshot did wrong in memory, before the replicas are compared.
       const isSnapshot = name === "catch-up-from-snapshot";
@@ -138,8 +143,13 @@ function lastPowerLoss(at: Situation, { choices, profile }: VirtualRun): Chosen[
 }
 
 function laggardElections(at: Situation, run: VirtualRun): Chosen[] {
-  if (!run.isUsual || run.number < FIRST_LAGGARD_RUN) return [];
+  if (!run.isUsual || run.number < FIRST_FULL_RUN) return [];
   return triesOf("laggard-needed-for-election", run.profile.laggardElections, at, run.choices);
+}
+
+function retries(at: Situation, { choices, mainWorkload, number }: VirtualRun): Chosen[] {
+  if (number < FIRST_FULL_RUN) return [];
+  return dueRetries(at, mainWorkload, choices).flatMap((draw) => counted(at, choices, draw));
 }
 
 function triesOf(id: EpisodeId, length: number, at: Situation, parent: Choices): Chosen[] {
