@@ -33,6 +33,8 @@ export class ServiceMember {
   isReady = false;
   /** The fault of its disk that was active when the node exited. */
   downFor: "disk-error" | "disk-full" | null = null;
+  /** Whether a full disk still explains an exit, although it has space again. */
+  wasJustFull = false;
   readonly #shared: Shared;
   readonly #endpoint: PlacedEndpoint;
   /** Null while the node is down. */
@@ -118,7 +120,7 @@ export class ServiceMember {
     const { isReady, node } = this;
     const [adapter, onEnded] = [this.#adapter, this.#onEnded];
     const isUnplanned = ending.by === "itself" && !this.#isStopping;
-    const cause = isUnplanned ? diskFaultOf(node) : null;
+    const cause = isUnplanned ? diskFaultOf(this) : null;
     this.downFor = cause;
     const output = node.output.describe();
     this.#adapter = null;
@@ -135,7 +137,7 @@ export class ServiceMember {
   }
 }
 
-function diskFaultOf(node: ServerNode): ServiceMember["downFor"] {
+function diskFaultOf({ node, wasJustFull }: ServiceMember): ServiceMember["downFor"] {
   if (!(node instanceof ServiceNode) && node.disk.calls.hasFailedCalls) return "disk-error";
-  return node.disk.isFull ? "disk-full" : null;
+  return node.disk.isFull || wasJustFull ? "disk-full" : null;
 }

@@ -21,6 +21,7 @@ import {
   notReached,
   pointsText,
 } from "../../cluster/server/disk-faults.ts";
+import { AFTER_HEAL_MS } from "../../core/faults/excuses.ts";
 import type { InjectionOf } from "../../core/faults/fault-types.ts";
 import { deriveSeed } from "../../core/random.ts";
 import { sleep, withDeadline } from "../../core/time/waiting.ts";
@@ -54,12 +55,7 @@ export const STEPPED_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
       disk.setFull(true);
       return { holds: true, evidence: { full: true, availableBytes: disk.freeBytes } };
     },
-    heal(target) {
-      const { disk } = target.node;
-      disk.setFull(false);
-      if (target.member.downFor === "disk-full") return restartAfter("disk-full", target);
-      return { holds: true, evidence: { full: false, availableBytes: disk.freeBytes } };
-    },
+    heal: healFullDisk,
   }),
   corruption: onSteppedNode("corruption", {
     inject(target, { corruption }) {
@@ -181,6 +177,17 @@ function stopTampering({ node }: SteppedTarget): Verification {
   const { count } = node.disk.calls.tampered;
   node.disk.calls.tamper(null);
   return { holds: true, evidence: { calls: count } };
+}
+
+/** A server that has met the full disk may still be shutting down. */
+async function healFullDisk(target: SteppedTarget): Promise<Verification> {
+  const { clock, member, node } = target;
+  node.disk.setFull(false);
+  member.wasJustFull = true;
+  if (node.state === "running") await sleep(clock, AFTER_HEAL_MS);
+  member.wasJustFull = false;
+  if (member.downFor === "disk-full") return restartAfter("disk-full", target);
+  return { holds: true, evidence: { full: false, availableBytes: node.disk.freeBytes } };
 }
 
 /** A server that has seen a disk error may exit later, or refuse writes from then on. An operator would restart it. */

@@ -6,6 +6,7 @@ import { type Cluster, PERFECT_LINKS } from "../../../cluster/cluster.ts";
 import { sleep } from "../../../core/time/waiting.ts";
 import { packageRoot } from "../../../node/compiled-entry.ts";
 import { ServiceCluster } from "../../cluster/service-cluster.ts";
+import type { ServiceClusterOptions } from "../../cluster/service-processes.ts";
 import { World } from "../../engine/world.ts";
 
 export const PORT = 8_080;
@@ -21,6 +22,8 @@ export interface Scenario {
   readonly env?: Readonly<Record<string, string>>;
   /** Default: `node` and the first file. */
   readonly command?: readonly string[];
+  /** Whether the command runs under a stepper. */
+  readonly isStepped?: boolean;
   /** Default: a node is ready at once. */
   readonly ready?: () => Promise<boolean>;
   /** Runs in the clients' process after the nodes have been started. Default: waits for a minute. */
@@ -66,15 +69,17 @@ export async function runInFolder(folder: string, scenario: Scenario): Promise<O
   const world = new World();
   const lines: string[] = [];
   const endings: string[] = [];
+  const server: ServiceClusterOptions["server"] = {
+    kind: "server",
+    command: () => scenario.command ?? ["node", Object.keys(files)[0] ?? ""],
+    env: ({ name }) => ({ NODE: name, PORT: String(PORT), ...scenario.env }),
+    ports: { client: PORT },
+    ready: scenario.ready ?? (() => true),
+  };
   const cluster = new ServiceCluster({
     world,
-    server: {
-      kind: "server",
-      command: () => scenario.command ?? ["node", Object.keys(files)[0] ?? ""],
-      env: ({ name }) => ({ NODE: name, PORT: String(PORT), ...scenario.env }),
-      ports: { client: PORT },
-      ready: scenario.ready ?? (() => true),
-    },
+    server,
+    ...(scenario.isStepped && { stepped: new Set([server]) }),
     nodes: Array.from({ length: nodeCount }, (_, at) => `n${at + 1}`),
     settings: {},
     folder,
