@@ -50,6 +50,12 @@ test("plans and learns in one order, whichever run is faster", async () => {
     expect((await hunted({ turnsOf })).events).toEqual(even.events);
 });
 
+test("after its first runs, it plans further ahead, unless it has only one job", async () => {
+  const eventsOf = async (jobs) => (await hunted({ jobs, seedCount: 12 })).events.join();
+  expect(await eventsOf(2)).toContain("true 4,plan 7,plan 8,plan 9,learn 5");
+  expect(await eventsOf(1)).toContain("true 8,plan 9,learn 9");
+});
+
 test("reports the lowest failing seed, even if a later one fails sooner", async () => {
   const options = { resultOf: (seed) => seed === 1, turnsOf: (seed) => (seed === 2 ? 30 : 1) };
   expect((await hunted(options)).results).toBe("true 1, false 2");

@@ -48,8 +48,8 @@ export async function huntRunsInOrder(options: OrderedRunsOptions): Promise<void
     return run;
   };
   const planAhead = (): void => {
-    // With the extra plans, one long run does not leave the other jobs idle.
-    while (tasks.length < 2 * jobs - 1 && plannedCount < (seedCount ?? Infinity)) {
+    const ahead = plansAhead(jobs, plannedCount - tasks.length);
+    while (tasks.length < ahead && plannedCount < (seedCount ?? Infinity)) {
       if (interrupt.aborted || (budget.aborted && plannedCount > 0)) return;
       const planned = search.next(NO_DEADLINE);
       const result = inTurn(() => simulate(planned, { ...options, interrupt })).then((run) =>
@@ -85,6 +85,14 @@ export async function huntRunsInOrder(options: OrderedRunsOptions): Promise<void
     const unreported = tasks.filter(({ planned }) => !reported.has(planned));
     await Promise.allSettled(unreported.map(({ result }) => result.then(discard)));
   }
+}
+
+/**
+ * With extra plans, one long run does not leave the other jobs idle. There are fewer at first, because the first runs
+ * teach the search most, and differ least in length.
+ */
+function plansAhead(jobs: number, finishedCount: number): number {
+  return 1 + (jobs - 1) * (finishedCount < 2 * jobs ? 2 : 4);
 }
 
 async function simulate(
