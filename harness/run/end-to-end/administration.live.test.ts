@@ -5,5 +5,6 @@ import { expectAdminOperations } from "../testing/admin-operations.ts";
 
 test("on child processes, the membership changes and is restored", async () => {
   const driver = await openLocalDriver(raftKv, {});
-  await expectAdminOperations(driver, { system: "raft-kv", timeLimit: 6 });
+  // On a busy machine, one attempt can take 3 s to time out.
+  await expectAdminOperations(driver, { system: "raft-kv", timeLimit: 15 });
 });
