@@ -328,3 +328,19 @@ test("a history of years is reported in a bounded number of intervals", async ()
   expect(served.intervalSeconds).toBe(25_001);
   expect(served.ok.reduce((sum, count) => sum + count)).toBe(2);
 });
+
+test("the reason for a stuck node names no fault that was skipped", async () => {
+  const reasonAfter = async (happenings) => {
+    const { ops } = historyOf([op("read", 0, 10), ...happenings]);
+    const note = noteOp({ note: "stuck", kind: "node", nodes: ["n1"], waitedMs: 1_000, error: "" });
+    const history = new History([...ops, { index: ops.length, time: 2e9, ...note }]);
+    return (await availability().check(history, BUDGET)).doubts[0].reason;
+  };
+  const skipped = {
+    atMs: 40,
+    nemesis: { fault: "kill", outcome: "skipped", description: "no leader" },
+  };
+  const partition = [installed("partition", 20), healed("partition", 30)];
+  expect(await reasonAfter([...partition, skipped])).toContain("the last fault ({n1} | {n2 n3}).");
+  expect(await reasonAfter([skipped])).toContain("the last fault. ");
+});

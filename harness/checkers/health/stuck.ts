@@ -20,12 +20,14 @@ export function stuckNode(history: History, rules: RecoveryRules): CheckerResult
   const symptom = types ? `its '${types.join("' and '")}' requests kept failing` : usual;
   const before = history.before(index);
   const episode = episodesIn(before).at(-1);
-  const starts = faultRecords(before).filter(({ record }) => record.phase === "start");
+  const starts = faultRecords(before).filter(
+    ({ record }) => record.phase === "start" && record.outcome !== "skipped",
+  );
   const steps = episode ? starts.filter(({ op }) => op.index > episode.op.index) : starts.slice(-1);
   const faults = steps.map(({ record }) => record.description).join("; ");
   const like = others.length > 0 ? `, like ${others.join(" and ")}` : "";
   const who = kind === "cluster" ? "The system did not recover" : `Node ${node} is stuck${like}`;
-  const reason = `${who}: ${symptom} in the ${waitedMs / 1_000} s after ${episode ? `the episode '${episode.name}'` : "the last fault"} (${faults}).${error && ` Last error: ${error}.`} If it needs longer, set recoveryTimeout.`;
+  const reason = `${who}: ${symptom} in the ${waitedMs / 1_000} s after ${episode ? `the episode '${episode.name}'` : "the last fault"}${faults && ` (${faults})`}.${error && ` Last error: ${error}.`} If it needs longer, set recoveryTimeout.`;
   // An outage of the whole system has the same name as at the end of a run.
   const outage = kind === "cluster" ? checkRecovery(before, rules) : null;
   const ops = [...steps.map(({ op }) => op.index), index];
