@@ -38,6 +38,13 @@ test("the watchdog's ticks do not shorten the listing of a folder", () => {
   expect(run("list_often").output).toBe("48048 bytes, 0 short lists\n");
 });
 
+test("a tick of the watchdog during the exit of a child leaves no trace in the run", () => {
+  const usual = run("slow_exits");
+  vi.stubEnv("FAULTLINE_STEPPER_CFLAGS", "-O0 -DTICK_US=1000");
+  expect(usual.output).toBe("40 exits signaled at once\n");
+  expect(run("slow_exits")).toEqual(usual);
+});
+
 test("a node's name resolves, and an IPv6 listener accepts IPv4", () => {
   expect(run("dual_stack").output).toMatch(/: 0\n.*: 1\n::ffff:10\.0\.0\.1\n$/);
 });

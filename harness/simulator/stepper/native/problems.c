@@ -6,9 +6,14 @@
 
 #include "stepper.h"
 
-#define TICK_MS 200
+// Ticks come in real time, so they must leave no trace in a run. A test checks that with a shorter period.
+#ifndef TICK_US
+#define TICK_US 200000L
+#endif
+// The CPU time without a call after which we first check whether a thread only waits for another.
+#define FIRST_SUSPECT_MS 100
 // A thread that sleeps in the kernel for this many ticks waits for another thread, which cannot run.
-#define SLEEPING_TICKS 10
+#define SLEEPING_TICKS (2000000 / TICK_US)
 // The same for a thread that waits for a device, as a multiple of the watchdog's time.
 #define DEVICE_PATIENCE 6
 
@@ -36,7 +41,7 @@ void resume_watchdog(void) { hold_ticks(false); }
 // Without SA_RESTART, a tick ends the wait for a thread.
 void start_watchdog(void) {
   sigaction(SIGALRM, &(struct sigaction){.sa_handler = on_tick}, NULL);
-  struct timeval tick = {0, TICK_MS * 1000L};
+  struct timeval tick = {0, TICK_US};
   setitimer(ITIMER_REAL, &(struct itimerval){tick, tick}, NULL);
 }
 
@@ -137,14 +142,15 @@ bool watch_over(struct thread *thread) {
     watched_ns = NOW;
     first_cpu_ms = cpu_ms;
     first_user_ms = user_ms;
-    suspect_ms = TICK_MS / 2;
+    suspect_ms = FIRST_SUSPECT_MS;
     sleeping_ticks = device_ticks = 0;
   }
   sleeping_ticks = state == 'S' ? sleeping_ticks + 1 : 0;
   device_ticks = state == 'D' ? device_ticks + 1 : 0;
-  if (state == 'Z' && thread->id == thread->process->id) reap_killed();
+  if (state == 'Z' && thread->id == thread->process->id) on_process_died(thread->process, SIGKILL);
   else if (cpu_ms - first_cpu_ms > configuration.watchdog_ms) give_up_spinning(thread);
-  else if (sleeping_ticks > SLEEPING_TICKS || device_ticks * TICK_MS > DEVICE_PATIENCE * configuration.watchdog_ms)
+  else if (sleeping_ticks > SLEEPING_TICKS ||
+           device_ticks > 1000L * DEVICE_PATIENCE * configuration.watchdog_ms / TICK_US)
     give_up_blocked(thread);
   if (thread->state == DEAD || state != 'R' || user_ms - first_user_ms < suspect_ms) return false;
   suspect_ms *= 2;

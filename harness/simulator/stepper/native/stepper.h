@@ -216,6 +216,8 @@ struct process *add_process(pid_t id);
 struct thread *add_thread(struct process *process, pid_t id);
 struct thread *find_thread(pid_t id);
 int count_threads(void);
+// Reaps its threads and tells the other processes. `status` counts only if its first thread has been reaped.
+void on_process_died(struct process *process, int status);
 void on_thread_reaped(struct thread *thread, int status);
 // Waits for the end of the processes that have got SIGKILL, which the kernel acts on at once.
 void reap_killed(void);

@@ -80,27 +80,33 @@ static void end_process(struct process *process, int status) {
   report(EXITED, status, NULL, 0);
 }
 
+static void wake_survivors(void) {
+  wake_changed_futexes();
+  wake_waiters(&any_release);
+}
+
 // The first thread of a process stays parked in its `exit`. As a zombie, it would make the process's files unreachable.
 static void on_lone_exit(struct process *process) {
   struct thread *first = find_thread(process->id);
   if (process->thread_count == 1 && first && first->state == PARKED && first->call == SYS_exit)
     first->state = RESUMABLE;
+  wake_survivors();
+}
+
+void on_process_died(struct process *process, int status) {
+  end_process(process, status);
+  note_signals();
+  // Orphans become the stepper's children.
+  while (waitpid(-1, NULL, WNOHANG | __WALL) > 0) continue;
+  wake_survivors();
 }
 
 void on_thread_reaped(struct thread *thread, int status) {
   struct process *process = thread->process;
   bool is_alone = thread->call == SYS_exit && thread->id != process->id && WIFEXITED(status);
   mark_dead(thread);
-  if (is_alone) {
-    on_lone_exit(process);
-  } else {
-    end_process(process, status);
-    note_signals();
-    // Orphans become the stepper's children.
-    while (waitpid(-1, NULL, WNOHANG | __WALL) > 0) continue;
-  }
-  wake_changed_futexes();
-  wake_waiters(&any_release);
+  if (is_alone) on_lone_exit(process);
+  else on_process_died(process, status);
 }
 
 // Every thread but the running one is stopped, so ptrace fails only for one that is dying.
@@ -115,8 +121,7 @@ static struct process *find_killed(void) {
 void reap_killed(void) {
   for (struct process *killed; (killed = find_killed());) {
     end_process(killed, SIGKILL);
-    wake_changed_futexes();
-    wake_waiters(&any_release);
+    wake_survivors();
   }
 }
 
