@@ -34,15 +34,15 @@ test.runIf(process.arch === "arm64")("arm64 has no signed pointers or random ins
   );
 });
 
-test("the watchdog's ticks do not shorten the listing of a folder", () => {
-  expect(run("list_often").output).toBe("48048 bytes, 0 short lists\n");
-});
-
-test("a tick of the watchdog during the exit of a child leaves no trace in the run", () => {
-  const usual = run("slow_exits");
-  vi.stubEnv("FAULTLINE_STEPPER_CFLAGS", "-O0 -DTICK_US=1000");
-  expect(usual.output).toBe("40 exits signaled at once\n");
-  expect(run("slow_exits")).toEqual(usual);
+test.each([
+  ["list_often", "48048 bytes, 0 short lists\n"],
+  ["slow_exits", "40 exits signaled at once\n"],
+  ["open_unwritten_pipe", "0 opens without a writer\n"],
+])("the watchdog's ticks leave no trace in %s", (scenario, output) => {
+  const usual = run(scenario);
+  expect(usual.output).toBe(output);
+  vi.stubEnv("FAULTLINE_STEPPER_CFLAGS", "-O0 -DTICK_US=300");
+  expect(run(scenario)).toEqual(usual);
 });
 
 test("a node's name resolves, and an IPv6 listener accepts IPv4", () => {
