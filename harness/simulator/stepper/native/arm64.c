@@ -11,7 +11,6 @@
 #define INSTRUCTION_BYTES 4
 #define CALL_REGISTER 8
 #define ZERO_REGISTER 31
-#define NO_CALL (-1)
 // The bits of PSTATE that say which kind of branch has led to the instruction.
 #define BRANCH_TYPE (3UL << 10)
 
@@ -53,14 +52,14 @@ void restore_registers(const struct thread *thread) {
 
 void read_call(struct thread *thread) {
   thread->call = (int)thread->registers.regs[CALL_REGISTER];
-  memcpy(thread->args, thread->registers.regs, sizeof thread->args);
+  memcpy(thread->args.all, thread->registers.regs, sizeof thread->args);
   // The handlers know only the modern forms, which have flags.
   if (thread->call == SYS_accept) {
     thread->call = SYS_accept4;
-    thread->args[3] = 0;
+    thread->args.named.flags = 0;
   } else if (thread->call == SYS_renameat) {
     thread->call = SYS_renameat2;
-    thread->args[4] = 0;
+    thread->args.rename.flags = 0;
   }
 }
 

@@ -52,9 +52,9 @@ static const struct {
   long (*handler)(struct thread *thread);
   uint32_t argument, bits, value;
 } conditions[] = {
-    {on_mmap, 3, MAP_SHARED | MAP_ANONYMOUS, MAP_SHARED},
-    {on_mprotect, 2, PROT_WRITE, PROT_WRITE},
-    {on_madvise, 2, UINT32_MAX, MADV_REMOVE},
+    {on_mmap, INDEX_OF(mmap.flags), MAP_SHARED | MAP_ANONYMOUS, MAP_SHARED},
+    {on_mprotect, INDEX_OF(mmap.protection), PROT_WRITE, PROT_WRITE},
+    {on_madvise, INDEX_OF(msync.flags), UINT32_MAX, MADV_REMOVE},
 };
 
 // Returns the end of the instructions, of which there are none for a call without a condition.
@@ -81,7 +81,7 @@ void install_filter(void) {
     if (rule->handler == on_epoll_wait) {
       // Runtimes look at their epoll set all the time, and without a timeout that cannot block.
       *next++ = UNLESS(rule->call, 4);
-      *next++ = LOAD(args[3]);
+      *next++ = LOAD(args[INDEX_OF(epoll_wait.timeout_ms)]);
       *next++ = UNLESS(0, 1);
       *next++ = RETURN(SECCOMP_RET_ALLOW);
       *next++ = RETURN(SECCOMP_RET_TRACE);

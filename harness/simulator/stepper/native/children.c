@@ -10,7 +10,7 @@
   (CLONE_NEWUSER | CLONE_NEWNS | CLONE_NEWPID | CLONE_NEWNET | CLONE_NEWIPC | CLONE_NEWUTS | CLONE_NEWCGROUP)
 
 long on_clone(struct thread *thread) {
-  long flags = thread->args[0];
+  long flags = thread->args.clone_flags;
   if (flags & NEW_NAMESPACE) return refuse(thread, ABSENT, EPERM, "a new namespace");
   if (flags & CLONE_UNTRACED || !(flags & CLONE_THREAD) != !(flags & CLONE_FILES))
     return refuse(thread, UNSUPPORTED, EINVAL, "clone with unusual flags");
@@ -22,7 +22,7 @@ long on_clone(struct thread *thread) {
 }
 
 void on_cloned(struct thread *parent, pid_t id) {
-  long flags = parent->args[0];
+  long flags = parent->args.clone_flags;
   struct process *process = parent->process;
   while (waitpid(id, NULL, __WALL) < 0 && errno == EINTR) continue;
   if (!(flags & CLONE_THREAD)) {
@@ -32,8 +32,8 @@ void on_cloned(struct thread *parent, pid_t id) {
   }
   struct thread *child = add_thread(process, id);
   child->may_have_signal = parent->may_have_signal;
-  if (flags & CLONE_CHILD_CLEARTID) child->exit_word = parent->args[exit_word_argument];
-  parent->call = -1;
+  if (flags & CLONE_CHILD_CLEARTID) child->exit_word = parent->args.all[exit_word_argument];
+  parent->call = NO_CALL;
   if (!(flags & CLONE_VFORK)) return;
   // The kernel would block the parent until the child's exec or exit.
   process->lender = parent;
@@ -46,7 +46,7 @@ long on_exec(struct thread *thread) {
 }
 
 long on_set_tid_address(struct thread *thread) {
-  thread->exit_word = thread->args[0];
+  thread->exit_word = thread->args.address;
   return PASS;
 }
 
@@ -62,25 +62,30 @@ long on_exit_thread(struct thread *thread) {
 // wait4 and waitid
 long on_wait(struct thread *thread) {
   bool is_waitid = thread->call == SYS_waitid;
-  long args[6], options = thread->args[is_waitid ? 3 : 2], usage = thread->args[is_waitid ? 4 : 3];
+  union arguments args = thread->args;
+  int options = is_waitid ? args.waitid.options : args.wait4.options;
+  long usage = is_waitid ? args.waitid.usage : args.wait4.usage;
   siginfo_t info = {0};
-  memcpy(args, thread->args, sizeof args);
-  args[is_waitid ? 3 : 2] = options | WNOHANG;
-  if (is_waitid) args[2] = in_scratch(&info, sizeof info);
-  long result = perform_as(thread, thread->call, args);
-  if (is_waitid) peek(thread, args[2], &info, sizeof info);
+  if (is_waitid) {
+    args.waitid.options |= WNOHANG;
+    args.waitid.info = in_scratch(&info, sizeof info);
+  } else {
+    args.wait4.options |= WNOHANG;
+  }
+  long result = perform_as(thread, thread->call, args.all);
+  if (is_waitid) peek(thread, args.waitid.info, &info, sizeof info);
   if (result == 0 && info.si_pid == 0 && !(options & WNOHANG)) {
     thread->attempt.awaited = &any_release;
     return block(thread, RESTARTS);
   }
   // The real figures differ between runs.
   if (result >= 0 && usage) poke(thread, usage, &(struct rusage){0}, sizeof(struct rusage));
-  if (result >= 0 && is_waitid && thread->args[2]) poke(thread, thread->args[2], &info, sizeof info);
+  if (result >= 0 && is_waitid && thread->args.waitid.info) poke(thread, thread->args.waitid.info, &info, sizeof info);
   return result;
 }
 
 long on_prctl(struct thread *thread) {
-  int option = (int)thread->args[0];
+  int option = (int)thread->args.prctl_option;
   if (option == PR_SET_SECCOMP) return refuse(thread, UNSUPPORTED, EINVAL, "a seccomp filter");
   // The stepper could no longer read the process's files in /proc.
   return option == PR_SET_TSC || option == PR_SET_DUMPABLE ? 0 : PASS;

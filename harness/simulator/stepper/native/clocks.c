@@ -53,44 +53,47 @@ static long give_cpu_time(struct thread *thread, int clock) {
   const struct thread *owner = clock < 0 && ~(clock >> 3) != 0 ? find_thread(~(clock >> 3)) : thread;
   if (!owner) return -EINVAL;
   bool is_thread = clock < 0 ? clock & 4 : clock == CLOCK_THREAD_CPUTIME_ID;
-  return give_timespec(thread, thread->args[1], is_thread ? owner->cpu_ns : owner->process->cpu_ns);
+  return give_timespec(thread, thread->args.get_time.result, is_thread ? owner->cpu_ns : owner->process->cpu_ns);
 }
 
 long on_clock_gettime(struct thread *thread) {
-  int clock = (int)thread->args[0];
+  int clock = thread->args.get_time.id;
   if (clock > CLOCK_TAI) return -EINVAL;
   if (is_cpu_clock(clock)) return give_cpu_time(thread, clock);
-  return give_timespec(thread, thread->args[1], is_wall_clock(clock) ? WALL_NOW : NOW);
+  return give_timespec(thread, thread->args.get_time.result, is_wall_clock(clock) ? WALL_NOW : NOW);
 }
 
 long on_clock_getres(struct thread *thread) {
-  int clock = (int)thread->args[0];
+  const __auto_type call = thread->args.get_time;
+  int clock = call.id;
   if (clock > CLOCK_TAI) return -EINVAL;
   bool is_coarse = clock == CLOCK_REALTIME_COARSE || clock == CLOCK_MONOTONIC_COARSE;
-  return thread->args[1] ? give_timespec(thread, thread->args[1], is_coarse ? NS_PER_MS : 1) : 0;
+  return call.result ? give_timespec(thread, call.result, is_coarse ? NS_PER_MS : 1) : 0;
 }
 
 long on_gettimeofday(struct thread *thread) {
+  const __auto_type call = thread->args.gettimeofday;
   struct timeval now = timeval_of(WALL_NOW);
-  if (thread->args[1]) poke(thread, thread->args[1], &(struct timezone){0, 0}, sizeof(struct timezone));
-  return thread->args[0] ? give(thread, thread->args[0], &now, sizeof now) : 0;
+  if (call.zone) poke(thread, call.zone, &(struct timezone){0, 0}, sizeof(struct timezone));
+  return call.time ? give(thread, call.time, &now, sizeof now) : 0;
 }
 
 long on_time(struct thread *thread) {
   time_t now = WALL_NOW / NS_PER_S;
-  return thread->args[0] && !poke(thread, thread->args[0], &now, sizeof now) ? -EFAULT : now;
+  return thread->args.address && !poke(thread, thread->args.address, &now, sizeof now) ? -EFAULT : now;
 }
 
 long on_times(struct thread *thread) {
   struct tms times = {.tms_utime = thread->process->cpu_ns / NS_PER_TICK};
-  return thread->args[0] && !poke(thread, thread->args[0], &times, sizeof times) ? -EFAULT : NOW / NS_PER_TICK;
+  return thread->args.address && !poke(thread, thread->args.address, &times, sizeof times) ? -EFAULT
+                                                                                           : NOW / NS_PER_TICK;
 }
 
 long on_getrusage(struct thread *thread) {
-  int who = (int)thread->args[0];
+  int who = thread->args.get_time.id;
   int64_t ns = who == RUSAGE_THREAD ? thread->cpu_ns : who == RUSAGE_SELF ? thread->process->cpu_ns : 0;
   struct rusage usage = {.ru_utime = timeval_of(ns), .ru_maxrss = 65536};
-  return give(thread, thread->args[1], &usage, sizeof usage);
+  return give(thread, thread->args.get_time.result, &usage, sizeof usage);
 }
 
 static bool is_sleep(long call) { return call == SYS_nanosleep || call == SYS_clock_nanosleep; }
@@ -118,22 +121,23 @@ static int64_t oversleep_ns(const struct thread *thread) {
 
 // nanosleep and clock_nanosleep
 long on_sleep(struct thread *thread) {
+  const __auto_type call = thread->args.clock_nanosleep;
   bool has_clock = thread->call == SYS_clock_nanosleep;
-  bool is_absolute = has_clock && thread->args[1] & TIMER_ABSTIME;
-  const long *times = thread->args + (has_clock ? 2 : 0);
-  if (has_clock && is_cpu_clock(thread->args[0])) return refuse(thread, UNSUPPORTED, EINVAL, "a sleep on a CPU clock");
+  bool is_absolute = has_clock && call.flags & TIMER_ABSTIME;
+  struct sleep_times times = has_clock ? thread->args.clock_nanosleep.times : thread->args.nanosleep.times;
+  if (has_clock && is_cpu_clock(call.clock)) return refuse(thread, UNSUPPORTED, EINVAL, "a sleep on a CPU clock");
   if (!thread->attempt.is_retry) {
     int64_t ns;
-    long result = peek_timespec(thread, times[0], &ns);
+    long result = peek_timespec(thread, times.wanted, &ns);
     if (result < 0) return result;
     thread->short_sleeps = !is_absolute && ns <= SHORT_SLEEP_NS ? MIN(thread->short_sleeps + 1, WATCHER_SLEEPS) : 0;
-    if (is_absolute) set_clock_deadline(thread, is_wall_clock(thread->args[0]), ns);
+    if (is_absolute) set_clock_deadline(thread, is_wall_clock(call.clock), ns);
     else set_timeout(thread, ns + oversleep_ns(thread));
-    thread->attempt.progress = NOW + ns;
+    thread->attempt.sleep_end_ns = NOW + ns;
   }
   if (has_expired(thread)) return 0;
-  int64_t left = MAX((int64_t)thread->attempt.progress - NOW, 0);
-  if (!is_absolute && times[1] && is_signaled(thread)) give_timespec(thread, times[1], left);
+  int64_t left = MAX(thread->attempt.sleep_end_ns - NOW, 0);
+  if (!is_absolute && times.left && is_signaled(thread)) give_timespec(thread, times.left, left);
   return block(thread, FAILS);
 }
 

@@ -39,7 +39,7 @@ struct descriptor *descriptor_of(struct process *process, long number) {
 
 struct descriptor *held_descriptor(struct thread *thread) {
   if (thread->attempt.held) return thread->attempt.held;
-  struct descriptor *it = descriptor_of(thread->process, thread->args[0]);
+  struct descriptor *it = descriptor_of(thread->process, thread->args.descriptor);
   if (it) it->references++;
   return thread->attempt.held = it;
 }
@@ -64,25 +64,25 @@ void forget_descriptors(struct process *process, unsigned long first, unsigned l
 bool is_nonblocking(const struct descriptor *descriptor) { return fcntl(descriptor->file, F_GETFL) & O_NONBLOCK; }
 
 long on_close(struct thread *thread) {
-  forget_descriptors(thread->process, (unsigned)thread->args[0], (unsigned)thread->args[0]);
+  forget_descriptors(thread->process, (unsigned)thread->args.descriptor, (unsigned)thread->args.descriptor);
   return PASS;
 }
 
 long on_close_range(struct thread *thread) {
-  if (!(thread->args[2] & CLOSE_RANGE_ONLY_MARKS))
-    forget_descriptors(thread->process, (unsigned)thread->args[0], (unsigned)thread->args[1]);
+  const __auto_type call = thread->args.close_range;
+  if (!(call.flags & CLOSE_RANGE_ONLY_MARKS)) forget_descriptors(thread->process, call.first, call.last);
   return PASS;
 }
 
 // dup2 and dup3
 long on_replace(struct thread *thread) {
-  forget_descriptors(thread->process, (unsigned)thread->args[1], (unsigned)thread->args[1]);
+  forget_descriptors(thread->process, thread->args.dup.to, thread->args.dup.to);
   return PASS;
 }
 
 // Tries to take a lock without waiting, and again whenever a lock may have been released.
 static long lock_with(struct thread *thread, long nonblocking_operation) {
-  long result = perform_with(thread, 1, nonblocking_operation);
+  long result = PERFORM_WITH(thread, control.operation, nonblocking_operation);
   if (result != -EAGAIN && result != -EACCES) {
     wake_waiters(&any_release);
     return result;
@@ -92,13 +92,13 @@ static long lock_with(struct thread *thread, long nonblocking_operation) {
 }
 
 long on_flock(struct thread *thread) {
-  if (!(thread->args[1] & LOCK_NB)) return lock_with(thread, thread->args[1] | LOCK_NB);
+  if (!(thread->args.control.operation & LOCK_NB)) return lock_with(thread, thread->args.control.operation | LOCK_NB);
   wake_waiters(&any_release);
   return PASS;
 }
 
 long on_fcntl(struct thread *thread) {
-  switch ((int)thread->args[1]) {
+  switch (thread->args.control.operation) {
     case F_SETLKW:
       return lock_with(thread, F_SETLK);
     case F_OFD_SETLKW:
@@ -108,7 +108,8 @@ long on_fcntl(struct thread *thread) {
       wake_waiters(&any_release);
       return PASS;
     case F_SETFL:
-      return thread->args[2] & O_ASYNC ? refuse(thread, UNSUPPORTED, EINVAL, "signal-driven I/O (O_ASYNC)") : PASS;
+      return thread->args.control.value & O_ASYNC ? refuse(thread, UNSUPPORTED, EINVAL, "signal-driven I/O (O_ASYNC)")
+                                                  : PASS;
     case F_SETLEASE:
     case F_NOTIFY:
       return refuse(thread, UNSUPPORTED, EINVAL, "a lease or a notification of fcntl");
@@ -118,10 +119,10 @@ long on_fcntl(struct thread *thread) {
 }
 
 long on_ioctl(struct thread *thread) {
-  unsigned request = thread->args[1];
+  unsigned request = thread->args.control.operation;
   if (request != FIONREAD && request != SIOCOUTQ && request != SIOCATMARK) return PASS;
   const struct socket *socket = object_of(held_descriptor(thread), &tcp_type);
   if (!socket) return PASS;
   int count = request == FIONREAD ? (int)socket->received.size : 0;
-  return give(thread, thread->args[2], &count, sizeof count);
+  return give(thread, thread->args.control.value, &count, sizeof count);
 }

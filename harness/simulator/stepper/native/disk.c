@@ -29,7 +29,8 @@ long write_to_disk(struct thread *thread, struct descriptor *descriptor, const s
   if (!is_followed) return PASS;
   result = perform(thread);
   if (result <= 0) return result;
-  long flags = fcntl(descriptor->file, F_GETFL), own_flags = thread->call == SYS_pwritev2 ? thread->args[5] : 0;
+  long flags = fcntl(descriptor->file, F_GETFL),
+       own_flags = thread->call == SYS_pwritev2 ? thread->args.transfer.flags : 0;
   struct stat status;
   if ((flags & O_APPEND || own_flags & RWF_APPEND) && fstat(descriptor->file, &status) == 0)
     offset = status.st_size - result;
@@ -41,10 +42,11 @@ long write_to_disk(struct thread *thread, struct descriptor *descriptor, const s
 }
 
 long on_copy_file_range(struct thread *thread) {
-  struct descriptor *to = descriptor_of(thread->process, thread->args[2]);
+  const __auto_type call = thread->args.copy_file_range;
+  struct descriptor *to = descriptor_of(thread->process, call.to);
   off_t offset = -1;
   if (to && to->kind == OUTPUT_STREAM) return -EINVAL;
-  if (thread->args[3] && !peek(thread, thread->args[3], &offset, sizeof offset)) return -EFAULT;
+  if (call.to_offset && !peek(thread, call.to_offset, &offset, sizeof offset)) return -EFAULT;
   return to && to->kind == DISK_FILE ? write_to_disk(thread, to, NULL, offset) : PASS;
 }
 
@@ -56,7 +58,7 @@ static void report_size(struct thread *thread, ino_t inode, off_t size) {
 // Returns what `announce` does.
 static long announce_open(struct thread *thread, const char *path, const struct stat *existing) {
   char real[PATH_MAX];
-  long flags = thread->args[2];
+  long flags = thread->args.open.flags;
   if (!existing) return flags & O_CREAT && find_name_on_disk(path, real) ? announce(thread, CREATES, real, NULL) : 0;
   bool is_cut = flags & O_TRUNC && !(flags & O_EXCL) && S_ISREG(existing->st_mode) && existing->st_size > 0;
   return is_cut && is_on_disk(existing->st_dev) && realpath(path, real) ? announce(thread, TRUNCATES, real, NULL) : 0;
@@ -64,9 +66,9 @@ static long announce_open(struct thread *thread, const char *path, const struct 
 
 // A memory file system has no O_DIRECT before Linux 6.6. A direct write can stay in the disk's cache like any other.
 long open_to_change(struct thread *thread, const char *path, const struct stat *existing) {
-  long flags = thread->args[2], number = announce_open(thread, path, existing);
+  long flags = thread->args.open.flags, number = announce_open(thread, path, existing);
   if (number != 0) return number;
-  number = perform_with(thread, 2, flags & ~O_DIRECT);
+  number = PERFORM_WITH(thread, open.flags, flags & ~O_DIRECT);
   const struct descriptor *descriptor = descriptor_of(thread->process, number);
   if (!descriptor || descriptor->kind != DISK_FILE) return number;
   if (!existing || flags & O_TRUNC) note_modified(descriptor->device, descriptor->inode);
@@ -81,21 +83,22 @@ long open_to_change(struct thread *thread, const char *path, const struct stat *
 
 // A memory file system cannot zero a range, but a hole that is allocated again looks the same.
 static long perform_fallocate(struct thread *thread, ino_t inode) {
-  long mode = thread->args[1], kept = mode & FALLOC_FL_KEEP_SIZE;
+  const __auto_type call = thread->args.fallocate;
+  long mode = call.mode, kept = mode & FALLOC_FL_KEEP_SIZE;
   bool is_zeroing = mode - kept == FALLOC_FL_ZERO_RANGE;
-  long result = perform_with(thread, 1, is_zeroing ? FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE : mode);
+  long result = PERFORM_WITH(thread, fallocate.mode, is_zeroing ? FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE : mode);
   if (result < 0 || !(is_zeroing || mode & FALLOC_FL_PUNCH_HOLE)) return result;
-  struct disk_event hole = {ZEROED, .inode = inode, .offset = thread->args[2], .size = thread->args[3]};
+  struct disk_event hole = {ZEROED, .inode = inode, .offset = call.offset, .size = call.size};
   clear_mapped(inode, hole.offset, hole.size);
   report_event(thread, hole, NULL, NULL);
-  return is_zeroing ? perform_with(thread, 1, kept) : result;
+  return is_zeroing ? PERFORM_WITH(thread, fallocate.mode, kept) : result;
 }
 
 // Stores through a mapping must be reported before the call that removes a part of their sector.
 static void compare_before_resize(const struct thread *thread, ino_t inode) {
   bool has_range = thread->call == SYS_fallocate;
-  off_t offset = thread->args[has_range ? 2 : 1];
-  if (offset >= 0) compare_mapped(inode, offset, has_range ? thread->args[3] : 1);
+  off_t offset = has_range ? thread->args.fallocate.offset : thread->args.truncate.size;
+  if (offset >= 0) compare_mapped(inode, offset, has_range ? thread->args.fallocate.size : 1);
 }
 
 // `path` leads to the file in the stepper too.
@@ -123,5 +126,6 @@ long on_resize(struct thread *thread) {
 
 long on_truncate(struct thread *thread) {
   char path[PATH_MAX];
-  return resolve_path(thread, AT_FDCWD, thread->args[0], path) ? resize(thread, path) : PASS;
+  return resolve_path(thread, (struct path_at){AT_FDCWD, thread->args.truncate.file}, path) ? resize(thread, path)
+                                                                                            : PASS;
 }

@@ -13,20 +13,20 @@
 static bool starts_with(const char *text, const char *start) { return strncmp(text, start, strlen(start)) == 0; }
 
 // The stepper has the same root as the programs, but not the same /proc/self.
-static bool place(const struct thread *thread, long folder, const char *given, char path[PATH_MAX]) {
+static bool place(const struct thread *thread, int folder, const char *given, char path[PATH_MAX]) {
   int size;
   if (starts_with(given, "/proc/self/"))
     size = snprintf(path, PATH_MAX, "/proc/%d/%s", thread->process->id, given + 11);
   else if (starts_with(given, "/dev/fd/")) size = snprintf(path, PATH_MAX, "/proc/%d/fd/%s", thread->id, given + 8);
   else if (given[0] == '/') size = snprintf(path, PATH_MAX, "%s", given);
-  else if ((int)folder == AT_FDCWD) size = snprintf(path, PATH_MAX, "/proc/%d/cwd/%s", thread->id, given);
-  else size = snprintf(path, PATH_MAX, "/proc/%d/fd/%d%s%s", thread->id, (int)folder, given[0] ? "/" : "", given);
+  else if (folder == AT_FDCWD) size = snprintf(path, PATH_MAX, "/proc/%d/cwd/%s", thread->id, given);
+  else size = snprintf(path, PATH_MAX, "/proc/%d/fd/%d%s%s", thread->id, folder, given[0] ? "/" : "", given);
   return size < PATH_MAX;
 }
 
-bool resolve_path(const struct thread *thread, long folder, long address, char path[PATH_MAX]) {
+bool resolve_path(const struct thread *thread, struct path_at file, char path[PATH_MAX]) {
   char given[PATH_MAX] = "";
-  return (!address || peek_string(thread, address, given, sizeof given)) && place(thread, folder, given, path);
+  return (!file.path || peek_string(thread, file.path, given, sizeof given)) && place(thread, file.folder, given, path);
 }
 
 // tee copies nothing from an empty pipe without writers, and would wait if there is one.
@@ -40,12 +40,12 @@ static bool has_writer(int file) {
   return size != 0;
 }
 
-// The open of a named pipe waits for the other side. `progress` has the reader's descriptor, plus 1.
+// The open of a named pipe waits for the other side.
 static long open_named_pipe(struct thread *thread) {
-  long flags = thread->args[2], number = (long)thread->attempt.progress - 1;
+  long flags = thread->args.open.flags, number = thread->attempt.has_pipe ? thread->attempt.pipe : -1;
   bool waits = !(flags & (O_NONBLOCK | O_PATH)) && (flags & O_ACCMODE) != O_RDWR;
   if (number < 0) {
-    number = perform_with(thread, 2, flags | (waits ? O_NONBLOCK : 0));
+    number = PERFORM_WITH(thread, open.flags, flags | (waits ? O_NONBLOCK : 0));
     if (number >= 0) wake_waiters(&any_release);
   }
   const struct descriptor *descriptor = descriptor_of(thread->process, number);
@@ -55,7 +55,8 @@ static long open_named_pipe(struct thread *thread) {
     fcntl(descriptor->file, F_SETFL, flags);
     return number;
   }
-  thread->attempt.progress = descriptor ? number + 1 : 0;
+  thread->attempt.has_pipe = descriptor != NULL;
+  thread->attempt.pipe = (int)number;
   thread->attempt.awaited = &any_release;
   if (descriptor && is_signaled(thread)) {
     forget_descriptors(thread->process, number, number);
@@ -68,30 +69,31 @@ static long open_named_pipe(struct thread *thread) {
 static long perform_on(struct thread *thread, const char *given) {
   char substitute[PATH_MAX];
   if (!substitute_proc_path(thread, given, substitute)) return PASS;
-  return perform_with(thread, 1, in_scratch(substitute, strlen(substitute) + 1));
+  return PERFORM_WITH(thread, file.path, in_scratch(substitute, strlen(substitute) + 1));
 }
 
 long on_open(struct thread *thread) {
+  const __auto_type call = thread->args.open;
   char given[PATH_MAX], path[PATH_MAX];
   struct stat status;
   struct statfs system;
-  if (!peek_string(thread, thread->args[1], given, sizeof given)) return PASS;
-  if (starts_with(given, "/proc/") && !(thread->args[2] & O_TRUNC)) return perform_on(thread, given);
-  if (!place(thread, thread->args[0], given, path)) return -ENAMETOOLONG;
+  if (!peek_string(thread, call.file.path, given, sizeof given)) return PASS;
+  if (starts_with(given, "/proc/") && !(call.flags & O_TRUNC)) return perform_on(thread, given);
+  if (!place(thread, call.file.folder, given, path)) return -ENAMETOOLONG;
   bool exists = stat(path, &status) == 0;
   if (exists && S_ISFIFO(status.st_mode)) {
     if (is_own_device(status.st_dev)) return open_named_pipe(thread);
     // A read-only mount does not protect a named pipe of the host.
     return statfs(path, &system) == 0 && system.f_type == PIPEFS_MAGIC ? PASS : -EACCES;
   }
-  bool may_change = thread->args[2] & (O_CREAT | O_TRUNC | O_DIRECT | (O_TMPFILE & ~O_DIRECTORY));
+  bool may_change = call.flags & (O_CREAT | O_TRUNC | O_DIRECT | (O_TMPFILE & ~O_DIRECTORY));
   return may_change ? open_to_change(thread, path, exists ? &status : NULL) : PASS;
 }
 
 // Returns 0 or an error. The arguments are those of fstatat.
 static long status_of(struct thread *thread, long flags, struct stat *status) {
   char given[PATH_MAX] = "", substitute[PATH_MAX];
-  if (thread->args[1] && !peek_string(thread, thread->args[1], given, sizeof given)) return -EFAULT;
+  if (thread->args.file.path && !peek_string(thread, thread->args.file.path, given, sizeof given)) return -EFAULT;
   long result;
   if (given[0] == '/' && !starts_with(given, "/proc/") && !starts_with(given, "/dev/")) {
     result = fstatat(AT_FDCWD, given, status, (int)flags & AT_SYMLINK_NOFOLLOW) < 0 ? -errno : 0;
@@ -102,7 +104,8 @@ static long status_of(struct thread *thread, long flags, struct stat *status) {
     } it = {0};
     strcpy(it.path, substitute_proc_path(thread, given, substitute) ? substitute : given);
     long at = in_scratch(&it, sizeof it);
-    long args[6] = {thread->args[0], at + (long)sizeof it.status, at, flags & (AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH)};
+    long args[6] = {thread->args.file.folder, at + (long)sizeof it.status, at,
+                    flags & (AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH)};
     result = perform_as(thread, SYS_newfstatat, args);
     memcpy(status, (char *)clock_page->scratch, sizeof *status);
   }
@@ -112,8 +115,8 @@ static long status_of(struct thread *thread, long flags, struct stat *status) {
 
 long on_stat(struct thread *thread) {
   struct stat status;
-  long result = status_of(thread, thread->args[3], &status);
-  return result < 0 ? result : give(thread, thread->args[2], &status, sizeof status);
+  long result = status_of(thread, thread->args.stat.flags, &status);
+  return result < 0 ? result : give(thread, thread->args.stat.status, &status, sizeof status);
 }
 
 long on_fstat(struct thread *thread) {
@@ -121,12 +124,12 @@ long on_fstat(struct thread *thread) {
   const struct descriptor *descriptor = held_descriptor(thread);
   if (!descriptor || fstat(descriptor->file, &status) < 0) return -EBADF;
   normalize_status(&status, false);
-  return give(thread, thread->args[1], &status, sizeof status);
+  return give(thread, thread->args.fstat.status, &status, sizeof status);
 }
 
 long on_statx(struct thread *thread) {
   struct stat it;
-  long result = status_of(thread, thread->args[2], &it);
+  long result = status_of(thread, thread->args.statx.flags, &it);
   if (result < 0) return result;
   struct statx_timestamp time = {.tv_sec = it.st_mtim.tv_sec, .tv_nsec = it.st_mtim.tv_nsec};
   struct statx status = {.stx_mask = STATX_BASIC_STATS,
@@ -145,14 +148,14 @@ long on_statx(struct thread *thread) {
                          .stx_rdev_minor = minor(it.st_rdev),
                          .stx_dev_major = major(it.st_dev),
                          .stx_dev_minor = minor(it.st_dev)};
-  return give(thread, thread->args[4], &status, sizeof status);
+  return give(thread, thread->args.statx.status, &status, sizeof status);
 }
 
 // statfs and fstatfs. Only the node's own file systems have their real size.
 long on_statfs(struct thread *thread) {
   struct statfs it;
   long result = perform(thread);
-  if (result < 0 || !peek(thread, thread->args[1], &it, sizeof it)) return result;
+  if (result < 0 || !peek(thread, thread->args.fstat.status, &it, sizeof it)) return result;
   if (it.f_type != TMPFS_MAGIC || it.f_flags & ST_RDONLY) {
     it.f_blocks = 1 << 24;
     it.f_bfree = it.f_bavail = 1 << 23;
@@ -162,5 +165,5 @@ long on_statfs(struct thread *thread) {
   if (it.f_type != PROC_SUPER_MAGIC) it.f_type = EXT4_SUPER_MAGIC;
   it.f_bsize = it.f_frsize = 4096;
   memset(&it.f_fsid, 0, sizeof it.f_fsid);
-  return give(thread, thread->args[1], &it, sizeof it);
+  return give(thread, thread->args.fstat.status, &it, sizeof it);
 }

@@ -46,7 +46,7 @@ long on_list(struct thread *thread) {
   const struct descriptor *folder = held_descriptor(thread);
   struct statfs system;
   if (!folder || !S_ISDIR(folder->mode) || fstatfs(folder->file, &system) < 0) return PASS;
-  size_t capacity = MIN((unsigned)thread->args[2], sizeof entries);
+  size_t capacity = MIN((unsigned)thread->args.transfer.size, sizeof entries);
   long size;
   pause_watchdog();
   if (is_own_device(folder->device) || system.f_type == PROC_SUPER_MAGIC) {
@@ -65,5 +65,5 @@ long on_list(struct thread *thread) {
     if (thread->call != SYS_getdents64) convert_to_old(entries + at, head.d_reclen);
     at += head.d_reclen;
   }
-  return size > 0 && !poke(thread, thread->args[1], entries, size) ? -EFAULT : size;
+  return size > 0 && !poke(thread, thread->args.transfer.data, entries, size) ? -EFAULT : size;
 }

@@ -14,7 +14,7 @@ static bool is_same_word(const struct thread *one, long one_address, const struc
          one_address - first.start + first.offset == other_address - second.start + second.offset;
 }
 
-static bool is_shared(const struct thread *thread) { return !(thread->args[1] & FUTEX_PRIVATE_FLAG); }
+static bool is_shared(const struct thread *thread) { return !(thread->args.futex.operation & FUTEX_PRIVATE_FLAG); }
 
 // Returns the thread that has waited for the word the longest, after `order`.
 static struct thread *next_waiter(const struct thread *waker, long address, uint32_t bits, uint64_t order) {
@@ -53,38 +53,38 @@ void wake_changed_futexes(void) {
 
 // Returns 0 if the thread must wait.
 static long begin_wait(struct thread *thread, bool is_absolute) {
-  const long *args = thread->args;
-  uint32_t value, bits = is_absolute ? args[5] : FUTEX_BITSET_MATCH_ANY;
+  const __auto_type call = thread->args.futex;
+  uint32_t value, bits = is_absolute ? call.bits : FUTEX_BITSET_MATCH_ANY;
   int64_t ns = 0;
-  long result = args[3] ? peek_timespec(thread, args[3], &ns) : 0;
+  long result = call.timeout ? peek_timespec(thread, call.timeout, &ns) : 0;
   if (result < 0) return result;
   if (bits == 0) return -EINVAL;
-  if (!peek(thread, args[0], &value, sizeof value)) return -EFAULT;
-  if (value != (uint32_t)args[2]) return -EAGAIN;
-  if (args[3] && is_absolute) set_clock_deadline(thread, args[1] & FUTEX_CLOCK_REALTIME, ns);
-  else if (args[3]) set_timeout(thread, ns);
-  thread->attempt.futex = (typeof(thread->attempt.futex)){args[0], value, bits, ++wait_count, is_shared(thread)};
+  if (!peek(thread, call.word, &value, sizeof value)) return -EFAULT;
+  if (value != call.expected) return -EAGAIN;
+  if (call.timeout && is_absolute) set_clock_deadline(thread, call.operation & FUTEX_CLOCK_REALTIME, ns);
+  else if (call.timeout) set_timeout(thread, ns);
+  thread->attempt.futex = (typeof(thread->attempt.futex)){call.word, value, bits, ++wait_count, is_shared(thread)};
   return 0;
 }
 
 static long wait_for_word(struct thread *thread, bool is_absolute) {
   long result = thread->attempt.is_retry ? 0 : begin_wait(thread, is_absolute);
   if (result < 0 || thread->attempt.is_woken) return result;
-  return has_expired(thread) ? -ETIMEDOUT : block(thread, thread->args[3] ? FAILS : RESTARTS);
+  return has_expired(thread) ? -ETIMEDOUT : block(thread, thread->args.futex.timeout ? FAILS : RESTARTS);
 }
 
 static long requeue(struct thread *thread, bool compares) {
-  const long *args = thread->args;
+  const __auto_type call = thread->args.futex_wake;
   uint32_t value;
-  if (!peek(thread, args[0], &value, sizeof value)) return -EFAULT;
-  if (compares && value != (uint32_t)args[5]) return -EAGAIN;
-  long count = (int)args[2] > 0 ? wake_some(thread, args[0], (int)args[2], FUTEX_BITSET_MATCH_ANY) : 0;
+  if (!peek(thread, call.word, &value, sizeof value)) return -EFAULT;
+  if (compares && value != call.operand) return -EAGAIN;
+  long count = call.count > 0 ? wake_some(thread, call.word, call.count, FUTEX_BITSET_MATCH_ANY) : 0;
   uint64_t order = 0;
   struct thread *it;
-  for (int moved = 0; moved < (int)args[3] && (it = next_waiter(thread, args[0], UINT32_MAX, order)); moved++) {
+  for (int moved = 0; moved < call.other_count && (it = next_waiter(thread, call.word, UINT32_MAX, order)); moved++) {
     order = it->attempt.futex.order;
     // The second word's address in another process is unknown. Every waiter must expect a spurious wakeup.
-    if (it->process == thread->process) it->attempt.futex.address = args[4];
+    if (it->process == thread->process) it->attempt.futex.address = call.other_word;
     else wake_waiter(it);
     count++;
   }
@@ -92,35 +92,35 @@ static long requeue(struct thread *thread, bool compares) {
 }
 
 static long change_and_wake(struct thread *thread) {
-  const long *args = thread->args;
-  uint32_t code = args[5], old;
+  const __auto_type call = thread->args.futex_wake;
+  uint32_t code = call.operand, old;
   // Both operands have 12 bits and a sign.
   uint32_t operand = (int32_t)(code << 8) >> 20;
   int32_t bound = (int32_t)(code << 20) >> 20;
   if (code >> 28 & FUTEX_OP_OPARG_SHIFT) operand = 1U << (operand & 31);
-  if (!peek(thread, args[4], &old, sizeof old)) return -EFAULT;
+  if (!peek(thread, call.other_word, &old, sizeof old)) return -EFAULT;
   int32_t signed_old = (int32_t)old;
   uint32_t results[] = {operand, old + operand, old | operand, old & ~operand, old ^ operand};
   bool tests[] = {signed_old == bound, signed_old != bound, (signed_old < bound),
                   signed_old <= bound, signed_old > bound,  signed_old >= bound};
   size_t operation = code >> 28 & 7, test = code >> 24 & 15;
   if (operation >= COUNT(results) || test >= COUNT(tests)) return -ENOSYS;
-  if (!poke(thread, args[4], &results[operation], sizeof old)) return -EFAULT;
-  long count = wake_some(thread, args[0], (int)args[2], FUTEX_BITSET_MATCH_ANY);
-  return count + (tests[test] ? wake_some(thread, args[4], (int)args[3], FUTEX_BITSET_MATCH_ANY) : 0);
+  if (!poke(thread, call.other_word, &results[operation], sizeof old)) return -EFAULT;
+  long count = wake_some(thread, call.word, call.count, FUTEX_BITSET_MATCH_ANY);
+  return count + (tests[test] ? wake_some(thread, call.other_word, call.other_count, FUTEX_BITSET_MATCH_ANY) : 0);
 }
 
 long on_futex(struct thread *thread) {
-  const long *args = thread->args;
-  switch ((int)args[1] & FUTEX_CMD_MASK) {
+  const __auto_type call = thread->args.futex_wake;
+  switch (call.operation & FUTEX_CMD_MASK) {
     case FUTEX_WAIT:
       return wait_for_word(thread, false);
     case FUTEX_WAIT_BITSET:
       return wait_for_word(thread, true);
     case FUTEX_WAKE:
-      return wake_some(thread, args[0], (int)args[2], FUTEX_BITSET_MATCH_ANY);
+      return wake_some(thread, call.word, call.count, FUTEX_BITSET_MATCH_ANY);
     case FUTEX_WAKE_BITSET:
-      return wake_some(thread, args[0], (int)args[2], args[5]);
+      return wake_some(thread, call.word, call.count, call.operand);
     case FUTEX_REQUEUE:
       return requeue(thread, false);
     case FUTEX_CMP_REQUEUE:

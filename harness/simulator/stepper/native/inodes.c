@@ -63,14 +63,15 @@ long on_set_times(struct thread *thread) {
   char path[PATH_MAX];
   struct stat status;
   struct timespec times[2];
-  const long *args = thread->args;
   bool is_modern = thread->call == SYS_utimensat, has_folder = is_modern;
 #ifdef SYS_futimesat
   has_folder |= thread->call == SYS_futimesat;
 #endif
-  long result = perform(thread), given = args[has_folder + 1];
-  if (result < 0 || !resolve_path(thread, has_folder ? args[0] : AT_FDCWD, args[has_folder], path)) return result;
-  if (fstatat(AT_FDCWD, path, &status, is_modern ? (int)args[3] & AT_SYMLINK_NOFOLLOW : 0) < 0) return result;
+  struct path_at file = has_folder ? thread->args.file : (struct path_at){AT_FDCWD, thread->args.utimes.path};
+  long result = perform(thread), given = has_folder ? thread->args.utimensat.times : thread->args.utimes.times;
+  if (result < 0 || !resolve_path(thread, file, path)) return result;
+  if (fstatat(AT_FDCWD, path, &status, is_modern ? thread->args.utimensat.flags & AT_SYMLINK_NOFOLLOW : 0) < 0)
+    return result;
   times[1] = status.st_mtim;
   if (given && is_modern) peek(thread, given, times, sizeof times);
   set_times(&status, given ? times : NULL);

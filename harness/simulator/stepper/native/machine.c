@@ -16,23 +16,24 @@ long on_sysinfo(struct thread *thread) {
   info.freeram = bytes / 4 * 3;
   info.procs = count_threads();
   info.mem_unit = 1;
-  return give(thread, thread->args[0], &info, sizeof info);
+  return give(thread, thread->args.address, &info, sizeof info);
 }
 
 long on_sched_getaffinity(struct thread *thread) {
   uint64_t processors = (1UL << configuration.processors) - 1;
-  if ((unsigned)thread->args[1] < sizeof processors) return -EINVAL;
-  return poke(thread, thread->args[2], &processors, sizeof processors) ? (long)sizeof processors : -EFAULT;
+  if (thread->args.affinity.size < sizeof processors) return -EINVAL;
+  return poke(thread, thread->args.affinity.mask, &processors, sizeof processors) ? (long)sizeof processors : -EFAULT;
 }
 
 long on_getcpu(struct thread *thread) {
-  for (int at = 0; at < 2; at++)
-    if (thread->args[at] && !poke(thread, thread->args[at], &(int){0}, sizeof(int))) return -EFAULT;
+  long results[] = {thread->args.getcpu.processor, thread->args.getcpu.node};
+  for (size_t at = 0; at < COUNT(results); at++)
+    if (results[at] && !poke(thread, results[at], &(int){0}, sizeof(int))) return -EFAULT;
   return 0;
 }
 
 // Addresses must stay the same in every run.
 long on_personality(struct thread *thread) {
-  if ((unsigned)thread->args[0] == QUERY_PERSONALITY) return PASS;
-  return perform_with(thread, 0, thread->args[0] | ADDR_NO_RANDOMIZE);
+  if (thread->args.personality == QUERY_PERSONALITY) return PASS;
+  return PERFORM_WITH(thread, personality, thread->args.personality | ADDR_NO_RANDOMIZE);
 }

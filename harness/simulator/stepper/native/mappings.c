@@ -121,17 +121,17 @@ static void follow(ino_t inode, int file) {
 
 // Only for a shared mapping of a file.
 long on_mmap(struct thread *thread) {
-  const struct descriptor *descriptor = descriptor_of(thread->process, thread->args[4]);
+  const struct descriptor *descriptor = descriptor_of(thread->process, thread->args.mmap.descriptor);
   if (!descriptor || descriptor->kind != DISK_FILE || !is_on_disk(descriptor->device)) return PASS;
   if ((fcntl(descriptor->file, F_GETFL) & O_ACCMODE) != O_RDWR || find_mapped(descriptor->inode)) return PASS;
-  if (thread->args[2] & PROT_WRITE) follow(descriptor->inode, open_again(descriptor->file));
+  if (thread->args.mmap.protection & PROT_WRITE) follow(descriptor->inode, open_again(descriptor->file));
   else has_protected = true;
   return PASS;
 }
 
 // Only if it allows writing. A mapped file without a name cannot be opened, and has nothing to lose.
 long on_mprotect(struct thread *thread) {
-  unsigned long next = thread->args[0], end = next + thread->args[1];
+  unsigned long next = thread->args.mmap.start, end = next + thread->args.mmap.size;
   struct mapping it;
   for (; has_protected && next < end && find_mapping(thread->id, next, &it); next = it.end) {
     if (!it.is_shared || !is_on_disk(it.device) || find_mapped(it.inode)) continue;
@@ -144,6 +144,6 @@ long on_mprotect(struct thread *thread) {
 // Only for MADV_REMOVE, whose hole a comparison would skip.
 long on_madvise(struct thread *thread) {
   struct mapping it;
-  if (!find_mapping(thread->id, thread->args[0], &it) || !is_on_disk(it.device)) return PASS;
+  if (!find_mapping(thread->id, thread->args.address, &it) || !is_on_disk(it.device)) return PASS;
   return refuse(thread, ABSENT, EOPNOTSUPP, "MADV_REMOVE on a data file");
 }

@@ -24,9 +24,8 @@ bool find_name_on_disk(const char *path, char real_path[PATH_MAX]) {
   return snprintf(real_path + size, PATH_MAX - size, "/%s", name) < (int)(PATH_MAX - size);
 }
 
-// The arguments are a folder's descriptor and a path.
-static void look_up(const struct thread *thread, const long args[2], struct name *name) {
-  if (!resolve_path(thread, args[0], args[1], name->path)) name->path[0] = 0;
+static void look_up(const struct thread *thread, struct path_at file, struct name *name) {
+  if (!resolve_path(thread, file, name->path)) name->path[0] = 0;
   name->is_on_disk = name->path[0] && find_name_on_disk(name->path, name->real);
   name->exists = name->is_on_disk && lstat(name->real, &name->status) == 0;
   bool is_link = name->exists && S_ISLNK(name->status.st_mode);
@@ -52,14 +51,16 @@ static void report_removed(struct thread *thread, enum disk_event_kind kind, con
 // linkat, mkdirat, mknodat and symlinkat
 long on_add_name(struct thread *thread) {
   static struct name name;
-  const long *args = thread->args + (thread->call == SYS_linkat ? 2 : thread->call == SYS_symlinkat);
-  look_up(thread, args, &name);
+  struct path_at file = thread->args.file;
+  if (thread->call == SYS_linkat) file = thread->args.rename.to;
+  if (thread->call == SYS_symlinkat) file = thread->args.symlink.link;
+  look_up(thread, file, &name);
   long result = name.is_on_disk && !name.exists ? announce(thread, CREATES, name.real, NULL) : 0;
   if (result == 0) result = perform(thread);
   if (result < 0) return result;
   note_folder_modified(name.path);
   if (thread->call != SYS_linkat) note_path_modified(name.path);
-  look_up(thread, args, &name);
+  look_up(thread, file, &name);
   struct disk_event event = {CREATED, name.status.st_mode, .inode = name.status.st_ino};
   if (is_followed(&name)) report_event(thread, event, on_disk(name.real), NULL);
   return conclude(thread, result, NULL);
@@ -67,7 +68,7 @@ long on_add_name(struct thread *thread) {
 
 long on_unlink(struct thread *thread) {
   static struct name name;
-  look_up(thread, thread->args, &name);
+  look_up(thread, thread->args.file, &name);
   long result = is_followed(&name) ? announce(thread, UNLINKS, name.real, NULL) : 0;
   if (result == 0) result = perform(thread);
   if (result < 0) return result;
@@ -78,8 +79,8 @@ long on_unlink(struct thread *thread) {
 
 long on_rename(struct thread *thread) {
   static struct name from, to;
-  look_up(thread, thread->args, &from);
-  look_up(thread, thread->args + 2, &to);
+  look_up(thread, thread->args.rename.from, &from);
+  look_up(thread, thread->args.rename.to, &to);
   bool is_change = from.exists && to.is_on_disk && !(to.exists && to.status.st_ino == from.status.st_ino);
   long result = is_change ? announce(thread, RENAMES, to.real, from.real) : 0;
   if (result == 0) result = perform(thread);
@@ -87,7 +88,7 @@ long on_rename(struct thread *thread) {
   note_folder_modified(from.path);
   note_folder_modified(to.path);
   if (!is_change) return result;
-  bool is_exchange = thread->args[4] & RENAME_EXCHANGE;
+  bool is_exchange = thread->args.rename.flags & RENAME_EXCHANGE;
   struct disk_event event = {is_exchange ? EXCHANGED : RENAMED, .inode = from.status.st_ino};
   if (is_exchange) event.offset = (off_t)to.status.st_ino;
   else report_removed(thread, is_followed(&from) ? REPLACED : REMOVED, &to);

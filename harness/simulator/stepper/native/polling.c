@@ -17,14 +17,15 @@ long on_epoll_ctl(struct thread *thread) {
 }
 
 long on_epoll_wait(struct thread *thread) {
+  const __auto_type call = thread->args.epoll_wait;
   struct descriptor *set = held_descriptor(thread);
-  int timeout_ms = (int)thread->args[3];
-  if (!set || set->kind != CAN_BLOCK || (int)thread->args[2] <= 0) return PASS;
+  int timeout_ms = call.timeout_ms;
+  if (!set || set->kind != CAN_BLOCK || call.capacity <= 0) return PASS;
   if (is_ready(set, POLLIN)) return PASS;
   // A wait may always last longer. Runtimes round their timeouts down, and would wait a second time for the rest.
   if (timeout_ms >= 0) set_timeout(thread, (timeout_ms + (timeout_ms > 1 ? 1L : 0L)) * NS_PER_MS);
   if (has_expired(thread)) return 0;
-  if (!use_mask(thread, thread->args[4])) return -EFAULT;
+  if (!use_mask(thread, call.mask)) return -EFAULT;
   watch(thread, set, POLLIN);
   return block(thread, FAILS);
 }
@@ -64,19 +65,19 @@ static long use_timespec(struct thread *thread, long address) {
 }
 
 long on_poll(struct thread *thread) {
-  const long *args = thread->args;
+  const __auto_type call = thread->args.poll;
   bool is_ppoll = thread->call == SYS_ppoll;
-  if ((unsigned)args[1] > MAX_POLLED) return -EINVAL;
-  int count = (int)args[1];
-  long result = is_ppoll ? use_timespec(thread, args[2]) : 0;
+  if (call.count > MAX_POLLED) return -EINVAL;
+  int count = (int)call.count;
+  long result = is_ppoll ? use_timespec(thread, call.timeout) : 0;
   if (result < 0) return result;
-  if (!is_ppoll && (int)args[2] >= 0) set_timeout(thread, (int)args[2] * NS_PER_MS);
-  if (!peek(thread, args[0], asked, count * sizeof *asked)) return -EFAULT;
+  if (!is_ppoll && (int)call.timeout >= 0) set_timeout(thread, (int)call.timeout * NS_PER_MS);
+  if (!peek(thread, call.entries, asked, count * sizeof *asked)) return -EFAULT;
   result = poll_asked(thread, count);
-  if (result == 0 && !has_expired(thread)) result = await_asked(thread, count, is_ppoll ? args[3] : 0);
+  if (result == 0 && !has_expired(thread)) result = await_asked(thread, count, is_ppoll ? call.mask : 0);
   if (result == WAITS) return result;
-  poke(thread, args[0], asked, count * sizeof *asked);
-  if (is_ppoll && args[2]) give_timespec(thread, args[2], time_left(thread));
+  poke(thread, call.entries, asked, count * sizeof *asked);
+  if (is_ppoll && call.timeout) give_timespec(thread, call.timeout, time_left(thread));
   return result;
 }
 
@@ -122,17 +123,17 @@ static long use_timeval(struct thread *thread, long address) {
 }
 
 long on_select(struct thread *thread) {
-  const long *args = thread->args;
+  const __auto_type call = thread->args.select;
   bool is_pselect = thread->call == SYS_pselect6;
-  if ((int)args[0] < 0) return -EINVAL;
-  int limit = MIN((int)args[0], MAX_POLLED);
+  if (call.limit < 0) return -EINVAL;
+  int limit = MIN(call.limit, MAX_POLLED);
   size_t size = (limit + BITS_PER_WORD - 1) / BITS_PER_WORD * sizeof(long);
-  long mask = 0, result = (is_pselect ? use_timespec : use_timeval)(thread, args[4]);
+  long mask = 0, result = (is_pselect ? use_timespec : use_timeval)(thread, call.timeout);
   if (result < 0) return result;
-  if (is_pselect && args[5] && !peek(thread, args[5], &mask, sizeof mask)) return -EFAULT;
+  if (is_pselect && call.mask && !peek(thread, call.mask, &mask, sizeof mask)) return -EFAULT;
   for (int set = 0; set < 3; set++) {
     memset(sets[set], 0, size);
-    if (args[set + 1] && !peek(thread, args[set + 1], sets[set], size)) return -EFAULT;
+    if (call.sets[set] && !peek(thread, call.sets[set], sets[set], size)) return -EFAULT;
   }
   int count = ask_for_sets(limit);
   poll_asked(thread, count);
@@ -140,9 +141,9 @@ long on_select(struct thread *thread) {
   if (result == 0 && !has_expired(thread)) result = await_asked(thread, count, mask);
   if (result == WAITS) return result;
   for (int set = 0; result >= 0 && set < 3; set++)
-    if (args[set + 1]) poke(thread, args[set + 1], sets[set], size);
+    if (call.sets[set]) poke(thread, call.sets[set], sets[set], size);
   int64_t left = time_left(thread);
   struct timeval rest = {left / NS_PER_S, left % NS_PER_S / (is_pselect ? 1 : NS_PER_US)};
-  if (args[4]) poke(thread, args[4], &rest, sizeof rest);
+  if (call.timeout) poke(thread, call.timeout, &rest, sizeof rest);
   return result;
 }

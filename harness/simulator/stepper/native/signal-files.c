@@ -68,16 +68,17 @@ static long read_signals(struct thread *thread, struct descriptor *descriptor, c
 static const struct proxy_type signal_type = {read_signals, remove_file};
 
 long on_signalfd(struct thread *thread) {
-  long number = (int)thread->args[0];
+  const __auto_type call = thread->args.signalfd;
+  long number = call.descriptor;
   uint64_t mask;
-  if (!peek(thread, thread->args[1], &mask, sizeof mask)) return -EFAULT;
+  if (!peek(thread, call.mask, &mask, sizeof mask)) return -EFAULT;
   struct signal_file *file = object_of(held_descriptor(thread), &signal_type);
   if (!file && number != -1) return PASS;
   if (!file) {
     file = allocate(sizeof *file);
     file->next = files;
     files = file;
-    number = open_proxy(thread, thread->args[3], &signal_type, file, &file->proxy);
+    number = open_proxy(thread, call.flags, &signal_type, file, &file->proxy);
     if (number < 0) {
       remove_file(file);
       return number;

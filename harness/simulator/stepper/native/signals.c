@@ -70,7 +70,7 @@ bool is_signaled(struct thread *thread) {
 // last call that it has made. The calls here therefore get that argument, although they ignore it.
 long interrupt(struct thread *thread, enum interruption interruption) {
   const struct attempt *attempt = &thread->attempt;
-  long first = thread->args[0], size = sizeof attempt->mask;
+  long first = thread->args.all[0], size = sizeof attempt->mask;
   // ppoll returns at once, and leaves the call's mask in place until the handler has run.
   if (attempt->has_mask) perform_as(thread, SYS_ppoll, (long[6]){first, 0, 0, in_scratch(&attempt->mask, size), size});
   else if (!attempt->is_performed || !attempt->is_restartable) perform_as(thread, SYS_getpid, (long[6]){first});
@@ -86,38 +86,36 @@ bool use_mask(struct thread *thread, long address) {
 // Every call that sends a signal.
 long on_kill(struct thread *thread) {
   long result = perform(thread);
-  const long *args = thread->args;
   bool has_group = thread->call == SYS_tgkill || thread->call == SYS_rt_tgsigqueueinfo;
+  int signal = has_group ? thread->args.tgkill.signal : thread->args.kill.signal;
   if (result < 0) return result;
-  if (!has_group && thread->call != SYS_tkill) {
-    if ((int)args[1] != 0) note_signals();
-  } else if ((int)args[has_group + 1] == SIGKILL) {
-    note_signals();
-  } else {
-    note_thread_signal((pid_t)args[has_group]);
-  }
+  if ((has_group || thread->call == SYS_tkill) && signal != SIGKILL)
+    note_thread_signal(has_group ? thread->args.tgkill.thread : thread->args.kill.target);
+  else if (signal != 0) note_signals();
   return result;
 }
 
 long on_sigaction(struct thread *thread) {
-  if ((int)thread->args[0] == SIGSEGV && thread->args[1])
-    peek(thread, thread->args[1], thread->process->segv_action, sizeof thread->process->segv_action);
+  const __auto_type call = thread->args.sigaction;
+  if (call.signal == SIGSEGV && call.action)
+    peek(thread, call.action, thread->process->segv_action, sizeof thread->process->segv_action);
   return PASS;
 }
 
 // rt_sigsuspend and pause
 long on_sigsuspend(struct thread *thread) {
-  if (thread->call == SYS_rt_sigsuspend && !use_mask(thread, thread->args[0])) return -EFAULT;
+  if (thread->call == SYS_rt_sigsuspend && !use_mask(thread, thread->args.address)) return -EFAULT;
   return block(thread, FAILS);
 }
 
 long on_sigtimedwait(struct thread *thread) {
+  const __auto_type call = thread->args.sigtimedwait;
   uint64_t wanted;
   int64_t ns = 0;
-  long result = thread->args[2] ? peek_timespec(thread, thread->args[2], &ns) : 0;
+  long result = call.timeout ? peek_timespec(thread, call.timeout, &ns) : 0;
   if (result < 0) return result;
-  if (!peek(thread, thread->args[0], &wanted, sizeof wanted)) return -EFAULT;
+  if (!peek(thread, call.mask, &wanted, sizeof wanted)) return -EFAULT;
   if (pending_signals(thread->id) & wanted) return PASS;
-  if (thread->args[2]) set_timeout(thread, ns);
+  if (call.timeout) set_timeout(thread, ns);
   return has_expired(thread) ? -EAGAIN : block(thread, FAILS);
 }

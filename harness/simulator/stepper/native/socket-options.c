@@ -59,11 +59,12 @@ static bool is_about_keep_alive(int level, int name) {
 }
 
 long on_set_option(struct thread *thread) {
+  const __auto_type call = thread->args.option;
   struct socket *socket = object_of(held_descriptor(thread), &tcp_type);
   if (!socket) return PASS;
-  struct socket_option it = {(int)thread->args[1], (int)thread->args[2], thread->args[4], ""};
+  struct socket_option it = {call.level, call.name, call.size, ""};
   it.size = MIN(it.size, sizeof it.value);
-  if (!peek(thread, thread->args[3], it.value, it.size)) return -EFAULT;
+  if (!peek(thread, call.value, it.value, it.size)) return -EFAULT;
   bool is_general = it.level == SOL_SOCKET;
   // These need features of the kernel that not every machine has.
   if ((is_general && it.name == SO_ZEROCOPY) || (it.level == IPPROTO_TCP && it.name == TCP_ULP) ||
@@ -78,10 +79,11 @@ long on_set_option(struct thread *thread) {
 }
 
 static long give_option(struct thread *thread, const void *value, socklen_t size) {
+  const __auto_type call = thread->args.option;
   socklen_t capacity;
-  if (!peek(thread, thread->args[4], &capacity, sizeof capacity)) return -EFAULT;
+  if (!peek(thread, call.size, &capacity, sizeof capacity)) return -EFAULT;
   size = MIN(size, capacity);
-  return poke(thread, thread->args[3], value, size) ? give(thread, thread->args[4], &size, sizeof size) : -EFAULT;
+  return poke(thread, call.value, value, size) ? give(thread, call.size, &size, sizeof size) : -EFAULT;
 }
 
 static long give_info(struct thread *thread, const struct socket *socket) {
@@ -95,7 +97,7 @@ static long give_info(struct thread *thread, const struct socket *socket) {
 long on_get_option(struct thread *thread) {
   const struct socket *socket = object_of(held_descriptor(thread), &tcp_type);
   if (!socket) return PASS;
-  int level = (int)thread->args[1], name = (int)thread->args[2], value = int_option(socket, level, name);
+  int level = thread->args.option.level, name = thread->args.option.name, value = int_option(socket, level, name);
   const struct socket_option *entry = entry_of(socket, level, name);
   static const char zeros[16];
   if (entry) return give_option(thread, entry->value, entry->size);

@@ -27,20 +27,19 @@ static bool is_local(uint32_t address) {
 }
 
 // Returns 0 or an error. `unknown` is the error for an IPv6 address that no host has.
-static long peek_endpoint(const struct thread *thread, long address, long size, int unknown, struct endpoint *to) {
+static long peek_endpoint(const struct thread *thread, struct socket_name name, int unknown, struct endpoint *to) {
   union any_address it = {0};
-  if (!peek(thread, address, &it, MIN((socklen_t)size, sizeof it))) return -EFAULT;
+  if (!peek(thread, name.address, &it, MIN((socklen_t)name.size, sizeof it))) return -EFAULT;
   const struct in6_addr *ipv6 = &it.ipv6.sin6_addr;
   *to = (struct endpoint){it.ipv4.sin_addr.s_addr, ntohs(it.ipv4.sin_port), false};
-  if (it.any.sa_family == AF_INET) return (socklen_t)size < sizeof it.ipv4 ? -EINVAL : 0;
+  if (it.any.sa_family == AF_INET) return (socklen_t)name.size < sizeof it.ipv4 ? -EINVAL : 0;
   if (it.any.sa_family != AF_INET6) return -EAFNOSUPPORT;
   to->is_ipv6 = !IN6_IS_ADDR_V4MAPPED(ipv6);
   to->address = IN6_IS_ADDR_LOOPBACK(ipv6) ? htonl(INADDR_LOOPBACK) : ipv6->s6_addr32[3];
   return to->is_ipv6 && !IN6_IS_ADDR_LOOPBACK(ipv6) && !IN6_IS_ADDR_UNSPECIFIED(ipv6) ? -unknown : 0;
 }
 
-// @param pointers those of the address and of its size.
-static long give_endpoint(struct thread *thread, const long *pointers, int family, struct endpoint endpoint) {
+static long give_endpoint(struct thread *thread, struct socket_name name, int family, struct endpoint endpoint) {
   union any_address it = {0};
   socklen_t capacity, size = family == AF_INET ? sizeof it.ipv4 : sizeof it.ipv6;
   it.ipv4.sin_family = family;
@@ -53,27 +52,27 @@ static long give_endpoint(struct thread *thread, const long *pointers, int famil
     it.ipv6.sin6_addr.s6_addr32[2] = htonl(0xffff);
     it.ipv6.sin6_addr.s6_addr32[3] = endpoint.address;
   }
-  bool is_given = peek(thread, pointers[1], &capacity, sizeof capacity) &&
-                  poke(thread, pointers[0], &it, MIN(capacity, size)) && poke(thread, pointers[1], &size, sizeof size);
+  bool is_given = peek(thread, name.size, &capacity, sizeof capacity) &&
+                  poke(thread, name.address, &it, MIN(capacity, size)) && poke(thread, name.size, &size, sizeof size);
   return is_given ? 0 : -EFAULT;
 }
 
-long check_destination(struct thread *thread, long address, long size) {
+long check_destination(struct thread *thread, struct socket_name name) {
   struct {
     union any_address address;
     char end;
   } it = {0};
   struct endpoint endpoint;
-  if (!peek(thread, address, &it, MIN((socklen_t)size, sizeof it.address))) return -EFAULT;
+  if (!peek(thread, name.address, &it, MIN((socklen_t)name.size, sizeof it.address))) return -EFAULT;
   if (it.address.any.sa_family == AF_UNIX && it.address.local.sun_path[0]) {
     // A read-only mount does not protect a Unix socket of the host.
     char path[PATH_MAX];
     struct stat status;
-    long name = in_scratch(&it, sizeof it) + (long)offsetof(struct sockaddr_un, sun_path);
-    if (!resolve_path(thread, AT_FDCWD, name, path) || stat(path, &status) < 0) return -errno;
+    long copy = in_scratch(&it, sizeof it) + (long)offsetof(struct sockaddr_un, sun_path);
+    if (!resolve_path(thread, (struct path_at){AT_FDCWD, copy}, path) || stat(path, &status) < 0) return -errno;
     return is_own_device(status.st_dev) ? 0 : -ECONNREFUSED;
   }
-  if (thread->call == SYS_connect || peek_endpoint(thread, address, size, 0, &endpoint) < 0) return 0;
+  if (thread->call == SYS_connect || peek_endpoint(thread, name, 0, &endpoint) < 0) return 0;
   return is_local(endpoint.address) ? 0 : refuse(thread, UNSUPPORTED, ENETUNREACH, "UDP between nodes");
 }
 
@@ -85,8 +84,9 @@ void use_socket_timeout(struct thread *thread, const struct descriptor *descript
 }
 
 long on_socket(struct thread *thread) {
+  const __auto_type call = thread->args.socket;
   static uint32_t last_id = 1;
-  int family = (int)thread->args[0], type = (int)thread->args[1], protocol = (int)thread->args[2];
+  int family = call.family, type = call.type, protocol = call.protocol;
   if (family == AF_UNIX || family == AF_NETLINK) return PASS;
   if (family != AF_INET && family != AF_INET6) return refuse(thread, ABSENT, EAFNOSUPPORT, "an unusual kind of socket");
   if ((type & ~SOCKET_FLAGS) != SOCK_STREAM) return PASS;
@@ -132,7 +132,7 @@ long on_bind(struct thread *thread) {
   struct socket *socket = tcp_socket(thread);
   if (!socket) return PASS;
   struct endpoint before = socket->local, wanted;
-  long result = peek_endpoint(thread, thread->args[1], thread->args[2], EADDRNOTAVAIL, &wanted);
+  long result = peek_endpoint(thread, thread->args.named.name, EADDRNOTAVAIL, &wanted);
   if (result < 0) return result;
   if (before.port != 0) return -EINVAL;
   if (!is_local(wanted.address)) return -EADDRNOTAVAIL;
@@ -160,7 +160,7 @@ long on_listen(struct thread *thread) {
 // A connect to a Unix socket blocks while the listener's queue is full.
 static long connect_real(struct thread *thread) {
   const struct descriptor *descriptor = held_descriptor(thread);
-  long result = descriptor ? check_destination(thread, thread->args[1], thread->args[2]) : -EBADF;
+  long result = descriptor ? check_destination(thread, thread->args.named.name) : -EBADF;
   if (result < 0) return result;
   int flags = fcntl(descriptor->file, F_GETFL);
   fcntl(descriptor->file, F_SETFL, flags | O_NONBLOCK);
@@ -174,7 +174,7 @@ static long connect_real(struct thread *thread) {
 
 static long begin_connect(struct thread *thread, struct socket *socket) {
   struct endpoint *local = &socket->local, *remote = &socket->remote;
-  long result = peek_endpoint(thread, thread->args[1], thread->args[2], ENETUNREACH, remote);
+  long result = peek_endpoint(thread, thread->args.named.name, ENETUNREACH, remote);
   if (result < 0) return result;
   if (remote->address == INADDR_ANY) remote->address = htonl(INADDR_LOOPBACK);
   if (local->address == INADDR_ANY)
@@ -222,11 +222,11 @@ long on_accept(struct thread *thread) {
   if (listener->state != LISTENING) return -EINVAL;
   struct socket *socket = first_unaccepted(listener);
   if (!socket) return await_socket(thread, descriptor, 0, SO_RCVTIMEO, EAGAIN);
-  long number = open_proxy(thread, thread->args[3], &tcp_type, socket, &socket->proxy);
+  long number = open_proxy(thread, thread->args.named.flags, &tcp_type, socket, &socket->proxy);
   if (number < 0) return number;
   socket->listener = NULL;
   if (!first_unaccepted(listener)) clear_readable(descriptor);
-  if (thread->args[1]) give_endpoint(thread, thread->args + 1, socket->family, socket->remote);
+  if (thread->args.named.name.address) give_endpoint(thread, thread->args.named.name, socket->family, socket->remote);
   report(ACCEPTED, socket->id, NULL, 0);
   report_keep_alive(socket);
   show_state(socket);
@@ -244,7 +244,7 @@ static void stop_listening(struct socket *socket) {
 
 long on_shutdown(struct thread *thread) {
   struct socket *socket = tcp_socket(thread);
-  int how = (int)thread->args[1];
+  int how = thread->args.shutdown.how;
   note_file_change();
   if (!socket) return PASS;
   if (how != SHUT_RD && how != SHUT_WR && how != SHUT_RDWR) return -EINVAL;
@@ -269,7 +269,8 @@ long on_shutdown(struct thread *thread) {
 long on_socket_name(struct thread *thread) {
   const struct socket *socket = tcp_socket(thread);
   if (!socket) return PASS;
-  if (thread->call == SYS_getsockname) return give_endpoint(thread, thread->args + 1, socket->family, socket->local);
+  if (thread->call == SYS_getsockname)
+    return give_endpoint(thread, thread->args.named.name, socket->family, socket->local);
   if (socket->state != ESTABLISHED || socket->is_broken) return -ENOTCONN;
-  return give_endpoint(thread, thread->args + 1, socket->family, socket->remote);
+  return give_endpoint(thread, thread->args.named.name, socket->family, socket->remote);
 }

@@ -48,7 +48,7 @@ void allow_clock_reads(void) {
 }
 
 static struct descriptor *data_file(struct thread *thread) {
-  struct descriptor *file = descriptor_of(thread->process, thread->args[0]);
+  struct descriptor *file = descriptor_of(thread->process, thread->args.descriptor);
   return file && file->kind == DISK_FILE && !file->is_log ? file : NULL;
 }
 
@@ -69,7 +69,7 @@ static int64_t stall(struct thread *thread, int least_doublings) {
 
 static bool try_file_stall(struct thread *thread) {
   struct descriptor *file = written_file(thread);
-  bool is_new = file ? !file->was_written : thread->call == SYS_openat && thread->args[2] & O_CREAT;
+  bool is_new = file ? !file->was_written : thread->call == SYS_openat && thread->args.open.flags & O_CREAT;
   if (file) file->was_written = true;
   int64_t debt_ns = MAX(0, thread->next_write_stall_ns - NOW);
   bool is_due = is_new ? debt_ns <= NEW_FILE_CREDIT_NS && random_word() % NEW_FILE_SKIP_ODDS != 0

@@ -15,6 +15,7 @@
 #include <sys/user.h>
 #include <unistd.h>
 
+#include "arguments.h"
 #include "clock-page.h"
 #include "protocol.h"
 
@@ -26,6 +27,7 @@
 #define NS_PER_US 1000L
 #define NOW (clock_page->monotonic_ns)
 #define WALL_NOW (NOW + clock_page->wall_offset_ns)
+#define NO_CALL (-1)
 #define PAGE_BYTES 4096L
 #define USER_ID 1000
 #define SIGNAL_BIT(signal) (1UL << ((signal) - 1))
@@ -84,7 +86,13 @@ struct attempt {
   const void *awaited;
   // The signal mask of a call such as ppoll.
   uint64_t mask;
-  size_t progress;
+  // What a read or a write has transferred so far.
+  size_t done_bytes;
+  // The end that a sleep has asked for. Its deadline can be later.
+  int64_t sleep_end_ns;
+  // The reader's descriptor, while the open of a named pipe waits for a writer.
+  bool has_pipe;
+  int pipe;
   // The file of the first argument. As in Linux, a close by another thread does not affect the call.
   struct descriptor *held;
   struct {
@@ -111,7 +119,8 @@ struct thread {
   enum thread_state state;
   struct user_regs_struct registers;
   // The call in its modern form, such as openat for open.
-  long call, args[6];
+  long call;
+  union arguments args;
   struct attempt attempt;
   struct watch *watches;
   int watch_count, watch_capacity;
@@ -236,7 +245,8 @@ void await_call(struct thread *thread);
 long perform_as(struct thread *thread, long call, const long args[6]);
 long perform(struct thread *thread);
 // Like `perform`, with one argument changed.
-long perform_with(struct thread *thread, int index, long value);
+#define PERFORM_WITH(thread, argument, value) perform_with(thread, INDEX_OF(argument), value)
+long perform_with(struct thread *thread, size_t index, long value);
 uint64_t signal_mask(const struct thread *thread);
 void set_signal_mask(const struct thread *thread, uint64_t mask);
 enum { DIED = -1, MAY_SPIN = -2, PREEMPTED = -3 };
@@ -417,7 +427,7 @@ void normalize_status(struct stat *status, bool is_installed);
 
 // files.c
 // Writes a path at which the stepper finds what the thread means. Returns false for a bad address.
-bool resolve_path(const struct thread *thread, long folder, long address, char path[PATH_MAX]);
+bool resolve_path(const struct thread *thread, struct path_at file, char path[PATH_MAX]);
 
 // proc.c
 // If the path is in /proc and differs between runs, writes the path of its substitute.
@@ -484,7 +494,7 @@ long send_tcp(struct thread *thread, struct descriptor *descriptor, const struct
 
 // sockets.c
 // For a socket that is not TCP: returns 0 if the thread may send to this address, and otherwise an error.
-long check_destination(struct thread *thread, long address, long size);
+long check_destination(struct thread *thread, struct socket_name name);
 // Sets the call's timeout from SO_RCVTIMEO or SO_SNDTIMEO of a real socket.
 void use_socket_timeout(struct thread *thread, const struct descriptor *descriptor, int option);
 

@@ -34,8 +34,9 @@ static void start_sync(struct thread *thread, struct disk_event range) {
 }
 
 long sync_range(struct thread *thread) {
-  const struct descriptor *descriptor =
-      thread->call == SYS_copy_file_range ? descriptor_of(thread->process, thread->args[2]) : held_descriptor(thread);
+  const struct descriptor *descriptor = thread->call == SYS_copy_file_range
+                                            ? descriptor_of(thread->process, thread->args.copy_file_range.to)
+                                            : held_descriptor(thread);
   long result = announce(thread, SYNCS, descriptor && thread->call != SYS_sync ? path_of(descriptor->file) : "", NULL);
   if (result != 0) return result;
   start_sync(thread, thread->attempt.disk.synced);
@@ -56,7 +57,7 @@ long on_sync(struct thread *thread) {
 
 // The addresses can cover several mappings, and only their pages are synced.
 static long sync_mappings(struct thread *thread) {
-  unsigned long next = thread->args[0], end = next + thread->args[1];
+  unsigned long next = thread->args.msync.start, end = next + thread->args.msync.size;
   struct mapping it;
   for (; next < end && find_mapping(thread->id, next, &it); next = it.end) {
     if (!it.is_shared || !is_on_disk(it.device)) continue;
@@ -70,6 +71,6 @@ static long sync_mappings(struct thread *thread) {
 }
 
 long on_msync(struct thread *thread) {
-  long result = perform_with(thread, 2, thread->args[2] & ~MS_SYNC);
-  return result == 0 && thread->args[2] & MS_SYNC ? conclude(thread, 0, sync_mappings) : result;
+  long result = PERFORM_WITH(thread, msync.flags, thread->args.msync.flags & ~MS_SYNC);
+  return result == 0 && thread->args.msync.flags & MS_SYNC ? conclude(thread, 0, sync_mappings) : result;
 }

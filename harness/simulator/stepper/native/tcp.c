@@ -125,7 +125,7 @@ long await_socket(struct thread *thread, const struct descriptor *descriptor, in
   const struct timeval *timeout = find_option(socket, SOL_SOCKET, timeout_option);
   bool has_timeout = timeout && timerisset(timeout);
   if (has_timeout) set_timeout(thread, ns_of(timeout->tv_sec, timeout->tv_usec * NS_PER_US));
-  size_t done = thread->attempt.progress;
+  size_t done = thread->attempt.done_bytes;
   if (flags & MSG_DONTWAIT || has_expired(thread) || is_nonblocking(descriptor)) return done ? (long)done : -error;
   if (done && is_signaled(thread)) return (long)done;
   thread->attempt.awaited = socket;
@@ -136,7 +136,7 @@ static long receive_tcp(struct thread *thread, struct descriptor *descriptor, co
                         int flags) {
   struct socket *socket = descriptor->proxy->object;
   struct bytes *received = &socket->received;
-  size_t *done = &thread->attempt.progress;
+  size_t *done = &thread->attempt.done_bytes;
   if (socket->state == FRESH || socket->state == LISTENING) return -ENOTCONN;
   if (flags & MSG_ERRQUEUE) return -EAGAIN;
   if (flags & MSG_OOB) return -EINVAL;
@@ -161,7 +161,7 @@ static long receive_tcp(struct thread *thread, struct descriptor *descriptor, co
 const struct proxy_type tcp_type = {receive_tcp, remove_socket};
 
 static long fail_to_send(struct thread *thread, const struct descriptor *descriptor, int flags) {
-  if (thread->attempt.progress > 0) return (long)thread->attempt.progress;
+  if (thread->attempt.done_bytes > 0) return (long)thread->attempt.done_bytes;
   long result = take_error(descriptor);
   if (result != 0 && result != -EPIPE) return result;
   if (!(flags & MSG_NOSIGNAL)) {
@@ -189,7 +189,7 @@ static bool send_directly(struct thread *thread, const struct socket *socket, co
 
 long send_tcp(struct thread *thread, struct descriptor *descriptor, const struct source *source, int flags) {
   struct socket *socket = descriptor->proxy->object;
-  size_t *done = &thread->attempt.progress;
+  size_t *done = &thread->attempt.done_bytes;
   if (flags & (MSG_OOB | MSG_FASTOPEN)) return refuse(thread, UNSUPPORTED, EOPNOTSUPP, "urgent data or TCP Fast Open");
   if (socket->is_broken || socket->has_sent_end || socket->state == FRESH || socket->state == LISTENING)
     return fail_to_send(thread, descriptor, flags);

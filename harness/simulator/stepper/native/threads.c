@@ -22,7 +22,7 @@ struct thread *add_thread(struct process *process, pid_t id) {
   struct thread **last = &threads;
   while (*last) last = &(*last)->next;
   *last = allocate(sizeof **last);
-  **last = (struct thread){.id = id, .process = process, .call = -1, .attempt.deadline = NEVER};
+  **last = (struct thread){.id = id, .process = process, .call = NO_CALL, .attempt.deadline = NEVER};
   process->thread_count++;
   return *last;
 }

@@ -106,15 +106,14 @@ static long give_setting(struct thread *thread, long address, const struct timer
   return give(thread, address, setting, sizeof setting);
 }
 
-// @param addresses those of the new setting and the old one.
-static long change_setting(struct thread *thread, struct timer *timer, const long *addresses, int64_t unit_ns,
+static long change_setting(struct thread *thread, struct timer *timer, struct timer_settings settings, int64_t unit_ns,
                            bool is_absolute) {
   int64_t it[4] = {0};
-  if (addresses[0] && !peek(thread, addresses[0], it, sizeof it)) return -EFAULT;
+  if (settings.wanted && !peek(thread, settings.wanted, it, sizeof it)) return -EFAULT;
   if (it[0] < 0 || it[2] < 0 || (uint64_t)it[1] >= (uint64_t)(NS_PER_S / unit_ns) ||
       (uint64_t)it[3] >= (uint64_t)(NS_PER_S / unit_ns))
     return -EINVAL;
-  long result = addresses[1] ? give_setting(thread, addresses[1], timer, unit_ns) : 0;
+  long result = settings.old ? give_setting(thread, settings.old, timer, unit_ns) : 0;
   arm(timer, ns_of(it[2], it[3] * unit_ns), ns_of(it[0], it[1] * unit_ns), is_absolute);
   return result;
 }
@@ -129,29 +128,30 @@ static struct timer *interval_timer(struct thread *thread, long which) {
 }
 
 long on_setitimer(struct thread *thread) {
-  struct timer *timer = interval_timer(thread, thread->args[0]);
-  return timer ? change_setting(thread, timer, thread->args + 1, NS_PER_US, false) : -EINVAL;
+  struct timer *timer = interval_timer(thread, thread->args.setitimer.id);
+  return timer ? change_setting(thread, timer, thread->args.setitimer.settings, NS_PER_US, false) : -EINVAL;
 }
 
 long on_getitimer(struct thread *thread) {
-  const struct timer *timer = interval_timer(thread, thread->args[0]);
-  return timer ? give_setting(thread, thread->args[1], timer, NS_PER_US) : -EINVAL;
+  const struct timer *timer = interval_timer(thread, thread->args.get_time.id);
+  return timer ? give_setting(thread, thread->args.get_time.result, timer, NS_PER_US) : -EINVAL;
 }
 
 long on_alarm(struct thread *thread) {
   struct timer *timer = interval_timer(thread, ITIMER_REAL);
   int64_t left = time_left(timer);
-  arm(timer, ns_of((unsigned)thread->args[0], 0), 0, false);
+  arm(timer, ns_of(thread->args.alarm_seconds, 0), 0, false);
   return left == 0 ? 0 : MAX((left + NS_PER_S / 2) / NS_PER_S, 1);
 }
 
 long on_timer_create(struct thread *thread) {
+  const __auto_type call = thread->args.timer_create;
   int id = 0;
   while (find_timer(POSIX_TIMER, thread->process, id)) id++;
   struct sigevent event = {.sigev_value = {.sival_int = id}, .sigev_signo = SIGALRM, .sigev_notify = SIGEV_SIGNAL};
-  if (thread->args[1] && !peek(thread, thread->args[1], &event, sizeof event)) return -EFAULT;
-  if (!poke(thread, thread->args[2], &id, sizeof id)) return -EFAULT;
-  struct timer *timer = add_timer(POSIX_TIMER, thread->process, id, (int)thread->args[0]);
+  if (call.event && !peek(thread, call.event, &event, sizeof event)) return -EFAULT;
+  if (!poke(thread, call.id, &id, sizeof id)) return -EFAULT;
+  struct timer *timer = add_timer(POSIX_TIMER, thread->process, id, call.clock);
   timer->signal = event.sigev_notify == SIGEV_NONE ? 0 : event.sigev_signo;
   timer->thread = event.sigev_notify == SIGEV_THREAD_ID ? event._sigev_un._tid : 0;
   timer->value = event.sigev_value;
@@ -159,16 +159,18 @@ long on_timer_create(struct thread *thread) {
 }
 
 static struct timer *posix_timer(struct thread *thread) {
-  return find_timer(POSIX_TIMER, thread->process, thread->args[0]);
+  return find_timer(POSIX_TIMER, thread->process, thread->args.get_time.id);
 }
 
 long on_timer_settime(struct thread *thread) {
   struct timer *timer = posix_timer(thread);
-  return timer ? change_setting(thread, timer, thread->args + 2, 1, thread->args[1] & TIMER_ABSTIME) : -EINVAL;
+  return timer ? change_setting(thread, timer, thread->args.timer_settime.settings, 1,
+                                thread->args.timer_settime.flags & TIMER_ABSTIME)
+               : -EINVAL;
 }
 
 long on_timer_gettime(struct thread *thread) {
-  return posix_timer(thread) ? give_setting(thread, thread->args[1], posix_timer(thread), 1) : -EINVAL;
+  return posix_timer(thread) ? give_setting(thread, thread->args.get_time.result, posix_timer(thread), 1) : -EINVAL;
 }
 
 long on_timer_getoverrun(struct thread *thread) {
@@ -196,9 +198,10 @@ static long read_timer(struct thread *thread, struct descriptor *descriptor, con
 static const struct proxy_type timer_type = {read_timer, remove_timer};
 
 long on_timerfd_create(struct thread *thread) {
-  if (is_cpu_clock(thread->args[0])) return -EINVAL;
-  struct timer *timer = add_timer(TIMER_FILE, NULL, 0, (int)thread->args[0]);
-  long number = open_proxy(thread, thread->args[1], &timer_type, timer, &timer->proxy);
+  const __auto_type call = thread->args.timerfd_create;
+  if (is_cpu_clock(call.clock)) return -EINVAL;
+  struct timer *timer = add_timer(TIMER_FILE, NULL, 0, call.clock);
+  long number = open_proxy(thread, call.flags, &timer_type, timer, &timer->proxy);
   if (number < 0) remove_timer(timer);
   else clear_writable(descriptor_of(thread->process, number));
   return number;
@@ -209,10 +212,11 @@ long on_timerfd_settime(struct thread *thread) {
   struct timer *timer = object_of(descriptor, &timer_type);
   if (!timer) return PASS;
   clear_readable(descriptor);
-  return change_setting(thread, timer, thread->args + 2, 1, thread->args[1] & TFD_TIMER_ABSTIME);
+  return change_setting(thread, timer, thread->args.timer_settime.settings, 1,
+                        thread->args.timer_settime.flags & TFD_TIMER_ABSTIME);
 }
 
 long on_timerfd_gettime(struct thread *thread) {
   const struct timer *timer = object_of(held_descriptor(thread), &timer_type);
-  return timer ? give_setting(thread, thread->args[1], timer, 1) : PASS;
+  return timer ? give_setting(thread, thread->args.get_time.result, timer, 1) : PASS;
 }

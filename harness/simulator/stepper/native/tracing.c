@@ -63,7 +63,7 @@ long perform_as(struct thread *thread, long call, const long args[6]) {
   if (thread->state == DEAD) return -ESRCH;
   bool is_at_start = !thread->attempt.is_performed;
   thread->attempt.is_performed = true;
-  thread->attempt.is_restartable = args[0] == thread->args[0];
+  thread->attempt.is_restartable = args[0] == thread->args.all[0];
   set_call(thread, call, args, is_at_start);
   if (is_at_start) return run_to_syscall_stop(thread) ? read_result(thread) : -ESRCH;
   // The thread returns to user space on the way, where no handler of a signal may run.
@@ -75,11 +75,11 @@ long perform_as(struct thread *thread, long call, const long args[6]) {
   return read_result(thread);
 }
 
-long perform(struct thread *thread) { return perform_as(thread, thread->call, thread->args); }
+long perform(struct thread *thread) { return perform_as(thread, thread->call, thread->args.all); }
 
-long perform_with(struct thread *thread, int index, long value) {
+long perform_with(struct thread *thread, size_t index, long value) {
   long args[6];
-  memcpy(args, thread->args, sizeof args);
+  memcpy(args, thread->args.all, sizeof args);
   args[index] = value;
   return perform_as(thread, thread->call, args);
 }
@@ -94,7 +94,7 @@ static void on_executed(struct thread *thread) {
   }
   process->thread_count = 1;
   thread->id = process->id;
-  thread->call = -1;
+  thread->call = NO_CALL;
   if (process->lender && process->lender->state == PARKED) process->lender->state = RESUMABLE;
   process->lender = NULL;
   memset(process->segv_action, 0, sizeof process->segv_action);

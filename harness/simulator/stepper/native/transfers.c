@@ -13,8 +13,7 @@
 struct transfer {
   struct buffers buffers;
   int flags;
-  // The address of the destination, and its size.
-  long name, name_size;
+  struct socket_name destination;
 };
 
 static long describe_vector(const struct thread *thread, long address, unsigned long count, struct buffers *buffers) {
@@ -28,38 +27,36 @@ static long describe_vector(const struct thread *thread, long address, unsigned 
 
 // Returns 0 or an error.
 static long describe(const struct thread *thread, struct transfer *it) {
-  const long *args = thread->args;
+  const __auto_type call = thread->args.transfer;
   struct msghdr message;
   it->flags = 0;
-  it->name = it->name_size = 0;
+  it->destination = (struct socket_name){0};
   switch (thread->call) {
     case SYS_recvmsg:
     case SYS_sendmsg:
-      if (!peek(thread, args[1], &message, sizeof message)) return -EFAULT;
-      it->flags = (int)args[2];
-      it->name = (long)message.msg_name;
-      it->name_size = message.msg_namelen;
+      if (!peek(thread, thread->args.sendmsg.message, &message, sizeof message)) return -EFAULT;
+      it->flags = thread->args.sendmsg.flags;
+      it->destination = (struct socket_name){(long)message.msg_name, message.msg_namelen};
       return describe_vector(thread, (long)message.msg_iov, message.msg_iovlen, &it->buffers);
     case SYS_preadv2:
     case SYS_pwritev2:
-      if (args[5] & RWF_NOWAIT) it->flags = MSG_DONTWAIT;
-      return describe_vector(thread, args[1], args[2], &it->buffers);
+      if (call.flags & RWF_NOWAIT) it->flags = MSG_DONTWAIT;
+      return describe_vector(thread, call.data, call.size, &it->buffers);
     case SYS_readv:
     case SYS_writev:
     case SYS_pwritev:
-      return describe_vector(thread, args[1], args[2], &it->buffers);
+      return describe_vector(thread, call.data, call.size, &it->buffers);
     case SYS_recvfrom:
     case SYS_sendto:
-      it->flags = (int)args[3];
-      it->name = args[4];
-      it->name_size = args[5];
+      it->flags = thread->args.sendto.flags;
+      it->destination = thread->args.sendto.name;
       break;
     default:
       break;
   }
   it->buffers.count = 1;
-  it->buffers.size = MIN((size_t)args[2], MAX_TRANSFER_BYTES);
-  it->buffers.parts[0] = (struct iovec){(void *)args[1], it->buffers.size};
+  it->buffers.size = MIN((size_t)call.size, MAX_TRANSFER_BYTES);
+  it->buffers.parts[0] = (struct iovec){(void *)call.data, it->buffers.size};
   return 0;
 }
 
@@ -75,8 +72,8 @@ static long read_random(struct thread *thread, const struct buffers *buffers) {
 
 long on_getrandom(struct thread *thread) {
   static struct buffers buffers = {.count = 1};
-  buffers.size = MIN((size_t)thread->args[1], MAX_TRANSFER_BYTES);
-  buffers.parts[0] = (struct iovec){(void *)thread->args[0], buffers.size};
+  buffers.size = MIN((size_t)thread->args.getrandom.size, MAX_TRANSFER_BYTES);
+  buffers.parts[0] = (struct iovec){(void *)thread->args.getrandom.data, buffers.size};
   return read_random(thread, &buffers);
 }
 
@@ -108,10 +105,11 @@ static long read_real(struct thread *thread, struct descriptor *descriptor, cons
 // A stream has neither the address of a sender nor ancillary data.
 static void clear_sender(struct thread *thread) {
   struct msghdr message;
-  if (thread->call == SYS_recvfrom && thread->args[4]) poke(thread, thread->args[5], &(int){0}, sizeof(int));
-  if (thread->call != SYS_recvmsg || !peek(thread, thread->args[1], &message, sizeof message)) return;
+  if (thread->call == SYS_recvfrom && thread->args.sendto.name.address)
+    poke(thread, thread->args.sendto.name.size, &(int){0}, sizeof(int));
+  if (thread->call != SYS_recvmsg || !peek(thread, thread->args.sendmsg.message, &message, sizeof message)) return;
   message.msg_namelen = message.msg_controllen = message.msg_flags = 0;
-  poke(thread, thread->args[1], &message, sizeof message);
+  poke(thread, thread->args.sendmsg.message, &message, sizeof message);
 }
 
 long on_read(struct thread *thread) {
@@ -154,8 +152,8 @@ static long perform_nonblocking(struct thread *thread, const struct descriptor *
 
 static long write_rest(struct thread *thread, const struct descriptor *descriptor, const struct buffers *buffers) {
   static char chunk[CHUNK_BYTES];
-  size_t size = MIN(sizeof chunk, buffers->size - thread->attempt.progress);
-  if (!gather(thread, buffers, thread->attempt.progress, chunk, size)) return -EFAULT;
+  size_t size = MIN(sizeof chunk, buffers->size - thread->attempt.done_bytes);
+  if (!gather(thread, buffers, thread->attempt.done_bytes, chunk, size)) return -EFAULT;
   int flags = fcntl(descriptor->file, F_GETFL);
   fcntl(descriptor->file, F_SETFL, flags | O_NONBLOCK);
   long result = write(descriptor->file, chunk, size);
@@ -167,11 +165,11 @@ static long write_rest(struct thread *thread, const struct descriptor *descripto
 
 // A blocking write returns only when all bytes are written. The thread writes the first part, and the stepper the rest.
 static long write_real(struct thread *thread, struct descriptor *descriptor, const struct transfer *transfer) {
-  long result = transfer->name ? check_destination(thread, transfer->name, transfer->name_size) : 0;
+  long result = transfer->destination.address ? check_destination(thread, transfer->destination) : 0;
   if (result < 0) return result;
   note_file_change();
   if (transfer->flags & MSG_DONTWAIT || is_nonblocking(descriptor)) return PASS;
-  size_t *done = &thread->attempt.progress;
+  size_t *done = &thread->attempt.done_bytes;
   result = *done == 0 ? perform_nonblocking(thread, descriptor) : write_rest(thread, descriptor, &transfer->buffers);
   if (result < 0 && result != -EAGAIN) return *done > 0 ? (long)*done : result;
   *done += MAX(result, 0);
@@ -199,12 +197,13 @@ long on_write(struct thread *thread) {
     report_bytes(thread, OUTPUT, STANDARD_ERROR, &source, 0, source.size);
   bool has_offset = thread->call == SYS_pwrite64 || thread->call == SYS_pwritev || thread->call == SYS_pwritev2;
   if (descriptor->kind == DISK_FILE)
-    return write_to_disk(thread, descriptor, &transfer.buffers, has_offset ? thread->args[3] : -1);
+    return write_to_disk(thread, descriptor, &transfer.buffers, has_offset ? thread->args.transfer.offset : -1);
   return write_emulated(thread, descriptor, &source, transfer.flags);
 }
 
 long on_sendfile(struct thread *thread) {
-  struct descriptor *to = held_descriptor(thread), *from = descriptor_of(thread->process, thread->args[1]);
+  const __auto_type call = thread->args.sendfile;
+  struct descriptor *to = held_descriptor(thread), *from = descriptor_of(thread->process, call.from);
   struct stat status;
   if (!to || !from || to->kind == NEVER_BLOCKS || to->kind == RANDOM_DEVICE) return PASS;
   if (fstat(from->file, &status) < 0 || !S_ISREG(status.st_mode)) return -EINVAL;
@@ -213,10 +212,10 @@ long on_sendfile(struct thread *thread) {
     long result = perform_nonblocking(thread, to);
     return result == -EAGAIN && !is_nonblocking(to) ? await_file(thread, to, POLLOUT) : result;
   }
-  long pointer = thread->args[2];
+  long pointer = call.offset;
   struct source source = {.file = from->file, .offset = lseek(from->file, 0, SEEK_CUR)};
   if (pointer && !peek(thread, pointer, &source.offset, sizeof source.offset)) return -EFAULT;
-  source.size = MIN((size_t)thread->args[3], (size_t)MAX(status.st_size - source.offset, 0));
+  source.size = MIN((size_t)call.size, (size_t)MAX(status.st_size - source.offset, 0));
   long result = write_emulated(thread, to, &source, 0);
   if (result <= 0) return result;
   source.offset += result;
@@ -230,17 +229,19 @@ long on_splice(struct thread *thread) { return refuse(thread, ABSENT, EINVAL, "s
 
 // recvmmsg and sendmmsg, as far as datagrams within the node need them.
 long on_message_batch(struct thread *thread) {
+  const __auto_type call = thread->args.sendmmsg;
   struct descriptor *descriptor = held_descriptor(thread);
   struct msghdr first;
   if (!descriptor || !S_ISSOCK(descriptor->mode)) return PASS;
   if (descriptor->kind == PROXY) return refuse(thread, UNSUPPORTED, ENOSYS, "recvmmsg or sendmmsg on a TCP socket");
   bool is_send = thread->call == SYS_sendmmsg;
-  for (unsigned at = 0; is_send && at < MIN((unsigned)thread->args[2], IOV_MAX); at++) {
-    if (!peek(thread, thread->args[1] + (long)(at * sizeof(struct mmsghdr)), &first, sizeof first)) return -EFAULT;
-    long problem = first.msg_name ? check_destination(thread, (long)first.msg_name, first.msg_namelen) : 0;
+  for (unsigned at = 0; is_send && at < MIN(call.count, IOV_MAX); at++) {
+    if (!peek(thread, call.messages + (long)(at * sizeof(struct mmsghdr)), &first, sizeof first)) return -EFAULT;
+    long problem =
+        first.msg_name ? check_destination(thread, (struct socket_name){(long)first.msg_name, first.msg_namelen}) : 0;
     if (problem < 0) return problem;
   }
   long result = perform_nonblocking(thread, descriptor);
-  if (result != -EAGAIN || thread->args[3] & MSG_DONTWAIT || is_nonblocking(descriptor)) return result;
+  if (result != -EAGAIN || call.flags & MSG_DONTWAIT || is_nonblocking(descriptor)) return result;
   return await_file(thread, descriptor, is_send ? POLLOUT : POLLIN);
 }

@@ -19,12 +19,12 @@ void restore_registers(const struct thread *thread) { ptrace(PTRACE_SETREGS, thr
 
 static void become(struct thread *thread, long call, const long args[6]) {
   thread->call = call;
-  memcpy(thread->args, args, sizeof thread->args);
+  memcpy(thread->args.all, args, sizeof thread->args);
 }
 
 // The handlers then need to know only one form of each call.
 static void modernize(struct thread *thread) {
-  long a = thread->args[0], b = thread->args[1], c = thread->args[2], d = thread->args[3];
+  long a = thread->args.all[0], b = thread->args.all[1], c = thread->args.all[2], d = thread->args.all[3];
   const struct {
     long old, modern, args[6];
   } forms[] = {
@@ -65,7 +65,7 @@ void set_call(const struct thread *thread, long call, const long args[6], bool i
   it.r10 = args[3];
   it.r8 = args[4];
   it.r9 = args[5];
-  it.orig_rax = is_at_start ? call : -1;
+  it.orig_rax = is_at_start ? call : NO_CALL;
   if (!is_at_start) {
     it.rax = call;
     it.rip = thread->process->syscall_instruction;
@@ -79,7 +79,7 @@ long read_result(const struct thread *thread) {
 
 void set_result(struct thread *thread, long result) {
   struct user_regs_struct it = thread->registers;
-  it.orig_rax = -1;
+  it.orig_rax = NO_CALL;
   it.rax = result;
   ptrace(PTRACE_SETREGS, thread->id, 0, &it);
 }
