@@ -30,6 +30,12 @@ export function problemOf(
     const error = new HarnessError(`The stepper of ${who} ${what}`, { hint: NAMESPACE_HINT });
     return { kind: "fatal", error };
   }
+  if (kind === "failedCheck") {
+    const error = new HarnessError(`The stepper of ${who} failed a check of its own: ${what}`, {
+      hint: "This is a bug in Faultline, and says nothing about your system. Please report it with the run's plan.json.",
+    });
+    return { kind: "fatal", error };
+  }
   const subject = `${basename(program)} on ${who}`;
   const place = `in thread ${thread}, at ${placeOf(hostPathOf(file), address)}`;
   switch (kind) {
@@ -46,6 +52,13 @@ export function problemOf(
     }
     case "spins": {
       const hint = `The simulator runs one thread at a time, so a loop that waits for another thread must make a system call or read a clock. If the work is just slow, raise ${WATCHDOG_VARIABLE}. Otherwise, run this system with --on docker.`;
+      return {
+        kind: "fatal",
+        error: new SpinError(`${subject} spins: it ${what}, ${place}`, { hint }),
+      };
+    }
+    case "watchesClock": {
+      const hint = `Computing takes no virtual time, so a loop that measures its own speed may never end. If the work is just slow, raise ${WATCHDOG_VARIABLE}. Otherwise, run this system with --on docker.`;
       return {
         kind: "fatal",
         error: new SpinError(`${subject} spins: it ${what}, ${place}`, { hint }),

@@ -53,9 +53,11 @@ export const PROBLEMS = [
   "absent",
   "unsupported",
   "spins",
+  "watchesClock",
   "blocks",
   "overLimit",
   "failed",
+  "failedCheck",
 ] as const;
 
 export interface Report {

@@ -39,10 +39,10 @@ test.each([
   ["slow_exits", "40 exits signaled at once\n"],
   ["open_unwritten_pipe", "0 opens without a writer\n"],
 ])("the watchdog's ticks leave no trace in %s", (scenario, output) => {
-  const usual = run(scenario);
-  expect(usual.output).toBe(output);
-  vi.stubEnv("FAULTLINE_STEPPER_CFLAGS", "-O0 -DTICK_US=300");
-  expect(run(scenario)).toEqual(usual);
+  const withFastTicks = run(scenario);
+  expect(withFastTicks.output).toBe(output);
+  vi.stubEnv("FAULTLINE_STEPPER_CFLAGS", "");
+  expect(run(scenario)).toEqual(withFastTicks);
 });
 
 test("a node's name resolves, and an IPv6 listener accepts IPv4", () => {
@@ -105,6 +105,23 @@ test("a loop that only waits for another thread is preempted, always at the same
 test("a loop that counts while it waits is not preempted", () => {
   vi.stubEnv("FAULTLINE_WATCHDOG_SECONDS", "1");
   expect(run("count_until_set").problems[0].error.message).toContain("spins");
+});
+
+test.each(["calibrate", "calibrate_by_call", "watch_counter"])("the endless loop of %s ends the run", (name) => {
+  vi.stubEnv("FAULTLINE_WATCHDOG_SECONDS", "0.3");
+  const [{ error, kind }] = run(name).problems;
+  expect([kind, error.message]).toEqual(["fatal", expect.stringContaining("only reads the clock")]);
+});
+
+test("a loop that waits for a time goes on while virtual time is faster than real time", () => {
+  vi.stubEnv("FAULTLINE_WATCHDOG_SECONDS", "0.2");
+  expect(run("await_time")).toMatchObject({ output: "done\n", problems: [] });
+});
+
+test("a datagram for another node is refused, and never reaches its sender", () => {
+  const { output, problems } = run("connected_udp");
+  expect(output.match(/(?<=\): ).*/g)).toEqual(["0", "Network is unreachable", "Resource temporarily unavailable"]);
+  expect(problems).toMatchObject([{ kind: "refusal", error: { kind: "unsupported" } }]);
 });
 
 test("virtual time passes while a thread makes calls without a pause, unless it reads its data", () => {

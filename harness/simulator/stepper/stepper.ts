@@ -88,7 +88,7 @@ export class Stepper {
         post: (frame) => this.#post(frame),
         exchange: (frame) => {
           this.#channel.send(frame);
-          this.#answer();
+          this.#reportFailure(this.#answer());
         },
       });
     } catch (thrown) {
@@ -155,6 +155,7 @@ export class Stepper {
     if (life === null) return;
     this.#channel.post({ command: "kill" });
     const reports = this.#ask();
+    this.#reportFailure(reports);
     for (const it of reports) if (it.type === "disk") this.disk.onReport(it);
     // After a power loss, the peers hear nothing.
     if (ending.by !== "power")
@@ -288,6 +289,13 @@ export class Stepper {
       );
       this.kill(endingOf(constants.signals.SIGKILL));
     }
+  }
+
+  /** For an answer outside a turn. The last report of a stepper that has exited says why. */
+  #reportFailure(reports: readonly Report[]): void {
+    const { hostPathOf, onProblem } = this.#options;
+    const last = reports.at(-1);
+    if (last?.type === "problem") onProblem(problemOf(last, this.#name, hostPathOf));
   }
 
   #refuseConnection(id: number): void {

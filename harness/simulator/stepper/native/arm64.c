@@ -6,7 +6,6 @@
 #include <linux/audit.h>
 #include <sys/auxv.h>
 #include <sys/prctl.h>
-#include <sys/ptrace.h>
 
 #define INSTRUCTION_BYTES 4
 #define CALL_REGISTER 8
@@ -31,18 +30,18 @@ const uint32_t audit_architecture = AUDIT_ARCH_AARCH64;
 const long syscall_code = SVC;
 const int exit_word_argument = 4;
 
-void read_registers(pid_t thread, struct user_regs_struct *registers) {
-  ptrace(PTRACE_GETREGSET, thread, NT_PRSTATUS, &(struct iovec){registers, sizeof *registers});
+void read_registers(const struct thread *thread, struct user_regs_struct *registers) {
+  TRACE(PTRACE_GETREGSET, thread, NT_PRSTATUS, (&(struct iovec){registers, sizeof *registers}));
 }
 
 // At the stops of PTRACE_SYSCALL, the kernel borrows x7 and then restores it. No call that we make needs to change it.
 static void write_registers(const struct thread *thread, struct user_regs_struct registers) {
-  ptrace(PTRACE_SETREGSET, thread->id, NT_PRSTATUS, &(struct iovec){&registers, sizeof registers});
+  TRACE(PTRACE_SETREGSET, thread, NT_PRSTATUS, (&(struct iovec){&registers, sizeof registers}));
 }
 
 // The kernel reads x8 only once. With NO_CALL, it skips the call, and never takes x0 for a request to restart.
 static void set_number(const struct thread *thread, int call) {
-  ptrace(PTRACE_SETREGSET, thread->id, NT_ARM_SYSTEM_CALL, &(struct iovec){&call, sizeof call});
+  TRACE(PTRACE_SETREGSET, thread, NT_ARM_SYSTEM_CALL, (&(struct iovec){&call, sizeof call}));
 }
 
 void restore_registers(const struct thread *thread) {
@@ -74,7 +73,7 @@ void set_call(const struct thread *thread, long call, const long args[6], bool i
 
 long read_result(const struct thread *thread) {
   struct user_regs_struct it = {0};
-  read_registers(thread->id, &it);
+  read_registers(thread, &it);
   return (long)it.regs[0];
 }
 

@@ -11,7 +11,7 @@ void report_threads(void) {
     if (it->state == DEAD) continue;
     // After a call that the stepper has made in a thread, only the saved registers are the program's.
     struct user_regs_struct registers = it->registers;
-    if (!it->attempt.is_performed) read_registers(it->id, &registers);
+    if (!it->attempt.is_performed && !it->is_running) read_registers(it, &registers);
     struct thread_record record = {it->process->id, it->id == calling_thread};
     char *data = begin_report(THREAD, it->id, sizeof record + sizeof registers);
     memcpy(data, &record, sizeof record);

@@ -144,12 +144,14 @@ static long result_of(struct thread *thread) {
 }
 
 bool decide(struct thread *thread) {
+  CHECK(thread->state == CALLING && !thread->is_running);
   calling_thread = thread->id;
   long result = result_of(thread);
   calling_thread = 0;
   note_decided(thread, result == WAITS);
   if (result == PASS && thread->attempt.is_performed) result = perform(thread);
   if (thread->state == DEAD) return false;
+  CHECK((result == WAITS) == (thread->state == BLOCKED));
   if (result == WAITS) {
     thread->attempt.is_retry = true;
     return false;
@@ -157,6 +159,6 @@ bool decide(struct thread *thread) {
   record(thread, result);
   if (result != PASS && result != SETTLED) set_result(thread, result);
   end_attempt(thread);
-  if (thread->state != PARKED) thread->state = RESUMABLE;
+  if (thread->state != PARKED) set_state(thread, RESUMABLE);
   return result == PASS;
 }

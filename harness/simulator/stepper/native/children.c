@@ -24,7 +24,6 @@ long on_clone(struct thread *thread) {
 void on_cloned(struct thread *parent, pid_t id) {
   long flags = parent->args.clone_flags;
   struct process *process = parent->process;
-  while (waitpid(id, NULL, __WALL) < 0 && errno == EINTR) continue;
   if (!(flags & CLONE_THREAD)) {
     process = add_process(id);
     process->syscall_instruction = parent->process->syscall_instruction;
@@ -37,7 +36,7 @@ void on_cloned(struct thread *parent, pid_t id) {
   if (!(flags & CLONE_VFORK)) return;
   // The kernel would block the parent until the child's exec or exit.
   process->lender = parent;
-  parent->state = PARKED;
+  set_state(parent, PARKED);
 }
 
 long on_exec(struct thread *thread) {
@@ -53,7 +52,7 @@ long on_set_tid_address(struct thread *thread) {
 long on_exit_thread(struct thread *thread) {
   if (thread->id != thread->process->id || thread->process->thread_count == 1) return PASS;
   // The first thread exits last, but others may join it now.
-  thread->state = PARKED;
+  set_state(thread, PARKED);
   if (thread->exit_word) poke(thread, thread->exit_word, &(int){0}, sizeof(int));
   wake_changed_futexes();
   return SETTLED;

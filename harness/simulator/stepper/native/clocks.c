@@ -103,7 +103,17 @@ static bool is_idle_call(long call) {
   return call == SYS_futex || call == SYS_epoll_pwait || call == SYS_sched_yield || is_sleep(call);
 }
 
+// Our vDSO yields after some reads.
+static bool is_clock_read(long call) {
+#ifdef SYS_time
+  if (call == SYS_time) return true;
+#endif
+  return call == SYS_sched_yield || call == SYS_clock_gettime || call == SYS_gettimeofday || call == SYS_times ||
+         call == SYS_getrusage;
+}
+
 void note_decided(struct thread *thread, bool blocks) {
+  if (!is_clock_read(thread->call)) thread->clock_loop.is_watched = false;
   if (thread->call != SYS_sched_yield) thread->yields = 0;
   if (thread->call != SYS_futex && !is_sleep(thread->call)) thread->short_sleeps = 0;
   if (!blocks || is_idle_call(thread->call) || thread->attempt.deadline < NOW + MAX_OVERSLEEP_NS) return;

@@ -45,6 +45,7 @@ struct descriptor *held_descriptor(struct thread *thread) {
 }
 
 void release_descriptor(struct descriptor *descriptor) {
+  CHECK(descriptor->references > 0);
   if (--descriptor->references > 0) return;
   close(descriptor->file);
   if (descriptor->proxy) release_proxy(descriptor->proxy);

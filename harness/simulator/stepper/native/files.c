@@ -33,7 +33,6 @@ bool resolve_path(const struct thread *thread, struct path_at file, char path[PA
 static bool has_writer(int file) {
   int ends[2];
   must(pipe2(ends, O_CLOEXEC), "create a pipe");
-  pause_watchdog();
   ssize_t size = tee(file, ends[1], 1, SPLICE_F_NONBLOCK);
   close(ends[0]);
   close(ends[1]);

@@ -48,7 +48,6 @@ long on_list(struct thread *thread) {
   if (!folder || !S_ISDIR(folder->mode) || fstatfs(folder->file, &system) < 0) return PASS;
   size_t capacity = MIN((unsigned)thread->args.transfer.size, sizeof entries);
   long size;
-  pause_watchdog();
   if (is_own_device(folder->device) || system.f_type == PROC_SUPER_MAGIC) {
     memset(entries, 0, capacity);
     size = syscall(SYS_getdents64, folder->file, entries, capacity);

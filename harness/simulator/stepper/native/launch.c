@@ -5,7 +5,6 @@
 #include <sys/mman.h>
 #include <sys/personality.h>
 #include <sys/prctl.h>
-#include <sys/ptrace.h>
 #include <sys/resource.h>
 
 #include "stepper.h"
@@ -69,6 +68,9 @@ static _Noreturn void run_child(const char *folder, char **arguments, char **var
   if (read(go, &byte, 1) != 1) _exit(126);
   syscall(SYS_close_range, 3, UINT_MAX, 0);
   for (int number = 1; number < NSIG; number++) signal(number, SIG_DFL);
+  sigset_t none;
+  sigemptyset(&none);
+  sigprocmask(SIG_SETMASK, &none, NULL);
   setsid();
   umask(022);
   set_limits();
@@ -95,8 +97,6 @@ void launch(const struct frame *frame) {
     if (count == frame->id) count++;
   }
   int streams[3], go[2];
-  // The program inherits the signal mask.
-  resume_watchdog();
   open_streams(streams);
   must(pipe2(go, O_CLOEXEC), "create a pipe");
   pid_t id = (pid_t)must(fork(), "start a process");
@@ -110,7 +110,9 @@ void launch(const struct frame *frame) {
   close(go[1]);
   free(words);
   first_process = id;
-  await_call(add_thread(add_process(id), id));
+  struct thread *thread = add_thread(add_process(id), id);
+  thread->is_running = true;
+  await_call(thread);
 }
 
 // Seeds the bytes of AT_RANDOM, hides features of the processor, and returns the address of the vDSO.
@@ -135,7 +137,7 @@ static bool replace_vdso(struct thread *thread, long address) {
   thread->process->syscall_instruction = address + (long)VDSO_BYTES;
   if (address == 0 || ptrace(PTRACE_POKETEXT, thread->id, thread->process->syscall_instruction, syscall_code) < 0)
     return false;
-  for (size_t at = 0; at < vdso_words; at++) ptrace(PTRACE_POKETEXT, thread->id, address + at * sizeof(long), vdso[at]);
+  for (size_t at = 0; at < vdso_words; at++) TRACE(PTRACE_POKETEXT, thread, address + at * sizeof(long), vdso[at]);
   return true;
 }
 

@@ -29,6 +29,7 @@ long give(const struct thread *thread, long address, const void *from, size_t si
 }
 
 long in_scratch(const void *from, size_t size) {
+  CHECK(size <= sizeof clock_page->scratch);
   memcpy((char *)clock_page->scratch, from, size);
   return CLOCK_PAGE_ADDRESS + (long)offsetof(struct clock_page, scratch);
 }

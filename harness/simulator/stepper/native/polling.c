@@ -36,7 +36,7 @@ static int poll_asked(struct thread *thread, int count) {
     const struct descriptor *descriptor = descriptor_of(thread->process, asked[at].fd);
     own[at] = (struct pollfd){descriptor ? descriptor->file : -1, asked[at].events, 0};
   }
-  while (poll(own, count, 0) < 0 && errno == EINTR) continue;
+  poll(own, count, 0);
   int ready = 0;
   for (int at = 0; at < count; at++) {
     asked[at].revents = (short)(asked[at].fd >= 0 && own[at].fd < 0 ? POLLNVAL : own[at].revents);

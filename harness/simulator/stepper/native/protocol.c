@@ -15,7 +15,7 @@ static void fill_inbox(size_t wanted) {
     ssize_t size = read(CONTROLLER, append_bytes(&inbox, READ_BYTES), READ_BYTES);
     inbox.size -= READ_BYTES - MAX(size, 0);
     // The kernel ends all other processes of the namespace with this one.
-    if (size == 0 || (size < 0 && errno != EINTR)) _exit(0);
+    if (size <= 0) _exit(0);
   }
 }
 
@@ -51,7 +51,7 @@ void report(enum report type, uint32_t id, const void *data, size_t size) {
 void flush_reports(void) {
   while (outbox.size > 0) {
     ssize_t size = send(CONTROLLER, outbox.data + outbox.start, outbox.size, MSG_NOSIGNAL);
-    if (size < 0 && errno != EINTR) _exit(0);
-    consume_bytes(&outbox, MAX(size, 0));
+    if (size < 0) _exit(0);
+    consume_bytes(&outbox, size);
   }
 }

@@ -62,9 +62,11 @@ enum problem {
   ABSENT,       // The call failed as it does on some real machines.
   UNSUPPORTED,  // The call failed, and would work on a real machine.
   SPINS,        // From here on, the programs have been killed.
+  WATCHES_CLOCK,
   BLOCKS,
   OVER_LIMIT,
-  FAILED,  // The stepper itself exits.
+  FAILED,  // From here on, the stepper itself exits.
+  FAILED_CHECK,
 };
 
 struct configuration {

@@ -24,7 +24,7 @@ bool has_expired(const struct thread *thread) { return thread->attempt.deadline 
 long block(struct thread *thread, enum interruption interruption) {
   if (thread->state == DEAD) return SETTLED;
   if (interruption != UNINTERRUPTIBLE && is_signaled(thread)) return interrupt(thread, interruption);
-  thread->state = BLOCKED;
+  set_state(thread, BLOCKED);
   thread->blocked_at_ns = NOW;
   return WAITS;
 }
@@ -35,15 +35,8 @@ void watch(struct thread *thread, struct descriptor *descriptor, short events) {
   descriptor->references++;
 }
 
-static int poll_now(struct pollfd *files, int count) {
-  int result;
-  do result = poll(files, count, 0);
-  while (result < 0 && errno == EINTR);
-  return result;
-}
-
 bool is_ready(const struct descriptor *descriptor, short events) {
-  return poll_now(&(struct pollfd){descriptor->file, events, 0}, 1) > 0;
+  return must(poll(&(struct pollfd){descriptor->file, events, 0}, 1, 0), "poll a file") > 0;
 }
 
 static void stop_watching(struct thread *thread) {
@@ -54,7 +47,7 @@ void wake(struct thread *thread) {
   if (thread->state != BLOCKED) return;
   stop_watching(thread);
   note_wait(thread, NOW - thread->blocked_at_ns);
-  thread->state = CALLING;
+  set_state(thread, CALLING);
 }
 
 void wake_waiters(const void *awaited) {
@@ -81,7 +74,7 @@ static void poll_watched(void) {
     for (int at = 0; at < it->watch_count; at++)
       files[count++] = (struct pollfd){it->watches[at].descriptor->file, it->watches[at].events, 0};
   }
-  if (count == 0 || poll_now(files, count) <= 0) return;
+  if (count == 0 || must(poll(files, count, 0), "poll files") == 0) return;
   count = 0;
   EACH_THREAD(it) {
     bool has_event = false;
@@ -96,6 +89,7 @@ static struct thread *choose(int64_t *next) {
   static int capacity;
   int count = 0;
   EACH_THREAD(it) {
+    CHECK(!it->is_running);
     if (it->process->is_stopped) continue;
     if (it->state == BLOCKED && has_expired(it)) wake(it);
     if (it->state == BLOCKED) *next = MIN(*next, it->attempt.deadline);
@@ -122,7 +116,10 @@ static void run_thread(struct thread *thread, int64_t end_ns) {
     if (thread->state == CALLING) {
       if (!goes_first && try_stall(thread)) break;
       bool is_passed = decide(thread);
-      if (thread->state != RESUMABLE || (!is_passed && (may_be_overtaken || (!goes_first && try_stall(thread))))) break;
+      if (thread->state != RESUMABLE) break;
+      if (!is_passed && may_be_overtaken) break;
+      bool may_stall = !is_passed && !goes_first;
+      if (may_stall && try_stall(thread)) break;
     }
     goes_first = false;
     allow_clock_reads();
@@ -145,7 +142,6 @@ static void set_clocks(const struct turn *turn) {
 int64_t run_turn(const struct turn *turn) {
   set_clocks(turn);
   set_stalling(turn);
-  check_memory();
   int64_t end_ns = turn->monotonic_ns + TURN_NS;
   for (;;) {
     forget_dead();

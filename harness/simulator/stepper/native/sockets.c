@@ -57,7 +57,7 @@ static long give_endpoint(struct thread *thread, struct socket_name name, int fa
   return is_given ? 0 : -EFAULT;
 }
 
-long check_destination(struct thread *thread, struct socket_name name) {
+static long check_destination(struct thread *thread, struct socket_name name) {
   struct {
     union any_address address;
     char end;
@@ -72,8 +72,18 @@ long check_destination(struct thread *thread, struct socket_name name) {
     if (!resolve_path(thread, (struct path_at){AT_FDCWD, copy}, path) || stat(path, &status) < 0) return -errno;
     return is_own_device(status.st_dev) ? 0 : -ECONNREFUSED;
   }
+  // Programs connect a UDP socket just to learn their own address, so only a send is refused.
   if (thread->call == SYS_connect || peek_endpoint(thread, name, 0, &endpoint) < 0) return 0;
   return is_local(endpoint.address) ? 0 : refuse(thread, UNSUPPORTED, ENETUNREACH, "UDP between nodes");
+}
+
+long check_send(struct thread *thread, const struct descriptor *descriptor, struct socket_name name) {
+  union any_address peer = {0};
+  socklen_t size = sizeof peer;
+  if (name.address && (socklen_t)name.size > 0) return check_destination(thread, name);
+  if (!S_ISSOCK(descriptor->mode) || getpeername(descriptor->file, &peer.any, &size) < 0) return 0;
+  if (peer.any.sa_family == AF_UNIX) return 0;
+  return check_destination(thread, (struct socket_name){in_scratch(&peer, sizeof peer), size});
 }
 
 void use_socket_timeout(struct thread *thread, const struct descriptor *descriptor, int option) {

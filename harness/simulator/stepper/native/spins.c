@@ -2,7 +2,6 @@
 // decides when we notice the loop. But each round of it is the same, so a stop at a fixed point of the round is
 // repeatable.
 #include <elf.h>
-#include <sys/ptrace.h>
 
 #include "stepper.h"
 
@@ -26,7 +25,7 @@ static struct point point_of(struct thread *thread) {
     struct user_regs_struct general;
     uint64_t vectors[128], stack[STACK_WORDS];
   } state = {.general = thread->registers};
-  ptrace(PTRACE_GETREGSET, thread->id, NT_PRFPREG, &(struct iovec){state.vectors, sizeof state.vectors});
+  TRACE(PTRACE_GETREGSET, thread, NT_PRFPREG, (&(struct iovec){state.vectors, sizeof state.vectors}));
   peek(thread, (long)(stack_pointer(thread) - WORDS_BELOW_STACK * sizeof(long)), state.stack, sizeof state.stack);
   uint64_t hash = 0;
   for (size_t at = 0; at < sizeof state; at++) hash = (hash ^ ((const unsigned char *)&state)[at]) * 0x100000001b3;
@@ -36,9 +35,9 @@ static struct point point_of(struct thread *thread) {
 // Runs one instruction. If the thread stops for another reason, this sets `status`.
 static bool step(struct thread *thread, struct point *reached, int *status) {
   if (!can_single_step(thread)) return false;
-  ptrace(PTRACE_SINGLESTEP, thread->id, 0, 0);
+  let_run(thread, PTRACE_SINGLESTEP, 0);
   int stop = await_stop(thread, false);
-  if (stop >> 8 != SIGTRAP) {
+  if (!is_signal_stop(stop, SIGTRAP)) {
     *status = stop;
     return false;
   }
@@ -72,9 +71,9 @@ bool may_preempt(const struct thread *thread) {
 }
 
 int preempt_if_spinning(struct thread *thread) {
-  ptrace(PTRACE_INTERRUPT, thread->id, 0, 0);
+  request_stop(thread);
   int status = await_stop(thread, false);
-  if (status >> 16 != PTRACE_EVENT_STOP) return status;
+  if (event_of(status) != PTRACE_EVENT_STOP) return status;
   load_registers(thread);
   // A step while SIGTRAP is blocked would drop the program's handler.
   uint64_t blocked = signal_mask(thread) & SIGNAL_BIT(SIGTRAP);

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ptrace.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
@@ -116,7 +117,10 @@ struct thread {
   struct thread *next;
   pid_t id;
   struct process *process;
+  // Only `set_state` changes this.
   enum thread_state state;
+  // Between a request that resumes the thread and its next stop.
+  bool is_running;
   struct user_regs_struct registers;
   // The call in its modern form, such as openat for open.
   long call;
@@ -130,6 +134,11 @@ struct thread {
   int64_t cpu_ns;
   // The word that the kernel clears when the thread exits.
   long exit_word;
+  // What the watchdog has seen since the thread last did more than read a clock or yield.
+  struct clock_loop {
+    bool is_watched;
+    int64_t first_ns, first_cpu_ms;
+  } clock_loop;
 };
 
 // main.c
@@ -140,6 +149,9 @@ extern volatile struct clock_page *clock_page;
 _Noreturn void die(const char *format, ...) __attribute__((format(printf, 1, 2)));
 // Dies with `what` and errno if the result is negative.
 long must(long result, const char *what);
+// For a bug of the stepper. The run ends with an error, and without a verdict.
+_Noreturn void fail_check(const char *format, ...) __attribute__((format(printf, 1, 2)));
+#define CHECK(condition) ((condition) ? (void)0 : fail_check("%s, in %s", #condition, __func__))
 // Returns zeroed memory.
 void *allocate(size_t size);
 // Makes room for `count` items. New ones are zeroed.
@@ -191,7 +203,7 @@ extern const uint32_t audit_architecture;
 extern const long syscall_code;
 // Which argument of clone is the new thread's `exit_word`.
 extern const int exit_word_argument;
-void read_registers(pid_t thread, struct user_regs_struct *registers);
+void read_registers(const struct thread *thread, struct user_regs_struct *registers);
 // Undoes a call that the stepper has made in a thread that was not in a call.
 void restore_registers(const struct thread *thread);
 // Sets `call` and `args` from the registers.
@@ -225,8 +237,8 @@ struct process *add_process(pid_t id);
 struct thread *add_thread(struct process *process, pid_t id);
 struct thread *find_thread(pid_t id);
 int count_threads(void);
-// Reaps its threads and tells the other processes. `status` counts only if its first thread has been reaped.
-void on_process_died(struct process *process, int status);
+// Checks that the change is possible.
+void set_state(struct thread *thread, enum thread_state state);
 void on_thread_reaped(struct thread *thread, int status);
 // Waits for the end of the processes that have got SIGKILL, which the kernel acts on at once.
 void reap_killed(void);
@@ -236,6 +248,16 @@ void forget_dead(void);
 
 // tracing.c
 extern uint32_t stop_count;
+// Makes a request of ptrace about a stopped thread. Returns false if the thread has been killed. Any other error is a
+// bug.
+#define TRACE(request, thread, address, data) trace(#request, request, thread, (long)(address), (long)(data))
+bool trace(const char *name, int request, const struct thread *thread, long address, long data);
+// `request` is PTRACE_CONT, PTRACE_SYSCALL or PTRACE_SINGLESTEP.
+void let_run(struct thread *thread, int request, int signal);
+void request_stop(const struct thread *thread);
+// These take the status of a stop. The event is a PTRACE_EVENT, or 0.
+int event_of(int status);
+bool is_signal_stop(int status, int signal);
 void load_registers(struct thread *thread);
 // Runs the thread up to its next call that the stepper decides.
 void resume(struct thread *thread);
@@ -312,19 +334,17 @@ void hash_bytes(const void *bytes, size_t size);
 // Reports the calls of this turn if they are recorded, and returns the hash of all calls.
 uint32_t finish_calls(void);
 
-// problems.c
+// watchdog.c
 void start_watchdog(void);
-// Call this before a call of the stepper's own that a pending signal would cut short, such as getdents64, sendfile or
-// fallocate. Ticks come in real time, so the run would not repeat. The next wait for a thread resumes the watchdog.
-void pause_watchdog(void);
-void resume_watchdog(void);
-// Call this when a signal has interrupted the wait for a thread. Returns whether it is time to look for a spin.
+// Waits until a thread may have stopped, or until the next tick. Returns whether it is time to look for a spin.
 bool watch_over(struct thread *thread);
-void check_memory(void);
+
+// problems.c
 // Reports a call once, and returns `-error`.
 long refuse(struct thread *thread, enum problem problem, int error, const char *what);
 // Reports the problem, and kills all programs.
 void give_up(struct thread *thread, enum problem problem, const char *what);
+void give_up_at(struct thread *thread, enum problem problem, const char *what, unsigned long address);
 
 // break-points.c
 // The thread whose call is being decided, or 0.
@@ -493,8 +513,9 @@ extern const struct proxy_type tcp_type;
 long send_tcp(struct thread *thread, struct descriptor *descriptor, const struct source *source, int flags);
 
 // sockets.c
-// For a socket that is not TCP: returns 0 if the thread may send to this address, and otherwise an error.
-long check_destination(struct thread *thread, struct socket_name name);
+// For a file that is not TCP: returns 0 if the thread may send to this name or else to the peer, and otherwise an
+// error.
+long check_send(struct thread *thread, const struct descriptor *descriptor, struct socket_name name);
 // Sets the call's timeout from SO_RCVTIMEO or SO_SNDTIMEO of a real socket.
 void use_socket_timeout(struct thread *thread, const struct descriptor *descriptor, int option);
 

@@ -4,15 +4,24 @@
 
 #include "stepper.h"
 
-void die(const char *format, ...) {
+static _Noreturn void exit_with(enum problem problem, const char *format, va_list arguments) {
   char text[2 * PATH_MAX];
-  va_list arguments;
-  va_start(arguments, format);
   vsnprintf(text, sizeof text, format, arguments);
-  va_end(arguments);
-  report(PROBLEM, FAILED, text, strlen(text) + 1);
+  report(PROBLEM, problem, text, strlen(text) + 1);
   flush_reports();
   _exit(1);
+}
+
+void die(const char *format, ...) {
+  va_list arguments;
+  va_start(arguments, format);
+  exit_with(FAILED, format, arguments);
+}
+
+void fail_check(const char *format, ...) {
+  va_list arguments;
+  va_start(arguments, format);
+  exit_with(FAILED_CHECK, format, arguments);
 }
 
 long must(long result, const char *what) {
@@ -81,6 +90,7 @@ char *append_bytes(struct bytes *queue, size_t size) {
 }
 
 void consume_bytes(struct bytes *queue, size_t size) {
+  CHECK(size <= queue->size);
   queue->size -= size;
   queue->start = queue->size == 0 ? 0 : queue->start + size;
 }

@@ -1,5 +1,4 @@
 // The lists of threads and processes, and their ends.
-#include <sys/ptrace.h>
 #include <sys/wait.h>
 
 #include "stepper.h"
@@ -39,9 +38,27 @@ int count_threads(void) {
   return count;
 }
 
+void set_state(struct thread *thread, enum thread_state state) {
+  static const struct {
+    const char *name;
+    unsigned successors;
+  } states[] = {
+      [RESUMABLE] = {"resumable", 1 << CALLING | 1 << PARKED | 1 << DEAD},
+      [CALLING] = {"calling", 1 << RESUMABLE | 1 << BLOCKED | 1 << PARKED | 1 << DEAD},
+      [BLOCKED] = {"blocked", 1 << CALLING | 1 << DEAD},
+      [PARKED] = {"parked", 1 << RESUMABLE | 1 << DEAD},
+      [DEAD] = {"dead", 0},
+  };
+  if (!(states[thread->state].successors & 1 << state))
+    fail_check("thread %d cannot go from %s to %s", thread->id, states[thread->state].name, states[state].name);
+  if (state == DEAD) thread->is_running = false;
+  CHECK(!thread->is_running);
+  thread->state = state;
+}
+
 static void mark_dead(struct thread *thread) {
   if (thread->state == DEAD) return;
-  thread->state = DEAD;
+  set_state(thread, DEAD);
   thread->process->thread_count--;
   has_dead = true;
 }
@@ -49,7 +66,7 @@ static void mark_dead(struct thread *thread) {
 static int await_death(pid_t id) {
   for (int status = 0;;) {
     pid_t result = waitpid(id, &status, __WALL);
-    if (result < 0 ? errno != EINTR : !WIFSTOPPED(status)) return status;
+    if (result < 0 || !WIFSTOPPED(status)) return status;
   }
 }
 
@@ -66,7 +83,7 @@ static int reap_process(struct process *process, int status) {
     mark_dead(first);
   }
   process->is_dead = true;
-  if (process->lender && process->lender->state == PARKED) process->lender->state = RESUMABLE;
+  if (process->lender && process->lender->state == PARKED) set_state(process->lender, RESUMABLE);
   forget_descriptors(process, 0, UINT_MAX);
   drop_timers(process, false);
   return status;
@@ -89,11 +106,12 @@ static void wake_survivors(void) {
 static void on_lone_exit(struct process *process) {
   struct thread *first = find_thread(process->id);
   if (process->thread_count == 1 && first && first->state == PARKED && first->call == SYS_exit)
-    first->state = RESUMABLE;
+    set_state(first, RESUMABLE);
   wake_survivors();
 }
 
-void on_process_died(struct process *process, int status) {
+// Reaps its threads and tells the other processes. `status` counts only if its first thread has been reaped.
+static void on_process_died(struct process *process, int status) {
   end_process(process, status);
   note_signals();
   // Orphans become the stepper's children.
@@ -113,7 +131,9 @@ void on_thread_reaped(struct thread *thread, int status) {
 static struct process *find_killed(void) {
   EACH_PROCESS(it) {
     unsigned long unused;
-    if (!it->is_dead && ptrace(PTRACE_GETEVENTMSG, it->id, 0, &unused) < 0) return it;
+    const struct thread *first = find_thread(it->id);
+    if (it->is_dead || (first && first->is_running)) continue;
+    if (!first || !TRACE(PTRACE_GETEVENTMSG, first, 0, &unused)) return it;
   }
   return NULL;
 }
@@ -128,9 +148,9 @@ void reap_killed(void) {
 void kill_everything(void) {
   first_process = 0;
   // In its own namespace, the first process reaches all others and no more.
-  if (getpid() != 1) abort();
+  CHECK(getpid() == 1);
   kill(-1, SIGKILL);
-  while (waitpid(-1, NULL, __WALL) > 0 || errno == EINTR) continue;
+  while (waitpid(-1, NULL, __WALL) > 0) continue;
   EACH_THREAD(it) mark_dead(it);
   EACH_PROCESS(it)
     if (!it->is_dead) reap_process(it, SIGKILL);

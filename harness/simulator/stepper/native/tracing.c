@@ -1,5 +1,4 @@
 // Runs a thread under ptrace, up to its next stop.
-#include <sys/ptrace.h>
 #include <sys/wait.h>
 
 #include "stepper.h"
@@ -10,52 +9,102 @@
 
 uint32_t stop_count;
 
-void load_registers(struct thread *thread) { read_registers(thread->id, &thread->registers); }
+// A new thread whose first stop has come before the stop of its parent.
+static pid_t early_child;
+
+static bool checked(long result, const char *name, const struct thread *thread) {
+  if (result < 0 && errno != ESRCH) fail_check("%s of thread %d: %s", name, thread->id, strerror(errno));
+  return result >= 0;
+}
+
+// ESRCH would also hide a request about a thread that runs. Unlike the C library, the kernel peeks into `data`.
+bool trace(const char *name, int request, const struct thread *thread, long address, long data) {
+  if (thread->is_running) fail_check("%s of thread %d, which is running", name, thread->id);
+  return thread->state != DEAD && checked(syscall(SYS_ptrace, request, thread->id, address, data), name, thread);
+}
+
+void let_run(struct thread *thread, int request, int signal) {
+  CHECK(thread->state == RESUMABLE || thread->state == CALLING);
+  trace("the resumption", request, thread, 0, signal);
+  thread->is_running = true;
+}
+
+void request_stop(const struct thread *thread) {
+  CHECK(thread->is_running);
+  checked(syscall(SYS_ptrace, PTRACE_INTERRUPT, thread->id, 0, 0), "PTRACE_INTERRUPT", thread);
+}
+
+int event_of(int status) { return status < 0 ? 0 : status >> 16; }
+
+bool is_signal_stop(int status, int signal) {
+  return status >= 0 && event_of(status) == 0 && WSTOPSIG(status) == signal;
+}
+
+void load_registers(struct thread *thread) { read_registers(thread, &thread->registers); }
 
 static bool is_exec(const struct thread *thread) { return thread->call == SYS_execve || thread->call == SYS_execveat; }
 
+// Handles the news of another thread, which has come during the wait for `awaited`.
+static void on_other_status(const struct thread *awaited, pid_t id, int status) {
+  struct thread *other = find_thread(id);
+  if (WIFSTOPPED(status)) {
+    CHECK(!other && awaited->call == SYS_clone);
+    early_child = id;
+  } else if (other && !(other->process == awaited->process && is_exec(awaited))) {
+    on_thread_reaped(other, status);
+  }
+}
+
 int await_stop(struct thread *thread, bool notices_spins) {
-  struct process *process = thread->process;
+  CHECK(thread->is_running);
+  const struct process *process = thread->process;
   // The kernel reports neither the end of a first thread nor an exec until the other threads have been reaped.
-  bool needs_others =
-      process->thread_count > 1 && thread->call != SYS_clone && (thread->id == process->id || is_exec(thread));
-  resume_watchdog();
+  bool needs_others = process->thread_count > 1 && (thread->id == process->id || is_exec(thread));
   while (thread->state != DEAD) {
+    if (watch_over(thread) && notices_spins) return MAY_SPIN;
+    // One SIGCHLD can stand for several threads.
     int status = SIGKILL;
-    pid_t id = waitpid(needs_others ? -1 : thread->id, &status, __WALL);
-    if (id < 0 && errno == EINTR) {
-      if (watch_over(thread) && notices_spins) return MAY_SPIN;
-    } else if (id > 0 && WIFSTOPPED(status)) {
-      return status;
-    } else if (id < 0 || id == thread->id) {
-      on_thread_reaped(thread, status);
-    } else {
-      struct thread *other = find_thread(id);
-      if (other && !(other->process == process && is_exec(thread))) on_thread_reaped(other, status);
+    for (pid_t id;
+         thread->state != DEAD && (id = waitpid(needs_others ? -1 : thread->id, &status, __WALL | WNOHANG));) {
+      bool is_stop = id > 0 && WIFSTOPPED(status);
+      if (is_stop && (id == thread->id || event_of(status) == PTRACE_EVENT_EXEC)) {
+        thread->is_running = false;
+        return status;
+      }
+      if (id < 0 || id == thread->id) on_thread_reaped(thread, id < 0 ? SIGKILL : status);
+      else on_other_status(thread, id, status);
     }
   }
   return DIED;
 }
 
+static void await_child(struct thread *parent) {
+  unsigned long id = 0;
+  CHECK(TRACE(PTRACE_GETEVENTMSG, parent, 0, &id));
+  if ((pid_t)id != early_child) must(waitpid((pid_t)id, NULL, __WALL), "wait for a new thread");
+  early_child = 0;
+  on_cloned(parent, (pid_t)id);
+}
+
 uint64_t signal_mask(const struct thread *thread) {
   uint64_t mask = 0;
-  ptrace(PTRACE_GETSIGMASK, thread->id, sizeof mask, &mask);
+  TRACE(PTRACE_GETSIGMASK, thread, sizeof mask, &mask);
   return mask;
 }
 
 void set_signal_mask(const struct thread *thread, uint64_t mask) {
-  ptrace(PTRACE_SETSIGMASK, thread->id, sizeof mask, &mask);
+  TRACE(PTRACE_SETSIGMASK, thread, sizeof mask, &mask);
 }
 
 // Returns false if the thread has died.
 static bool run_to_syscall_stop(struct thread *thread) {
   for (;;) {
-    ptrace(PTRACE_SYSCALL, thread->id, 0, 0);
+    let_run(thread, PTRACE_SYSCALL, 0);
     int status = await_stop(thread, false);
     if (status == DIED) return false;
     if (WSTOPSIG(status) == SYSCALL_STOP) return true;
     // SIGSTOP cannot be blocked.
-    if (status >> 8 == SIGSTOP) thread->process->is_stopped = true;
+    if (is_signal_stop(status, SIGSTOP)) thread->process->is_stopped = true;
   }
 }
 
@@ -89,13 +138,13 @@ static void on_executed(struct thread *thread) {
   struct process *process = thread->process;
   EACH_THREAD(it) {
     if (it == thread || it->process != process || it->state == DEAD) continue;
-    it->state = DEAD;
+    set_state(it, DEAD);
     end_attempt(it);
   }
   process->thread_count = 1;
   thread->id = process->id;
   thread->call = NO_CALL;
-  if (process->lender && process->lender->state == PARKED) process->lender->state = RESUMABLE;
+  if (process->lender && process->lender->state == PARKED) set_state(process->lender, RESUMABLE);
   process->lender = NULL;
   memset(process->segv_action, 0, sizeof process->segv_action);
   drop_timers(process, true);
@@ -136,19 +185,17 @@ void await_call(struct thread *thread) {
     int status = await_stop(thread, may_preempt(thread)), signal = 0;
     if (status == MAY_SPIN) status = preempt_if_spinning(thread);
     if (status == DIED || status == PREEMPTED) return;
-    unsigned long message = 0;
-    switch (status >> 16) {
+    switch (event_of(status)) {
       case PTRACE_EVENT_SECCOMP:
         load_registers(thread);
         read_call(thread);
         thread->spins = 0;
-        thread->state = CALLING;
+        set_state(thread, CALLING);
         return;
       case PTRACE_EVENT_CLONE:
       case PTRACE_EVENT_FORK:
       case PTRACE_EVENT_VFORK:
-        ptrace(PTRACE_GETEVENTMSG, thread->id, 0, &message);
-        on_cloned(thread, (pid_t)message);
+        await_child(thread);
         return;
       case PTRACE_EVENT_EXEC:
         on_executed(thread);
@@ -159,13 +206,14 @@ void await_call(struct thread *thread) {
         signal = on_signal(thread, WSTOPSIG(status));
         if (signal < 0) return;
     }
-    ptrace(PTRACE_CONT, thread->id, 0, signal);
+    let_run(thread, PTRACE_CONT, signal);
   }
 }
 
 void resume(struct thread *thread) {
+  CHECK(thread->state == RESUMABLE);
   int64_t start = NOW;
-  ptrace(PTRACE_CONT, thread->id, 0, 0);
+  let_run(thread, PTRACE_CONT, 0);
   await_call(thread);
   stop_count++;
   NOW += STOP_NS;

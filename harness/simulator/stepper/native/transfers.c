@@ -165,7 +165,7 @@ static long write_rest(struct thread *thread, const struct descriptor *descripto
 
 // A blocking write returns only when all bytes are written. The thread writes the first part, and the stepper the rest.
 static long write_real(struct thread *thread, struct descriptor *descriptor, const struct transfer *transfer) {
-  long result = transfer->destination.address ? check_destination(thread, transfer->destination) : 0;
+  long result = check_send(thread, descriptor, transfer->destination);
   if (result < 0) return result;
   note_file_change();
   if (transfer->flags & MSG_DONTWAIT || is_nonblocking(descriptor)) return PASS;
@@ -209,7 +209,8 @@ long on_sendfile(struct thread *thread) {
   if (fstat(from->file, &status) < 0 || !S_ISREG(status.st_mode)) return -EINVAL;
   if (to->kind == DISK_FILE) return write_to_disk(thread, to, NULL, -1);
   if (to->kind == CAN_BLOCK) {
-    long result = perform_nonblocking(thread, to);
+    long result = check_send(thread, to, (struct socket_name){0});
+    if (result == 0) result = perform_nonblocking(thread, to);
     return result == -EAGAIN && !is_nonblocking(to) ? await_file(thread, to, POLLOUT) : result;
   }
   long pointer = call.offset;
@@ -237,8 +238,7 @@ long on_message_batch(struct thread *thread) {
   bool is_send = thread->call == SYS_sendmmsg;
   for (unsigned at = 0; is_send && at < MIN(call.count, IOV_MAX); at++) {
     if (!peek(thread, call.messages + (long)(at * sizeof(struct mmsghdr)), &first, sizeof first)) return -EFAULT;
-    long problem =
-        first.msg_name ? check_destination(thread, (struct socket_name){(long)first.msg_name, first.msg_namelen}) : 0;
+    long problem = check_send(thread, descriptor, (struct socket_name){(long)first.msg_name, first.msg_namelen});
     if (problem < 0) return problem;
   }
   long result = perform_nonblocking(thread, descriptor);

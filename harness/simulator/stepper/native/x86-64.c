@@ -7,15 +7,16 @@
 #include <fcntl.h>
 #include <linux/audit.h>
 #include <sched.h>
-#include <sys/ptrace.h>
 
 const uint32_t audit_architecture = AUDIT_ARCH_X86_64;
 const long syscall_code = 0x050f;
 const int exit_word_argument = 3;
 
-void read_registers(pid_t thread, struct user_regs_struct *registers) { ptrace(PTRACE_GETREGS, thread, 0, registers); }
+void read_registers(const struct thread *thread, struct user_regs_struct *registers) {
+  TRACE(PTRACE_GETREGS, thread, 0, registers);
+}
 
-void restore_registers(const struct thread *thread) { ptrace(PTRACE_SETREGS, thread->id, 0, &thread->registers); }
+void restore_registers(const struct thread *thread) { TRACE(PTRACE_SETREGS, thread, 0, &thread->registers); }
 
 static void become(struct thread *thread, long call, const long args[6]) {
   thread->call = call;
@@ -70,24 +71,26 @@ void set_call(const struct thread *thread, long call, const long args[6], bool i
     it.rax = call;
     it.rip = thread->process->syscall_instruction;
   }
-  ptrace(PTRACE_SETREGS, thread->id, 0, &it);
+  TRACE(PTRACE_SETREGS, thread, 0, &it);
 }
 
 long read_result(const struct thread *thread) {
-  return ptrace(PTRACE_PEEKUSER, thread->id, offsetof(struct user_regs_struct, rax), 0);
+  long result = -ESRCH;
+  TRACE(PTRACE_PEEKUSER, thread, offsetof(struct user_regs_struct, rax), &result);
+  return result;
 }
 
 void set_result(struct thread *thread, long result) {
   struct user_regs_struct it = thread->registers;
   it.orig_rax = NO_CALL;
   it.rax = result;
-  ptrace(PTRACE_SETREGS, thread->id, 0, &it);
+  TRACE(PTRACE_SETREGS, thread, 0, &it);
 }
 
 void set_interrupted(struct thread *thread, long result) {
   struct user_regs_struct it = thread->registers;
   it.rax = result;
-  ptrace(PTRACE_SETREGS, thread->id, 0, &it);
+  TRACE(PTRACE_SETREGS, thread, 0, &it);
 }
 
 unsigned long program_counter(const struct thread *thread) { return thread->registers.rip; }
@@ -163,7 +166,7 @@ enum instruction emulate_instruction(struct thread *thread) {
     return NOT_TRAPPED;
   }
   it->rip += is_rdtscp ? 3 : 2;
-  ptrace(PTRACE_SETREGS, thread->id, 0, it);
+  TRACE(PTRACE_SETREGS, thread, 0, it);
   return is_cpuid ? DESCRIBES_PROCESSOR : READS_COUNTER;
 }
 #endif
