@@ -1,6 +1,7 @@
 // Three stepped etcd nodes under a random walk of faults, with a minimal client and without the runner or any probe.
 
 import { PERFECT_LINKS } from "../../harness/cluster/cluster.ts";
+import { DEFAULT_POLICY } from "../../harness/core/plans/stepper-policy.ts";
 import { random } from "../../harness/core/random.ts";
 import { CLIENT } from "../../harness/simulator/engine/incarnation.ts";
 import { eventLabel, World } from "../../harness/simulator/engine/world.ts";
@@ -145,6 +146,7 @@ export class EtcdWalk {
       tcp: this.#tcp,
       name,
       seed: 1,
+      policy: DEFAULT_POLICY,
       dataFolder: "/data",
       diskMegabytes: 512,
       logs: [],

@@ -15,7 +15,7 @@ import {
   planOfStepped,
   type SavedSchedule,
 } from "../hunt/regression/saved-schedule.ts";
-import { changedPrograms, similarText, trySimilarRuns } from "../hunt/regression/similar-runs.ts";
+import { changesOf, similarText, trySimilarRuns } from "../hunt/regression/similar-runs.ts";
 import { commandToReplay } from "../hunt/replay/command-to-replay.ts";
 import { saveSteppedRun } from "../hunt/replay/save-stepped-run.ts";
 import { simulateAndSave } from "../hunt/save-run.ts";
@@ -164,7 +164,7 @@ async function replaySimilar(
   const hasFailed = (verdict: VerdictDocument): boolean => hasFailure(verdict, violation);
   const similar = await trySimilarRuns(plan, { subject, hasFailed, count, startsExactly: true });
   const { failing, passed, runs } = similar;
-  const changed = changedPrograms(saved.plan.stepper as Plan["stepper"], plan.stepper);
+  const changed = changesOf(saved.plan.stepper as Plan["stepper"], plan.stepper);
   const change = changed.map((it) => `${it} has changed since the test was saved. `).join("");
   const summary = `${change}${similarText(plan, similar)}`;
   if (failing === null)

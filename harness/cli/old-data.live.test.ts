@@ -37,6 +37,8 @@ const RUNS = [
   ["e222b9a", "raft-hunt", false],
   ["e222b9a", "rows-run", true],
   ["e222b9a", "etcd-hunt", true],
+  ["96decc2", "raft-hunt", false],
+  ["96decc2", "store-hunt", false],
 ];
 
 test.each(RUNS)("%s %s can be indexed, served and checked", async (release, name, valid) => {
@@ -91,6 +93,7 @@ test.each([
   ["d6c5ec4", "raft-hunt"],
   ["0b58d5d", "raft-hunt"],
   ["e222b9a", "raft-hunt"],
+  ["96decc2", "raft-hunt"],
 ])("%s: replay reproduces the violation of %s", async (release, name) => {
   const replay = await unpack(release).json("replay", `${name}/latest`);
   expect(replay).toMatchObject({ exitCode: 1, sameFingerprint: true });

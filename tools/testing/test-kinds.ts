@@ -99,6 +99,10 @@ export const TEST_KINDS: Readonly<Record<string, TestKind>> = {
     programs: { java: "default-jre-headless", mvn: "maven" },
   },
   go: { needs: "Go, to build the tutorial's store", programs: { go: "golang-go" } },
+  compilers: {
+    needs: "the compilers of Java and Rust",
+    programs: { javac: "default-jdk-headless", rustc: "rustc" },
+  },
   sdks: {
     needs: "Go and pip, to download the Antithesis SDKs",
     programs: { go: "golang-go", pip3: "python3-pip", gcc: "gcc libc6-dev", curl: "curl" },

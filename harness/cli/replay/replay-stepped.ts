@@ -5,6 +5,7 @@ import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import { failureOf, fingerprintOf, groupOf } from "../../hunt/fingerprint.ts";
 import {
   changedPrograms,
+  changesOf,
   type SimilarRuns,
   similarText,
   trySimilarRuns,
@@ -23,7 +24,7 @@ import { asNewRun, replayDocument, replayText } from "./replay-result.ts";
 
 const STORY_ROWS = 13;
 
-/** Replays a plan with stepped programs. If one has changed and the failure is gone, similar runs follow. */
+/** Replays a plan with stepped programs. If one or the model has changed, and the failure is gone, similar runs follow. */
 export async function replayStepped(
   recording: Recording,
   plan: Plan,
@@ -31,12 +32,13 @@ export async function replayStepped(
   { json, out }: ReplayFlags,
 ): Promise<ExitCode> {
   const changed = changedPrograms(recording.plan.stepper, plan.stepper);
+  const changes = changesOf(recording.plan.stepper, plan.stepper);
   const { signal: interrupt, stop } = listenForInterrupts(printStatus);
   const save = async (it: Plan) =>
     (await saveSteppedRun(asNewRun(it, out), subject, out, { interrupt, log: printStatus })).data;
   // A rate that an earlier build had must not pass for that of this one.
   const { failureRate: _, ...unmeasured } = plan;
-  const today = changed.length > 0 ? unmeasured : plan;
+  const today = changes.length > 0 ? unmeasured : plan;
   const hasFailed = (verdict: VerdictDocument): boolean => failureOf(verdict) !== null;
   let similar: SimilarRuns | null = null;
   let data: RunData;
@@ -45,7 +47,7 @@ export async function replayStepped(
     const hadFailed = recording.failure !== null || plan.failureRate !== undefined;
     // A plan has no digest of a client, or of a program that a script starts.
     const hasChanged =
-      changed.length > 0 || (recording.found?.hash ?? data.verdict.hash) !== data.verdict.hash;
+      changes.length > 0 || (recording.found?.hash ?? data.verdict.hash) !== data.verdict.hash;
     if (hasChanged && hadFailed && !hasFailed(data.verdict) && !interrupt.aborted) {
       printStatus("The replay shows no failure. Trying similar runs, with other timing ...");
       const onRun = ({ passed, runs }: SimilarRuns, count: number): void =>
@@ -64,17 +66,26 @@ export async function replayStepped(
   const kept = { folder, reason: verdict.reason, report: join(folder, "report.html"), story };
   const [fingerprint, group] = [fingerprintOf(verdict), groupOf(verdict)];
   const run = { fingerprint, group, hash: verdict.hash ?? "", verdict };
+  const sameModel = recording.plan.stepper
+    ? recording.plan.stepper.model === plan.stepper?.model
+    : null;
   const before = plan.failureRate ?? null;
   const facts = similar && { runs: similar.runs, passed: similar.passed, before };
   const more = [
-    ...(changed.length > 0 ? [`  changed ${changed.join(", ")}`] : []),
+    ...(changes.length > 0 ? [`  changed ${changes.join(", ")}`] : []),
     ...(similar ? [`  similar ${similarText(plan, similar)}`] : []),
   ];
   const headline =
     verdict.valid === "unknown" ? `? ${failure ?? "no violation, but UNKNOWN"}` : undefined;
   print(
     json
-      ? asJson({ ...replayDocument(recording, run, kept), shrunk: null, changed, similar: facts })
+      ? asJson({
+          ...replayDocument(recording, run, kept),
+          shrunk: null,
+          changed,
+          sameModel,
+          similar: facts,
+        })
       : replayText(recording, run, kept, more, headline),
   );
   printProblems(verdict);

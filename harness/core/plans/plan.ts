@@ -8,6 +8,7 @@ import { MOCK_FAULTS } from "../history/notes.ts";
 import { CONSISTENCY_MODELS, TRANSACTION_MODELS } from "../verdicts/consistency.ts";
 import { loadSchema } from "./load.ts";
 import { overloadSchema } from "./overload.ts";
+import { stepperPolicySchema } from "./stepper-policy.ts";
 import { thresholdsSchema } from "./thresholds.ts";
 import { TOPOLOGY_NAMES } from "./topology.ts";
 
@@ -119,6 +120,10 @@ export const planSchema = z
         programs: z.record(z.string(), z.string()).readonly(),
         kernel: z.string(),
         processor: z.string(),
+        /** The version of the simulator's model of Linux. Default: 1. */
+        model: z.int().positive().exactOptional(),
+        /** Absent in plans of model 1, which get the defaults. */
+        policy: stepperPolicySchema.exactOptional(),
       })
       .readonly()
       .exactOptional(),

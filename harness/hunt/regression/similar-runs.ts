@@ -77,6 +77,14 @@ export function changedPrograms(before: Plan["stepper"], now: Plan["stepper"]): 
   );
 }
 
+/** Names those programs, and the simulator's model if its version differs. Either makes a replay another run. */
+export function changesOf(before: Plan["stepper"], now: Plan["stepper"]): readonly string[] {
+  if (!before || !now) return [];
+  const [old, current] = [before.model ?? 1, now.model ?? 1];
+  const model = `Faultline's model of Linux (version ${old}, now ${current})`;
+  return [...changedPrograms(before, now), ...(old === current ? [] : [model])];
+}
+
 /** Says how many runs passed, and how often they failed before. */
 export function similarText({ failureRate }: Plan, { failing, passed, reason, runs }: SimilarRuns) {
   const undecided = runs - passed - Number(failing !== null);

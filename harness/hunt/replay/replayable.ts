@@ -3,7 +3,7 @@ import { type Plan, SIMULATED_GRACE_PERIOD } from "../../core/plans/plan.ts";
 import { expectedVersions, planVersionsOf, withVersions } from "../../drivers/planning.ts";
 import { plannedEngines } from "../../simulator/engines.ts";
 import type { System } from "../../system/system.ts";
-import { changedPrograms } from "../regression/similar-runs.ts";
+import { changesOf } from "../regression/similar-runs.ts";
 import type { Recording } from "./recording.ts";
 import { scheduleOf } from "./schedule-of.ts";
 
@@ -25,10 +25,14 @@ export function replayable(
   capabilities: Capabilities,
   system?: System,
 ): Replayable {
-  const { engines = {}, failureRate, stepper: _, ...others } = recorded;
+  const { engines = {}, failureRate, stepper, ...others } = recorded;
   const isExact = driver === "sim" && recorded.driver === "sim";
   const hasServers = driver === "sim" && system !== undefined;
-  const now = hasServers ? plannedEngines(system, recorded.settings, isExact ? engines : null) : {};
+  const here = hasServers
+    ? plannedEngines(system, recorded.settings, isExact ? engines : null)
+    : {};
+  const policy = stepper?.policy;
+  const now = here.stepper && policy ? { ...here, stepper: { ...here.stepper, policy } } : here;
   // On a real driver, the run stores its versions when the nodes are ready.
   const versions =
     system && now.engines && expectedVersions(system, recorded.settings, driver, now.engines);
@@ -89,10 +93,10 @@ function versionChanges({ engines = {} }: Plan, now: Plan): readonly string[] {
 
 function stepperChanges({ stepper: before }: Plan, { stepper: now }: Plan): readonly string[] {
   if (!before || !now) return [];
-  const programs = changedPrograms(before, now);
+  const changes = changesOf(before, now);
   const parts = (["kernel", "processor"] as const).filter((it) => before[it] !== now[it]);
   return [
-    ...programs.map(
+    ...changes.map(
       (it) =>
         `${it} has changed since the run. The replay may take another course, so one pass does not prove a fix.`,
     ),

@@ -9,6 +9,7 @@ import { onceNodeOf, portsOf, roleOf, startInOrder } from "../../cluster/server/
 import { HarnessError } from "../../core/errors.ts";
 import { type IoSite, IoSites } from "../../core/faults/io-sites.ts";
 import type { NodeId } from "../../core/ids.ts";
+import { DEFAULT_POLICY } from "../../core/plans/stepper-policy.ts";
 import { deriveSeed } from "../../core/random.ts";
 import type { NotTested } from "../../core/verdicts/not-tested.ts";
 import type { Message } from "../../node/message.ts";
@@ -85,7 +86,9 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
       }),
     );
     const seed = deriveSeed(options.seed, "network");
+    const { policy = DEFAULT_POLICY } = options;
     this.#tcp = new Tcp({
+      policy: policy.network,
       mocks,
       world,
       seed,
@@ -100,6 +103,7 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
     this.#clientFaults = options.hasClientProxy ? new ClientFaults(this, options.seed) : null;
     const { incidentLog, sessions } = this;
     this.clientPrograms = new SteppedClients({
+      policy,
       client: this.#client,
       tcp: this.#tcp,
       project: resolve(options.folder),

@@ -11,7 +11,8 @@ import {
 } from "../../cluster/server/roles.ts";
 import type { Role, Server } from "../../cluster/server/server.ts";
 import type { NodeId } from "../../core/ids.ts";
-import { deriveSeed, type Seed } from "../../core/random.ts";
+import { DEFAULT_POLICY, type StepperPolicy } from "../../core/plans/stepper-policy.ts";
+import { deriveSeed, random, type Seed } from "../../core/random.ts";
 import type { ServiceObserver } from "../engine/incarnation.ts";
 import { SimClock } from "../engine/sim-clock.ts";
 import type { World } from "../engine/world.ts";
@@ -24,7 +25,6 @@ import {
   type SteppedNodeOptions,
 } from "../stepper/stepped-node.ts";
 import { projectOf } from "../stepper/stepped-roles.ts";
-import { threadingOf } from "../stepper/threading.ts";
 import type { Tcp } from "../tcp/tcp.ts";
 
 /** How the simulator runs a role that is a third-party server. */
@@ -52,6 +52,7 @@ export interface ServiceClusterOptions {
   readonly engines?: ReadonlyMap<Role, RoleEngine>;
   /** The roles whose programs run under a stepper. Default: none. */
   readonly stepped?: ReadonlySet<Role>;
+  readonly policy?: StepperPolicy | undefined;
   /** Whether clients connect through a proxy, which faults between clients and nodes need. */
   readonly hasClientProxy?: boolean;
   /** Whether a fault may corrupt the files of stepped nodes. */
@@ -85,7 +86,7 @@ export function nodeOf(
   { realSetup, reportDeparture, tcp, ...hooks }: NodeHooks,
 ): { readonly node: ServerNode; readonly endpoint: PlacedEndpoint } {
   const { bugs = [], engines, nodes, server, settings, stepped } = options;
-  const { diskLatencyMs, folder, observer, seed } = options;
+  const { diskLatencyMs, folder, observer, policy = DEFAULT_POLICY, seed } = options;
   // Many binaries listen only on an IP address, which is also what a definition gets in containers.
   const hostOf = (node: NodeId) => (stepped?.size ? tcp.ipOf(node) : node);
   const addressAt = (node: NodeId) => addressOf(node, hostOf(node), portsOf(server, node));
@@ -106,8 +107,8 @@ export function nodeOf(
       const installation = installationOf(role, settings);
       return { command: command ?? [], env, files, installation, project: projectOf(server, role) };
     };
-    const own = { name, seed, observer, tcp, dataFolder, diskMegabytes, logs, launch };
-    const threading = threadingOf(seed);
+    const own = { name, seed, policy, observer, tcp, dataFolder, diskMegabytes, logs, launch };
+    const threading = random(seed, "threading").pick(policy.threadings);
     return { node: new SteppedNode({ ...hooks, ...own, threading, reportDeparture }), endpoint };
   }
   const { mock } = role;

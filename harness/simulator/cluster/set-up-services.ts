@@ -113,6 +113,7 @@ function clusterOf(
     stepped: new Set(
       plan.stepper?.roles.map((it) => server.roles?.[it] ?? server.onceRoles?.[it] ?? server),
     ),
+    policy: plan.stepper?.policy,
     holdsPackets: plan.holdsPackets,
     hasClientProxy: plan.faults.some(isClientFault),
     hasCorruption: plan.faults.includes("corruption"),

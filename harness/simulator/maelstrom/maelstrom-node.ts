@@ -10,6 +10,7 @@ import {
 } from "../../cluster/maelstrom/output-diagnosis.ts";
 import { startHint } from "../../cluster/maelstrom/start-hint.ts";
 import type { NodeId } from "../../core/ids.ts";
+import type { StepperPolicy } from "../../core/plans/stepper-policy.ts";
 import type { Seed } from "../../core/random.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
 import { LineSplitter } from "../../node/line-splitter.ts";
@@ -32,6 +33,7 @@ export interface MaelstromNodeOptions extends Init {
   readonly id: NodeId;
   readonly simulation: Simulation;
   readonly seed: Seed;
+  readonly policy: StepperPolicy;
   readonly command: HostCommand;
   readonly initTimeoutMs: number;
   /** Its `onOutput` receives only stderr. */
@@ -67,7 +69,7 @@ export class MaelstromNode implements Inlet {
   #hasTriedToWrite = false;
 
   constructor(options: MaelstromNodeOptions) {
-    const { command, id, incidents, observer, seed, simulation } = options;
+    const { command, id, incidents, observer, policy, seed, simulation } = options;
     this.#options = options;
     const incident = (kind: "departure" | "refusal") => (message: string) => {
       simulation.world.wake();
@@ -77,6 +79,7 @@ export class MaelstromNode implements Inlet {
       simulation,
       name: id,
       seed,
+      policy,
       hasInput: true,
       dataFolder: "/faultline/data",
       diskMegabytes: undefined,

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { INIT_TIMEOUT_MS } from "../../cluster/maelstrom/init.ts";
 import { programNotExecutable, programNotFound } from "../../cluster/maelstrom/program-errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { DEFAULT_POLICY } from "../../core/plans/stepper-policy.ts";
 import { deriveSeed } from "../../core/random.ts";
 import { EmittingFeed } from "../cluster/emitting-feed.ts";
 import type {
@@ -38,6 +39,7 @@ export function setUpMaelstrom(
     initTimeoutMs,
     messageObserver,
     nodes: plan.nodes,
+    policy: plan.stepper?.policy ?? DEFAULT_POLICY,
     seed: deriveSeed(plan.noiseSeed, "cluster"),
     linkConditions: { latency, lossPpm, duplicatePpm, reorderPpm },
     introduction: workload?.introduction?.(plan),

@@ -4,6 +4,7 @@ import type {
   ProgramLaunch,
   StartedProgram,
 } from "../../cluster/server/program-host.ts";
+import type { StepperPolicy } from "../../core/plans/stepper-policy.ts";
 import { deriveSeed } from "../../core/random.ts";
 import { outside, type SimProcess } from "../nodejs/sim-process.ts";
 import type { Tcp } from "../tcp/tcp.ts";
@@ -12,13 +13,13 @@ import { hostPathOf, placedCommand, placedFiles } from "./placement.ts";
 import type { Problem } from "./problems.ts";
 import { Stepper } from "./stepper.ts";
 
-const START_US = 1_000;
 const STDERR_CHARACTERS = 1_000;
 
 export interface SteppedClientsOptions {
   /** The process of the clients. The programs share its host, which no fault affects. */
   readonly client: SimProcess;
   readonly tcp: Tcp;
+  readonly policy: StepperPolicy;
   readonly project: string;
   /** Called for a problem that the run survives. */
   readonly onProblem: (node: string, problem: Exclude<Problem, { kind: "fatal" }>) => void;
@@ -48,7 +49,7 @@ export class SteppedClients implements ProgramHost {
   }
 
   start({ command, node, onStdout }: ProgramLaunch): StartedProgram {
-    const { client, onProblem, project, tcp } = this.#options;
+    const { client, onProblem, policy, project, tcp } = this.#options;
     const { machine, simulation } = client;
     const given = { command, env: {}, project };
     const placed = outside(() => placedCommand(given, machine.dataFolder));
@@ -70,6 +71,7 @@ export class SteppedClients implements ProgramHost {
       machine: { ...machine, seed: deriveSeed(machine.seed, "program", ++this.#startCount) },
       name: clientOf(node),
       tcp,
+      policy,
       hasInput: true,
       view: {
         ...outside(() => placedFiles(given)),
@@ -98,7 +100,7 @@ export class SteppedClients implements ProgramHost {
       onProblem: (it) => (it.kind === "fatal" ? simulation.fail(it.error) : onProblem(node, it)),
     });
     this.#steppers.add(stepper);
-    stepper.start(placed, START_US);
+    stepper.start(placed, policy.fastestStartUs);
     return started;
   }
 

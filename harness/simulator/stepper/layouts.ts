@@ -1,11 +1,12 @@
 // Writes and reads the structures of native/protocol.h that configure a stepper and frame its turns.
 
 import { constants } from "node:os";
+import type { StepperPolicy } from "../../core/plans/stepper-policy.ts";
 import type { Ending } from "../engine/incarnation.ts";
 import { watchdogSeconds } from "../engine/watchdog.ts";
 import { WINDOW_BYTES } from "../tcp/end.ts";
 import { LIMITS } from "./limits.ts";
-import { type Report, wordOfIp, words } from "./protocol.ts";
+import { type Frame, type Report, wordOfIp, words } from "./protocol.ts";
 
 const NS_PER_US = 1_000;
 /** How long the machine has been up when the run starts. */
@@ -19,9 +20,10 @@ interface Configuration {
   readonly processors: number;
   readonly hasInput: boolean;
   readonly recordsCalls: boolean;
+  readonly policy: StepperPolicy["kernel"];
 }
 
-export function configurationOf(given: Configuration): Buffer {
+export function configurationOf(given: Configuration): Frame {
   const { hasInput, host, ip, processors, recordsCalls, seed } = given;
   const hostName = Buffer.alloc(HOST_NAME_BYTES);
   hostName.write(host, 0, HOST_NAME_BYTES - 1);
@@ -30,7 +32,11 @@ export function configurationOf(given: Configuration): Buffer {
     ...[LIMITS.threads, LIMITS.memoryMegabytes, watchdogSeconds() * 1_000],
     ...[Number(recordsCalls), Number(hasInput), WINDOW_BYTES],
   );
-  return Buffer.concat([numbers, hostName]);
+  const entries = Object.entries(given.policy).map(
+    ([name, value]) => ` ${name.replace(/[A-Z]/g, "_$&").toLowerCase()}=${value}`,
+  );
+  const data = Buffer.concat([numbers, hostName, Buffer.from(entries.join(""))]);
+  return { command: "configure", id: entries.length, data };
 }
 
 export function turnOf(
@@ -44,6 +50,11 @@ export function turnOf(
   data.writeInt32LE(Number(stalls !== "nowhere"), 16);
   data.writeInt32LE(Number(stalls === "anywhere"), 20);
   return data;
+}
+
+/** Of all calls up to an `idle` report. */
+export function hashOf({ data }: Report): number {
+  return data.readUInt32LE(8);
 }
 
 /** When an `idle` report wants the next turn. */

@@ -1,4 +1,5 @@
 import { PERFECT_LINKS } from "../../cluster/cluster.ts";
+import { DEFAULT_POLICY, type Threading } from "../../core/plans/stepper-policy.ts";
 import type { Ending, ServiceObserver } from "../engine/incarnation.ts";
 import { EPOCH_MS } from "../engine/sim-clock.ts";
 import { World } from "../engine/world.ts";
@@ -7,7 +8,6 @@ import { LIMITS } from "./limits.ts";
 import { type HostCommand, hostPathOf, placedCommand, placedFiles } from "./placement.ts";
 import type { Problem } from "./problems.ts";
 import { Stepper } from "./stepper.ts";
-import type { Threading } from "./threading.ts";
 
 const HOST = "n1";
 const DATA_FOLDER = "/data";
@@ -27,6 +27,7 @@ export function runAlone(
   seed = 1,
   observer: ServiceObserver = {},
   threading?: Threading,
+  policy = DEFAULT_POLICY,
 ): LoneRun {
   const world = new World();
   const hosts = new Map([[HOST, []]]);
@@ -38,6 +39,7 @@ export function runAlone(
     world,
     tcp,
     threading,
+    policy,
     machine: {
       node: HOST,
       seed,

@@ -6,6 +6,7 @@ import { blockHashesIn } from "../../cluster/server/data-files/corruption.ts";
 import { assert } from "../../core/assert.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
+import type { StepperPolicy, Threading } from "../../core/plans/stepper-policy.ts";
 import { deriveSeed, drawBelow, type Seed } from "../../core/random.ts";
 import type { Ending, Machine, ServiceObserver } from "../engine/incarnation.ts";
 import { SimClock } from "../engine/sim-clock.ts";
@@ -26,11 +27,7 @@ import {
 import type { Problem } from "./problems.ts";
 import type { Stream } from "./protocol.ts";
 import { Stepper } from "./stepper.ts";
-import type { Threading } from "./threading.ts";
 import { ScratchFolders, STEPPER_FOLDER } from "./view.ts";
-
-/** The time until a process runs. Its own start then takes as long as its calls and waits do. */
-const START_US = { least: 1_000, spread: 20_000 } as const;
 
 /** The address of a machine without a network. */
 const LONE_ADDRESS = "10.0.0.1";
@@ -47,6 +44,7 @@ export interface SteppedNodeOptions {
   readonly hasInput?: boolean;
   readonly name: NodeId;
   readonly seed: Seed;
+  readonly policy: StepperPolicy;
   /** Default: one processor, and no stalls. */
   readonly threading?: Threading;
   readonly dataFolder: string;
@@ -122,6 +120,7 @@ export class SteppedNode {
       machine: this.machine,
       ...(tcp && { tcp }),
       hasInput,
+      policy: this.#options.policy,
       threading: this.#options.threading,
       view: {
         ...placedFiles(launch),
@@ -153,7 +152,8 @@ export class SteppedNode {
 
   start(): void {
     const incarnation = ++this.incarnation;
-    const delayUs = START_US.least + drawBelow(this.machine.seed, incarnation, START_US.spread);
+    const { fastestStartUs, startSpreadUs } = this.#options.policy;
+    const delayUs = fastestStartUs + drawBelow(this.machine.seed, incarnation, startSpreadUs);
     this.output.clear();
     this.#decoders.clear();
     this.#options.tcp?.powerOn(this.name);

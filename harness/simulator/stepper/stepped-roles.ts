@@ -16,10 +16,17 @@ import {
 import type { Role, Server } from "../../cluster/server/server.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { DEFAULT_POLICY } from "../../core/plans/stepper-policy.ts";
 import { isPackaged } from "../../software/software.ts";
 import type { Settings } from "../../system/system.ts";
 import { isOtherProgram } from "../nodejs/node-command.ts";
 import { findProgram, type HostCommand, namedFiles, placedText } from "./placement.ts";
+
+/**
+ * The version of our model of Linux. Raise it with any change that gives a stored plan of binaries another run.
+ * model.stepper.test.ts pins a hash to it.
+ */
+export const MODEL_VERSION = 2;
 
 /** A folder with more files than this is no build's output. */
 const MAX_DIGESTED_FILES = 5_000;
@@ -65,7 +72,7 @@ export function hasSlowRuntime(system: SteppedSystem): boolean {
   });
 }
 
-/** What a run of these commands depends on, apart from its plan. */
+/** What a new run of these commands depends on. */
 export function stepperFacts(
   commands: readonly (HostCommand & { readonly program?: string | undefined })[],
 ): Omit<NonNullable<Plan["stepper"]>, "roles"> {
@@ -78,6 +85,8 @@ export function stepperFacts(
     programs: Object.fromEntries(programs),
     kernel: release(),
     processor: cpus()[0]?.model ?? "unknown",
+    model: MODEL_VERSION,
+    policy: DEFAULT_POLICY,
   };
 }
 

@@ -4,6 +4,7 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { DEFAULT_POLICY } from "../../core/plans/stepper-policy.ts";
 import { runAlone } from "./probe.ts";
 import { CHECKED_FLAGS, compileScenarios, newFolder } from "./testing/scenarios.ts";
 
@@ -107,11 +108,17 @@ test("a loop that counts while it waits is not preempted", () => {
   expect(run("count_until_set").problems[0].error.message).toContain("spins");
 });
 
-test.each(["calibrate", "calibrate_by_call", "watch_counter"])("the endless loop of %s ends the run", (name) => {
-  vi.stubEnv("FAULTLINE_WATCHDOG_SECONDS", "0.3");
-  const [{ error, kind }] = run(name).problems;
-  expect([kind, error.message]).toEqual(["fatal", expect.stringContaining("only reads the clock")]);
-});
+test.each(["calibrate", "calibrate_by_call", "watch_counter"])(
+  "the endless loop of %s ends the run",
+  (name) => {
+    vi.stubEnv("FAULTLINE_WATCHDOG_SECONDS", "0.3");
+    const [{ error, kind }] = run(name).problems;
+    expect([kind, error.message]).toEqual([
+      "fatal",
+      expect.stringContaining("only reads the clock"),
+    ]);
+  },
+);
 
 test("a loop that waits for a time goes on while virtual time is faster than real time", () => {
   vi.stubEnv("FAULTLINE_WATCHDOG_SECONDS", "0.2");
@@ -120,7 +127,11 @@ test("a loop that waits for a time goes on while virtual time is faster than rea
 
 test("a datagram for another node is refused, and never reaches its sender", () => {
   const { output, problems } = run("connected_udp");
-  expect(output.match(/(?<=\): ).*/g)).toEqual(["0", "Network is unreachable", "Resource temporarily unavailable"]);
+  expect(output.match(/(?<=\): ).*/g)).toEqual([
+    "0",
+    "Network is unreachable",
+    "Resource temporarily unavailable",
+  ]);
   expect(problems).toMatchObject([{ kind: "refusal", error: { kind: "unsupported" } }]);
 });
 
@@ -165,4 +176,47 @@ test("a start script has pipes, traps, background jobs and its own scratch folde
     date -u +%FT%R; exec id -un`;
   const { output } = runAlone({ command: ["sh", "-c", script], env: {}, project });
   expect(output).toBe("trapped\ntwo\none\n2026-01-01T01:00\nfaultline\n");
+});
+
+test("a failed check of the stepper is an error of Faultline", () => {
+  const policy = { ...DEFAULT_POLICY, kernel: { ...DEFAULT_POLICY.kernel, preemptionOdds: 0 } };
+  const { ending, problems } = runAlone(
+    { command: ["true"], env: {}, project },
+    1,
+    {},
+    undefined,
+    policy,
+  );
+  expect(ending).toBeUndefined();
+  expect(problems[0]).toMatchObject({ kind: "fatal", error: { exitCode: 255 } });
+  expect(problems[0].error.message).toContain("bound > 0, in random_below");
+});
+
+test("other odds of preemption leave a program's random bytes as they were", () => {
+  const command = ["sh", "-c", "sleep 1 & sleep 1; od -N16 /dev/urandom"];
+  const [first, second] = [2, 9].map((preemptionOdds) => {
+    const policy = { ...DEFAULT_POLICY, kernel: { ...DEFAULT_POLICY.kernel, preemptionOdds } };
+    return runAlone({ command, env: {}, project }, 1, {}, undefined, policy);
+  });
+  expect(second.output).toBe(first.output);
+  expect(second.hash).not.toBe(first.hash);
+});
+
+test("the hash covers the bytes, places and names of writes to files", () => {
+  const project = compileScenarios("disk-calls");
+  const hashOf = (call) => {
+    const file = call.split(" ")[1];
+    const command = ["./program", `create ${file} - 0 0 0`, `ftruncate ${file} - 0 8 0`, call];
+    const { hash, output } = runAlone({ command, env: {}, project });
+    expect(output).toBe("");
+    return hash;
+  };
+  const calls = [
+    "pwrite a - 0",
+    "pwrite a - 1",
+    "pwrite b - 0",
+    "store a - 0",
+    "pwrite /tmp/a - 0",
+  ].flatMap((it) => [`${it} 4 65`, `${it} 4 66`]);
+  expect(new Set([...calls, calls[0]].map(hashOf)).size).toBe(calls.length);
 });

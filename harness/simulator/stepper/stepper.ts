@@ -3,6 +3,11 @@ import { constants } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ProcessState } from "../../cluster/cluster.ts";
 import { HarnessError } from "../../core/errors.ts";
+import {
+  PLAIN_THREADING,
+  type StepperPolicy,
+  type Threading,
+} from "../../core/plans/stepper-policy.ts";
 import type { Cancel } from "../../core/time/clock.ts";
 import type { Ending, Machine } from "../engine/incarnation.ts";
 import { type EventLabel, eventLabel, type World } from "../engine/world.ts";
@@ -13,12 +18,11 @@ import { Channel } from "./channel.ts";
 import { Connections } from "./connections.ts";
 import { type Debuggee, debuggeeOf } from "./debuggee.ts";
 import { SteppedDisk } from "./disk/stepped-disk.ts";
-import { callsIn, configurationOf, dueUsOf, endingOf, turnOf } from "./layouts.ts";
+import { callsIn, configurationOf, dueUsOf, endingOf, hashOf, turnOf } from "./layouts.ts";
 import { LIMITS } from "./limits.ts";
 import type { PlacedCommand } from "./placement.ts";
 import { limitProblem, outsideHostProblem, type Problem, problemOf } from "./problems.ts";
 import { type Frame, type Report, STREAMS, type Stream, strings, words } from "./protocol.ts";
-import { PLAIN_THREADING, type Threading } from "./threading.ts";
 import { type View, viewFrames } from "./view.ts";
 
 /** After this much real time without an answer, the real event loop runs, so that Ctrl-C is handled. */
@@ -32,6 +36,7 @@ export interface StepperOptions {
   /** Default: the programs reach no other host. */
   readonly tcp?: Tcp;
   readonly view: View;
+  readonly policy: StepperPolicy;
   /** Default: one processor, and no stalls. */
   readonly threading?: Threading | undefined;
   /** Whether stdin gets the bytes of {@link Stepper.write}. Default: it is empty. */
@@ -85,6 +90,7 @@ export class Stepper {
         node: options.machine.node,
         dataFolder: options.view.dataFolder,
         root: this.root,
+        policy: options.policy.powerLoss,
         post: (frame) => this.#post(frame),
         exchange: (frame) => {
           this.#channel.send(frame);
@@ -157,6 +163,8 @@ export class Stepper {
     const reports = this.#ask();
     this.#reportFailure(reports);
     for (const it of reports) if (it.type === "disk") this.disk.onReport(it);
+    // The stores to mapped files are found only now.
+    for (const it of reports) if (it.type === "idle") this.#options.world.addToHash(hashOf(it));
     // After a power loss, the peers hear nothing.
     if (ending.by !== "power")
       for (const it of reports) if (it.type === "closed") life.connections?.onReport(it);
@@ -173,12 +181,12 @@ export class Stepper {
   }
 
   #setUp(vdso: Buffer): void {
-    const { hasInput = false, machine, view } = this.#options;
+    const { hasInput = false, machine, policy, view } = this.#options;
     const { processors } = this.#options.threading ?? PLAIN_THREADING;
     const [[host, ip] = ["localhost", "127.0.0.1"]] = view.hosts;
     const recordsCalls = machine.observer.onCalls !== undefined;
     const settings = { seed: machine.seed, host, ip, processors, hasInput, recordsCalls };
-    this.#channel.post({ command: "configure", data: configurationOf(settings) });
+    this.#channel.post(configurationOf({ ...settings, policy: policy.kernel }));
     this.#channel.post({ command: "loadVdso", data: vdso });
     for (const frame of viewFrames(view, processors)) this.#channel.post(frame);
     this.#channel.post({ command: "enterRoot", data: strings(view.dataFolder) });
@@ -270,7 +278,7 @@ export class Stepper {
         this.#outputBytes += data.length;
         onOutput(STREAMS[id] as Stream, data);
       } else if (type === "idle") {
-        world.addToHash(data.readUInt32LE(8));
+        world.addToHash(hashOf(report));
         this.#wakeAt(dueUsOf(report));
       } else if (type === "exited") ending = endingOf(id);
       else if (type === "problem") onProblem(problemOf(report, this.#name, hostPathOf));

@@ -1,3 +1,4 @@
+import type { StepperPolicy } from "../../core/plans/stepper-policy.ts";
 import { deriveSeed, drawBelow } from "../../core/random.ts";
 import type { Link } from "./links.ts";
 
@@ -10,20 +11,7 @@ const HEADER_BYTES = 8;
 const MAX_SPLITS = 4;
 const DRAWS_PER_SPLIT = 3;
 
-export interface Chunking {
-  /** The size of the chunks of a long write. */
-  readonly maxBytes: number;
-  /** The percentage of writes that are also split at a random byte. The same share of those is split again. */
-  readonly splitPercent: number;
-}
-
-/** The seed picks one for each run. */
-export const CHUNKINGS: readonly Chunking[] = [
-  { maxBytes: MAX_READ_BYTES, splitPercent: 0 },
-  { maxBytes: 10 * SEGMENT_BYTES, splitPercent: 2 },
-  { maxBytes: 2 * SEGMENT_BYTES, splitPercent: 10 },
-  { maxBytes: MAX_READ_BYTES, splitPercent: 30 },
-];
+export type Chunking = StepperPolicy["network"]["chunkings"][number];
 
 /** Divides the link's latest write into the chunks in which it arrives. Loopback keeps short writes whole. */
 export function chunksOf(data: Buffer, link: Link, chunking: Chunking): Buffer[] {

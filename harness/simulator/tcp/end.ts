@@ -7,7 +7,6 @@ import type { Address, SocketOwner, Tcp } from "./tcp.ts";
 
 /** The sender's and the receiver's buffer together. A sender must wait once this many bytes are unread. */
 export const WINDOW_BYTES = 1 << 20;
-const CHUNK_GAP_US = 20;
 
 export type TcpError = "ECONNREFUSED" | "ECONNRESET" | "EPIPE" | "ETIMEDOUT";
 
@@ -203,7 +202,7 @@ export class End {
     for (const chunk of chunks) {
       const last = chunk === chunks.at(-1) ? segment : null;
       this.#queue.push({ kind: "data", data: chunk, segment: last, dueUs, sentIn });
-      dueUs += CHUNK_GAP_US;
+      dueUs += this.#tcp.links.policy.chunkGapUs;
     }
   }
 

@@ -1,21 +1,10 @@
 import type { Grudge, LinkConditions } from "../../cluster/cluster.ts";
 import { type LinkBaseline, messageOutcomeOf } from "../../cluster/common/message-outcome.ts";
+import { DEFAULT_POLICY, type StepperPolicy } from "../../core/plans/stepper-policy.ts";
 import { deriveSeed, drawBelow, random, type Seed } from "../../core/random.ts";
 import { CLIENT } from "../engine/incarnation.ts";
 import { type EventLabel, eventLabel } from "../engine/world.ts";
 
-const FASTEST_US = 50;
-const SLOWEST_US = 1_000;
-/**
- * How often a packet is late, and by how much at most. The seed picks one for each run. Races need some messages to be
- * much slower than a whole request, which a calm network almost never provides.
- */
-const TAILS = [
-  { tailPpm: 1_000, tailUs: 20_000 },
-  { tailPpm: 50_000, tailUs: 10_000 },
-  { tailPpm: 100_000, tailUs: 50_000 },
-  { tailPpm: 300_000, tailUs: 20_000 },
-] as const;
 /** Linux's minimum retransmission timeout. It doubles with each further loss. */
 export const RETRANSMIT_US = 200_000;
 const MAX_RETRANSMISSIONS = 6;
@@ -36,6 +25,7 @@ export interface Link {
 export interface LinksOptions {
   readonly seed: Seed;
   readonly conditions: LinkConditions;
+  readonly policy?: StepperPolicy["network"];
   /** The nodes that are mocks, with the outside host names that lead to each. Default: none. */
   readonly mocks?: ReadonlyMap<string, readonly string[]>;
 }
@@ -46,14 +36,16 @@ export class Links {
   heldPackets = 0;
   /** Called after each change of the partition. */
   onPartition = (): void => {};
+  readonly policy: StepperPolicy["network"];
   readonly #options: LinksOptions;
-  readonly #tail: (typeof TAILS)[number];
+  readonly #tail: Omit<LinkBaseline, "baseUs">;
   readonly #links = new Map<string, Link>();
   readonly #shaped = new Map<string, LinkConditions>();
 
   constructor(options: LinksOptions) {
     this.#options = options;
-    this.#tail = random(options.seed, "tail").pick(TAILS);
+    this.policy = options.policy ?? DEFAULT_POLICY.network;
+    this.#tail = random(options.seed, "tail").pick(this.policy.tails);
   }
 
   between(from: string, to: string): Link {
@@ -61,9 +53,10 @@ export class Links {
     const known = this.#links.get(name);
     if (known) return known;
     const seed = deriveSeed(this.#options.seed, "link", name);
-    const baseUs = FASTEST_US + drawBelow(deriveSeed(seed, "base"), 0, SLOWEST_US - FASTEST_US);
+    const { fastestUs, spreadUs } = this.policy;
+    const baseUs = fastestUs + drawBelow(deriveSeed(seed, "base"), 0, spreadUs);
     const baseline =
-      from === to ? { baseUs: FASTEST_US, tailPpm: 0, tailUs: 0 } : { baseUs, ...this.#tail };
+      from === to ? { baseUs: fastestUs, tailPpm: 0, tailUs: 0 } : { baseUs, ...this.#tail };
     const label = eventLabel("deliver", to, `tcp from ${from}`);
     const isSpared = (host: string): boolean =>
       host === CLIENT || this.#options.mocks?.has(host) === true;

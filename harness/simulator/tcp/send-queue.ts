@@ -14,8 +14,6 @@ const DATA_WAITS_MS = [
 ];
 /** The kernel's timers are coarse, and expire a few percent late. */
 const LATE_PERMILLE = { least: 10, spread: 35 } as const;
-/** Each connection has its own delay, so a node hears from some peers well before others. */
-const RELEASE_US = { least: 1_000, most: 200_000 } as const;
 
 /**
  * `refusal` is the reset that answers a SYN or data. The peer would retransmit until it got one, which comes to the same
@@ -89,7 +87,9 @@ export class SendQueue {
     const [[first], { world }] = [this.#packets, this.#tcp.options];
     if (first === undefined || this.#link.isBlocked) return;
     const stream = random(this.#link.seed, world.nowUs, place);
-    world.after(logUniform(stream, RELEASE_US.least, RELEASE_US.most), this.#link.label, () => {
+    const { fastestReleaseUs, releaseSpreadUs } = this.#tcp.links.policy;
+    const delayUs = logUniform(stream, fastestReleaseUs, fastestReleaseUs + releaseSpreadUs);
+    world.after(delayUs, this.#link.label, () => {
       if (this.#packets[0] === first && !this.#isAbandoned(first) && !this.#isLost(first))
         this.#deliver();
     });

@@ -7,7 +7,7 @@ import {
   type ServiceObserver,
 } from "../engine/incarnation.ts";
 import type { World } from "../engine/world.ts";
-import { CHUNKINGS, type Chunking } from "./chunks.ts";
+import type { Chunking } from "./chunks.ts";
 import { type Link, Links, type LinksOptions } from "./links.ts";
 
 const FIRST_EPHEMERAL_PORT = 32_768;
@@ -92,7 +92,7 @@ export class Tcp {
       if (options.holdsPackets)
         for (const [place, waiter] of [...this.#recovering].entries()) waiter.release?.(place);
     };
-    this.chunking = random(options.seed, "splits").pick(CHUNKINGS);
+    this.chunking = random(options.seed, "splits").pick(this.links.policy.chunkings);
   }
 
   /** For how long no connection between nodes has been recovering from a fault. */

@@ -7,6 +7,7 @@ import { ownProject } from "../../service/testing/own-project.ts";
 
 const BUILDS = {
   c: "cc -g -pthread -o server server.c",
+  bare: "cc -static -nostdlib -fno-stack-protector -o server bare.c",
   go: "CGO_ENABLED=0 go build -o server server.go",
   java: "javac Server.java",
   rust: "rustc -g server.rs",

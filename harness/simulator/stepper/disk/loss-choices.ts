@@ -1,49 +1,56 @@
-// Chooses what a power loss keeps. Independent choices would almost never keep nothing or everything, so each power loss has a style.
+// Chooses what a power loss keeps.
 
+import type { StepperPolicy } from "../../../core/plans/stepper-policy.ts";
 import { type Random, random, type Seed } from "../../../core/random.ts";
 import type { LossChoices } from "./unsynced-changes.ts";
 import { BLOCK_BYTES, type Change, type Survival } from "./versioned-file.ts";
 
 type FileChoices = Omit<Survival, "entries">;
-
-/** How far back a power loss in the style `ordered` can reach, in changes. */
-const REACHES = [1, 2, 4, 8, 32];
+type Policy = StepperPolicy["powerLoss"];
 
 /**
  * @param lastChange the number of the disk's latest change.
  * @param keepsJournal whether the worst case is that all names and sizes survive without their data. Default: either.
  */
-export function lossChoices(seed: Seed, lastChange: number, keepsJournal?: boolean): LossChoices {
+export function lossChoices(
+  policy: Policy,
+  seed: Seed,
+  lastChange: number,
+  keepsJournal?: boolean,
+): LossChoices {
   const stream = random(seed, "power-loss");
-  switch (stream.pick(["no data", "no data", "ordered", "scattered", "by file"])) {
+  switch (stream.pick(policy.styles)) {
     case "no data": {
-      const isKept = keepsJournal ?? stream.chance(1, 2);
+      const isKept = keepsJournal ?? stream.chance(1, policy.keptNamesOdds);
       return {
         entries: (open) => (isKept ? open.length : 0),
-        forFile: () => withoutData(isKept && stream.chance(1, 2)),
+        forFile: () => withoutData(isKept && stream.chance(1, policy.keptSizeOdds)),
       };
     }
     case "ordered": {
-      const torn = lastChange + 1 - stream.below(stream.pick(REACHES) + 1);
+      const torn = lastChange + 1 - stream.below(stream.pick(policy.reaches) + 1);
       return {
         entries: (open) => open.filter(({ number }) => number < torn).length,
-        forFile: () => inOrder(torn, stream),
+        forFile: () => inOrder(torn, stream, policy),
       };
     }
     case "scattered":
-      return { entries: (open) => anyPrefix(open, stream), forFile: () => scattered(stream) };
-    default:
       return {
-        entries: (open) => anyPrefix(open, stream),
-        forFile: () =>
-          stream.pick([
-            withoutData(false),
-            withoutData(true),
-            EVERYTHING,
-            EVERYTHING,
-            scattered(stream),
-          ]),
+        entries: (open) => anyPrefix(open, stream, policy),
+        forFile: () => scattered(stream, policy),
       };
+    default: {
+      const byStyle = {
+        nothing: withoutData(false),
+        size: withoutData(true),
+        everything: EVERYTHING,
+        scattered: scattered(stream, policy),
+      };
+      return {
+        entries: (open) => anyPrefix(open, stream, policy),
+        forFile: () => byStyle[stream.pick(policy.fileStyles)],
+      };
+    }
   }
 }
 
@@ -54,8 +61,8 @@ function withoutData(keepsSize: boolean): FileChoices {
 }
 
 /** The changes before `torn` survive, and so do the first sectors of that write. */
-function inOrder(torn: number, stream: Random): FileChoices {
-  let sectors = stream.below(stream.pick([2, 8, 32]));
+function inOrder(torn: number, stream: Random, policy: Policy): FileChoices {
+  let sectors = stream.below(stream.pick(policy.tornSectors));
   return {
     count: (writes, of) =>
       writes.filter(
@@ -65,18 +72,20 @@ function inOrder(torn: number, stream: Random): FileChoices {
   };
 }
 
-function scattered(stream: Random): FileChoices {
+function scattered(stream: Random, policy: Policy): FileChoices {
   return {
-    count: (writes) => anyPrefix(writes, stream),
+    count: (writes) => anyPrefix(writes, stream, policy),
     // The kernel extends a file by whole pages.
     tear(least, most) {
       const size = stream.between(least, most);
       const atPage = size - (size % BLOCK_BYTES);
-      return atPage > least && stream.chance(1, 2) ? atPage : most;
+      return atPage > least && stream.chance(1, policy.pageEndOdds) ? atPage : most;
     },
   };
 }
 
-function anyPrefix(changes: readonly Change[], stream: Random): number {
-  return stream.chance(1, 3) ? changes.length : stream.below(changes.length + 1);
+function anyPrefix(changes: readonly Change[], stream: Random, policy: Policy): number {
+  return stream.chance(1, policy.keptWritesOdds)
+    ? changes.length
+    : stream.below(changes.length + 1);
 }

@@ -4,6 +4,7 @@ import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { blockHashesIn } from "../../../cluster/server/data-files/corruption.ts";
 import { filesBelow } from "../../../cluster/server/data-files/snapshot.ts";
 import { lostDataLines } from "../../../core/faults/lost-data.ts";
+import { DEFAULT_POLICY } from "../../../core/plans/stepper-policy.ts";
 import { random } from "../../../core/random.ts";
 import { World } from "../../engine/world.ts";
 import { SteppedNode } from "../stepped-node.ts";
@@ -21,7 +22,14 @@ async function newNode(diskMegabytes = 64) {
   let [command, output] = [["./program"], ""];
   const node = new SteppedNode({
     simulation: { world, fail: (error) => expect.fail(error.message) },
-    ...{ name: "n1", seed: 1, dataFolder: "/data", diskMegabytes, logs: [] },
+    ...{
+      name: "n1",
+      seed: 1,
+      policy: DEFAULT_POLICY,
+      dataFolder: "/data",
+      diskMegabytes,
+      logs: [],
+    },
     launch: () => ({ command, env: {}, files: {}, project }),
     observer: { onOutput: (_node, _stream, text) => (output += text) },
     ...{ onEnd() {}, onRefusal: expect.fail, reportDeparture: expect.fail },

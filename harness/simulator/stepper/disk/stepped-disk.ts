@@ -1,5 +1,6 @@
 import { statfsSync } from "node:fs";
 import { posix } from "node:path";
+import type { StepperPolicy } from "../../../core/plans/stepper-policy.ts";
 import type { Seed } from "../../../core/random.ts";
 import type { FileCall } from "../../engine/incarnation.ts";
 import { eventLabel, type World } from "../../engine/world.ts";
@@ -17,6 +18,7 @@ export interface SteppedDiskOptions {
   readonly world: World;
   readonly node: string;
   readonly dataFolder: string;
+  readonly policy: StepperPolicy["powerLoss"];
   /** Where this process finds the node's root folder. */
   readonly root: string;
   /** Sends a command with the node's next turn, which then comes at once. */
@@ -117,7 +119,7 @@ export class SteppedDisk {
     const { nowUs } = this.#options.world;
     const changes = this.#changes;
     changes.writeBack(nowUs);
-    const choices = lossChoices(seed, changes.count, keepsJournal);
+    const choices = lossChoices(this.#options.policy, seed, changes.count, keepsJournal);
     const loss = changes.losePower(choices, this.freeBytes / BLOCK_BYTES);
     const paths = outside(() => applyLoss(this.folder, changes.files, loss));
     return lossEvidence(loss, paths, nowUs);

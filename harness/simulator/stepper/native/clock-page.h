@@ -9,13 +9,13 @@
 #define CLOCK_PAGE_ADDRESS 0x7ffff8100000L
 #endif
 #define CLOCK_PAGE_BYTES 8192
-// Each read advances the clock, so that a loop that waits for a time ends.
-#define CLOCK_READ_NS 100
 #define NS_PER_S 1000000000L
 
 struct clock_page {
   int64_t monotonic_ns;
   int64_t wall_offset_ns;
+  // Each read advances the clock, so that a loop that waits for a time ends.
+  int64_t read_ns;
   // A thread yields when this is used up, so that a loop that only watches the clock lets other threads run.
   int64_t reads_left;
   // Holds the arguments of calls that the stepper changes. A thread's own stack may have no room for them.

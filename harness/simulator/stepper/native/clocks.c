@@ -9,14 +9,6 @@
 // Far beyond any run, and small enough that sums of times do not overflow.
 #define MAX_SECONDS 3000000000L
 #define NS_PER_TICK (10 * NS_PER_MS)
-// A sleep may always last longer. Runtimes that poll every few microseconds would otherwise cause most stops.
-#define MAX_OVERSLEEP_NS (2 * NS_PER_MS)
-// A thread that has done nothing but take this many short sleeps only watches the others, as Go's monitor thread does.
-#define SHORT_SLEEP_NS (100 * NS_PER_US)
-#define WATCHER_SLEEPS 16
-#define MAX_WATCHER_OVERSLEEP_NS (20 * NS_PER_MS)
-#define FIRST_YIELD_NS (10 * NS_PER_US)
-#define MAX_YIELD_DOUBLINGS 7
 
 int64_t ns_of(int64_t seconds, int64_t ns) { return MIN(seconds, MAX_SECONDS) * NS_PER_S + MIN(ns, INT64_MAX / 4); }
 
@@ -116,17 +108,17 @@ void note_decided(struct thread *thread, bool blocks) {
   if (!is_clock_read(thread->call)) thread->clock_loop.is_watched = false;
   if (thread->call != SYS_sched_yield) thread->yields = 0;
   if (thread->call != SYS_futex && !is_sleep(thread->call)) thread->short_sleeps = 0;
-  if (!blocks || is_idle_call(thread->call) || thread->attempt.deadline < NOW + MAX_OVERSLEEP_NS) return;
+  if (!blocks || is_idle_call(thread->call) || thread->attempt.deadline < NOW + policy.max_oversleep_ns) return;
   EACH_THREAD(it)
     if (it->process == thread->process && it->state == BLOCKED && is_sleep(it->call) && it->short_sleeps > 0)
-      it->attempt.deadline = MIN(it->attempt.deadline, NOW + SHORT_SLEEP_NS);
+      it->attempt.deadline = MIN(it->attempt.deadline, NOW + policy.short_sleep_ns);
 }
 
 static int64_t oversleep_ns(const struct thread *thread) {
-  bool is_watcher = thread->short_sleeps == WATCHER_SLEEPS;
+  bool is_watcher = thread->short_sleeps == policy.watcher_sleeps;
   EACH_THREAD(it)
     if (it->process == thread->process && it->state == BLOCKED && !is_idle_call(it->call)) is_watcher = false;
-  return (int64_t)(random_word() % (is_watcher ? MAX_WATCHER_OVERSLEEP_NS : MAX_OVERSLEEP_NS));
+  return random_below(FOR_SLEEPS, is_watcher ? policy.max_watcher_oversleep_ns : policy.max_oversleep_ns);
 }
 
 // nanosleep and clock_nanosleep
@@ -140,7 +132,8 @@ long on_sleep(struct thread *thread) {
     int64_t ns;
     long result = peek_timespec(thread, times.wanted, &ns);
     if (result < 0) return result;
-    thread->short_sleeps = !is_absolute && ns <= SHORT_SLEEP_NS ? MIN(thread->short_sleeps + 1, WATCHER_SLEEPS) : 0;
+    thread->short_sleeps =
+        !is_absolute && ns <= policy.short_sleep_ns ? MIN(thread->short_sleeps + 1, policy.watcher_sleeps) : 0;
     if (is_absolute) set_clock_deadline(thread, is_wall_clock(call.clock), ns);
     else set_timeout(thread, ns + oversleep_ns(thread));
     thread->attempt.sleep_end_ns = NOW + ns;
@@ -151,11 +144,11 @@ long on_sleep(struct thread *thread) {
   return block(thread, FAILS);
 }
 
-// A thread that yields again and again is waiting for something, so it stays away for longer each time.
 long on_yield(struct thread *thread) {
   if (thread->attempt.is_retry) return 0;
-  int64_t longest = FIRST_YIELD_NS << MIN(thread->yields / 4, MAX_YIELD_DOUBLINGS);
+  int64_t longest = policy.first_yield_ns
+                    << MIN(thread->yields / policy.yields_per_doubling, policy.max_yield_doublings);
   thread->yields += thread->yields < INT_MAX;
-  set_timeout(thread, 1 + (int64_t)(random_word() % longest));
+  set_timeout(thread, 1 + random_below(FOR_YIELDS, longest));
   return block(thread, UNINTERRUPTIBLE);
 }

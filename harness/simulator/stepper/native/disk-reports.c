@@ -72,13 +72,18 @@ void on_disk_frame(const struct frame *frame) {
 char *begin_event(const struct thread *thread, struct disk_event event, size_t size) {
   char *space = begin_report(DISK, thread ? thread->id : 0, sizeof event + size);
   memcpy(space, &event, sizeof event);
+  // The numbers of inodes differ between runs, and EXCHANGED has one as its offset.
+  if (event.kind != EXCHANGED) hash_bytes((int64_t[]){event.offset, event.size}, 2 * sizeof(int64_t));
   return space + sizeof event;
 }
 
 void report_event(const struct thread *thread, struct disk_event event, const char *path, const char *other_path) {
   const char *texts[] = {thread ? name_of_call(thread->call) : "", path ? path : "", other_path ? other_path : ""};
   char *next = begin_event(thread, event, strlen(texts[0]) + strlen(texts[1]) + strlen(texts[2]) + COUNT(texts));
-  for (size_t at = 0; at < COUNT(texts); at++) next = stpcpy(next, texts[at]) + 1;
+  for (size_t at = 0; at < COUNT(texts); at++) {
+    next = stpcpy(next, texts[at]) + 1;
+    hash_bytes(texts[at], strlen(texts[at]));
+  }
 }
 
 // No crash can show what a program did with a file that has no name.

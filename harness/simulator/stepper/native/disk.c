@@ -16,8 +16,17 @@ static void report_written(struct thread *thread, const struct descriptor *to, c
     char *bytes = begin_event(thread, event, part);
     if (buffers) gather(thread, buffers, done, bytes, part);
     else must(pread(file, bytes, part, event.offset), "read a copied range");
+    hash_bytes(bytes, part);
   }
   if (file >= 0) close(file);
+}
+
+static void hash_buffers(const struct thread *thread, const struct buffers *buffers) {
+  static char chunk[CHUNK_BYTES];
+  for (size_t done = 0; done < buffers->size; done += sizeof chunk) {
+    size_t part = MIN(sizeof chunk, buffers->size - done);
+    if (gather(thread, buffers, done, chunk, part)) hash_bytes(chunk, part);
+  }
 }
 
 long write_to_disk(struct thread *thread, struct descriptor *descriptor, const struct buffers *buffers, off_t offset) {
@@ -26,6 +35,7 @@ long write_to_disk(struct thread *thread, struct descriptor *descriptor, const s
   if (result != 0) return result;
   note_modified(descriptor->device, descriptor->inode);
   note_file_change();
+  if (!is_followed && buffers) hash_buffers(thread, buffers);
   if (!is_followed) return PASS;
   result = perform(thread);
   if (result <= 0) return result;

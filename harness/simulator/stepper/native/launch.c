@@ -42,6 +42,7 @@ void share_clock(void) {
   void *page = mmap(NULL, CLOCK_PAGE_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
   must(page == MAP_FAILED ? -1 : 0, "map the clock's file");
   clock_page = page;
+  clock_page->read_ns = policy.clock_read_ns;
   close(file);
 }
 

@@ -16,6 +16,8 @@ static void obey(const struct frame *frame) {
   switch ((enum command)frame->type) {
     case CONFIGURE:
       memcpy(&configuration, frame->data, sizeof configuration);
+      set_policy(frame->data + sizeof configuration, frame->id);
+      seed_streams(configuration.seed);
       configure_host();
       break;
     case LOAD_VDSO:

@@ -45,7 +45,9 @@ static void compare_page(struct mapped *it, const char *page, off_t offset, off_
   while (page[size - 1] == known[size - 1]) size--;
   memcpy(known + first, page + first, size - first);
   struct disk_event event = {WROTE, .inode = it->inode, .offset = offset + first, .age_ns = NOW - it->compared_ns};
-  if (is_reported) memcpy(begin_event(NULL, event, size - first), page + first, size - first);
+  if (!is_reported) return;
+  memcpy(begin_event(NULL, event, size - first), page + first, size - first);
+  hash_bytes(page + first, size - first);
 }
 
 // Skips the holes, because programs map files of gigabytes that they hardly use.

@@ -22,8 +22,7 @@ long on_epoll_wait(struct thread *thread) {
   int timeout_ms = call.timeout_ms;
   if (!set || set->kind != CAN_BLOCK || call.capacity <= 0) return PASS;
   if (is_ready(set, POLLIN)) return PASS;
-  // A wait may always last longer. Runtimes round their timeouts down, and would wait a second time for the rest.
-  if (timeout_ms >= 0) set_timeout(thread, (timeout_ms + (timeout_ms > 1 ? 1L : 0L)) * NS_PER_MS);
+  if (timeout_ms >= 0) set_timeout(thread, timeout_ms * NS_PER_MS + (timeout_ms > 1 ? policy.epoll_oversleep_ns : 0));
   if (has_expired(thread)) return 0;
   if (!use_mask(thread, call.mask)) return -EFAULT;
   watch(thread, set, POLLIN);

@@ -6,7 +6,7 @@
 
 enum command {
   // Before the first start, in this order. Paths are those that the programs see.
-  CONFIGURE = 1,  // struct configuration
+  CONFIGURE = 1,  // id: the size of the policy; struct configuration, and " name=value" for each entry
   LOAD_VDSO,      // the image
   MAKE_FOLDER,    // path
   MAKE_FILE,      // path, and then the content

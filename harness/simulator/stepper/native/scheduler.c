@@ -3,11 +3,6 @@
 
 #include "stepper.h"
 
-// A node's clock may run this far ahead of the simulation, which saves most turns. To others, that is clock skew.
-#define TURN_NS (500 * NS_PER_US)
-// A thread that could go on is preempted at one call in this many.
-#define PREEMPTION_ODDS 8
-
 const char any_release;
 // A call that is not trapped can make a file ready too, so the files are also polled before the clock jumps.
 static bool has_file_changed, has_run_since_poll;
@@ -102,7 +97,7 @@ static struct thread *choose(int64_t *next) {
     runnable = grow(runnable, &capacity, count + 1, sizeof(struct thread *));
     runnable[count++] = it;
   }
-  return count == 0 ? NULL : runnable[random_word() % count];
+  return count == 0 ? NULL : runnable[random_below(FOR_SCHEDULING, count)];
 }
 
 void run_first(struct thread *thread) { thread->goes_first = may_be_overtaken = true; }
@@ -125,7 +120,7 @@ static void run_thread(struct thread *thread, int64_t end_ns) {
     allow_clock_reads();
     resume(thread);
     has_run_since_poll = true;
-  } while (thread->state == CALLING && NOW <= end_ns && random_word() % PREEMPTION_ODDS != 0);
+  } while (thread->state == CALLING && NOW <= end_ns && !one_in(FOR_PREEMPTIONS, policy.preemption_odds));
 }
 
 // A deadline on the wall clock moves when that clock is set.
@@ -142,7 +137,7 @@ static void set_clocks(const struct turn *turn) {
 int64_t run_turn(const struct turn *turn) {
   set_clocks(turn);
   set_stalling(turn);
-  int64_t end_ns = turn->monotonic_ns + TURN_NS;
+  int64_t end_ns = turn->monotonic_ns + policy.turn_ns;
   for (;;) {
     forget_dead();
     collect_closed_proxies();

@@ -131,7 +131,7 @@ static bool is_address_in_use(const struct socket *socket) {
 
 static void choose_port(struct socket *socket) {
   while (socket->local.port == 0) {
-    uint16_t port = FIRST_EPHEMERAL_PORT + random_word() % EPHEMERAL_PORTS;
+    uint16_t port = FIRST_EPHEMERAL_PORT + random_below(FOR_PORTS, EPHEMERAL_PORTS);
     const struct socket *it = sockets;
     while (it && it->local.port != port) it = it->next;
     if (!it) socket->local.port = port;
@@ -178,7 +178,7 @@ static long connect_real(struct thread *thread) {
   fcntl(descriptor->file, F_SETFL, flags);
   note_file_change();
   if (result != -EAGAIN || flags & O_NONBLOCK) return result;
-  thread->attempt.deadline = NOW + NS_PER_MS;
+  thread->attempt.deadline = NOW + policy.retry_ns;
   return block(thread, RESTARTS);
 }
 

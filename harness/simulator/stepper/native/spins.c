@@ -82,6 +82,6 @@ int preempt_if_spinning(struct thread *thread) {
   set_signal_mask(thread, signal_mask(thread) | blocked);
   if (!spins) return status;
   preemptions++;
-  thread->stalled_until_ns = NOW + (NS_PER_MS << 2 * thread->spins++);
+  thread->stalled_until_ns = NOW + (policy.first_spin_stall_ns << 2 * thread->spins++);
   return PREEMPTED;
 }

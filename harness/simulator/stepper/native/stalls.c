@@ -4,31 +4,6 @@
 
 #include "stepper.h"
 
-#define SHORTEST_STALL_NS (100 * NS_PER_US)
-// The longest stall is 25.6 ms, which is less than the network's usual delays can be.
-#define STALL_DOUBLINGS 8
-// Stalls take at most one part in this many of a node's time, so that no timeout expires because they add up.
-#define STALL_SHARE 4
-#define CALL_ODDS 48
-// Snapshots and compactions make few calls, so the busy threads would get all stalls. Each thread therefore has a share
-// of its own for its writes to files.
-#define WRITE_ODDS 3
-#define WRITE_STALL_SHARE 16
-// A real snapshot takes long enough for requests to overlap with it. All seeds therefore have long stalls where a
-// thread creates a file and where it first writes to it. A thread may overdraw its share by one stall, to get both.
-#define NEW_FILE_DOUBLINGS 5
-#define NEW_FILE_CREDIT_NS (WRITE_STALL_SHARE * (SHORTEST_STALL_NS << STALL_DOUBLINGS))
-#define NEW_FILE_SKIP_ODDS 4
-#define CLOCK_READ_ODDS 2
-#define MAX_CLOCK_READS 2000
-#define MAX_CLOCK_READS_WHILE_STALLING 100
-// A thread that polls or retries without a pause makes a million calls in a virtual second, which costs most of a real
-// minute. After this many calls, it gets only 1,000 a second. It earns calls back while it waits.
-#define MAX_BUSY_CALLS 100000
-#define BUSY_STALL_NS (10 * NS_PER_MS)
-#define CALLS_PER_BUSY_STALL 10
-#define WAIT_PER_CALL_NS (10 * NS_PER_US)
-
 static bool stalls_at_new_files, stalls_anywhere;
 static int64_t next_stall_ns;
 
@@ -42,9 +17,9 @@ void set_stalling(const struct turn *turn) {
 static bool may_stall(void) { return stalls_anywhere && NOW >= next_stall_ns; }
 
 void allow_clock_reads(void) {
-  int most = may_stall() ? MAX_CLOCK_READS_WHILE_STALLING : MAX_CLOCK_READS;
+  int most = may_stall() ? policy.max_clock_reads_while_stalling : policy.max_clock_reads;
   if (clock_page->reads_left < 0 || clock_page->reads_left >= most)
-    clock_page->reads_left = (int64_t)(random_word() % most);
+    clock_page->reads_left = random_below(FOR_CLOCK_READS, most);
 }
 
 static struct descriptor *data_file(struct thread *thread) {
@@ -60,8 +35,9 @@ static struct descriptor *written_file(struct thread *thread) {
 
 // Returns the length of the stall.
 static int64_t stall(struct thread *thread, int least_doublings) {
-  int64_t least = SHORTEST_STALL_NS << (least_doublings + random_word() % (STALL_DOUBLINGS - least_doublings));
-  int64_t ns = least + (int64_t)(random_word() % least);
+  int64_t doublings = least_doublings + random_below(FOR_STALLS, MAX(policy.stall_doublings - least_doublings, 1));
+  int64_t least = policy.shortest_stall_ns << doublings;
+  int64_t ns = least + random_below(FOR_STALLS, least);
   thread->stalled_until_ns = NOW + ns;
   thread->attempt.was_stalled = true;
   return ns;
@@ -72,23 +48,26 @@ static bool try_file_stall(struct thread *thread) {
   bool is_new = file ? !file->was_written : thread->call == SYS_openat && thread->args.open.flags & O_CREAT;
   if (file) file->was_written = true;
   int64_t debt_ns = MAX(0, thread->next_write_stall_ns - NOW);
-  bool is_due = is_new ? debt_ns <= NEW_FILE_CREDIT_NS && random_word() % NEW_FILE_SKIP_ODDS != 0
-                       : file && stalls_anywhere && debt_ns == 0 && random_word() % WRITE_ODDS == 0;
+  // A thread may overdraw its share by one stall, to be stalled both where it creates a file and at its first write.
+  int64_t credit_ns = policy.write_stall_share * (policy.shortest_stall_ns << policy.stall_doublings);
+  bool is_due = is_new ? debt_ns <= credit_ns && !one_in(FOR_STALLS, policy.new_file_skip_odds)
+                       : file && stalls_anywhere && debt_ns == 0 && one_in(FOR_STALLS, policy.write_odds);
   if (!is_due) return false;
-  thread->next_write_stall_ns = NOW + debt_ns + WRITE_STALL_SHARE * stall(thread, is_new ? NEW_FILE_DOUBLINGS : 0);
+  thread->next_write_stall_ns =
+      NOW + debt_ns + policy.write_stall_share * stall(thread, is_new ? policy.new_file_doublings : 0);
   return true;
 }
 
 void note_wait(struct thread *thread, int64_t ns) {
-  thread->busy_calls = (int)MAX(0, thread->busy_calls - ns / WAIT_PER_CALL_NS);
+  thread->busy_calls = (int)MAX(0, thread->busy_calls - ns / policy.wait_per_call_ns);
 }
 
 static bool try_busy_stall(struct thread *thread) {
   // A recovery that reads its files in small pieces would otherwise look like a stuck node.
   bool moves_data = thread->call == SYS_read ? data_file(thread) : written_file(thread);
-  if (moves_data || ++thread->busy_calls <= MAX_BUSY_CALLS) return false;
-  thread->busy_calls -= CALLS_PER_BUSY_STALL;
-  thread->stalled_until_ns = NOW + BUSY_STALL_NS;
+  if (moves_data || ++thread->busy_calls <= policy.max_busy_calls) return false;
+  thread->busy_calls -= policy.calls_per_busy_stall;
+  thread->stalled_until_ns = NOW + policy.busy_stall_ns;
   thread->attempt.was_stalled = true;
   return true;
 }
@@ -98,7 +77,7 @@ bool try_stall(struct thread *thread) {
   if (is_new_call && (try_busy_stall(thread) || (stalls_at_new_files && try_file_stall(thread)))) return true;
   if (!may_stall()) return false;
   bool is_at_clock_read = thread->call == SYS_sched_yield && clock_page->reads_left < 0;
-  if (random_word() % (is_at_clock_read ? CLOCK_READ_ODDS : CALL_ODDS) != 0) return false;
-  next_stall_ns = NOW + STALL_SHARE * stall(thread, 0);
+  if (!one_in(FOR_STALLS, is_at_clock_read ? policy.clock_read_odds : policy.call_odds)) return false;
+  next_stall_ns = NOW + policy.stall_share * stall(thread, 0);
   return true;
 }

@@ -156,8 +156,6 @@ _Noreturn void fail_check(const char *format, ...) __attribute__((format(printf,
 void *allocate(size_t size);
 // Makes room for `count` items. New ones are zeroed.
 void *grow(void *items, int *capacity, int count, size_t item_size);
-uint64_t random_word(void);
-void fill_random(void *bytes, size_t size);
 // Returns the start of a file as a string, which is empty if the file cannot be read. Valid until the next call.
 const char *read_text(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
@@ -168,6 +166,34 @@ struct bytes {
 };
 char *append_bytes(struct bytes *queue, size_t size);
 void consume_bytes(struct bytes *queue, size_t size);
+
+// policy.c
+struct policy {
+#define POLICY(name) int64_t name;
+#include "policy.def"
+#undef POLICY
+};
+extern struct policy policy;
+void set_policy(const char *text, size_t count);
+// Each purpose has its own random stream, so that one more draw for it leaves the others as they were. Add new ones
+// last.
+enum purpose {
+  FOR_PROGRAMS,
+  FOR_SCHEDULING,
+  FOR_PREEMPTIONS,
+  FOR_STALLS,
+  FOR_CLOCK_READS,
+  FOR_SLEEPS,
+  FOR_YIELDS,
+  FOR_SYNCS,
+  FOR_PORTS,
+  PURPOSE_COUNT,
+};
+void seed_streams(uint64_t seed);
+int64_t random_below(enum purpose purpose, int64_t bound);
+bool one_in(enum purpose purpose, int64_t odds);
+// The bytes that a program asks for.
+void fill_random(void *bytes, size_t size);
 
 // memory.c: the memory of a thread. The functions return false for a bad address.
 bool peek(const struct thread *thread, long address, void *to, size_t size);
@@ -329,7 +355,7 @@ void install_filter(void);
 // Returns whether the kernel will make the call when the thread resumes.
 bool decide(struct thread *thread);
 const char *name_of_call(long call);
-// Adds what a program has sent to the hash of the run.
+// Adds what a program has sent or written to the hash of the run.
 void hash_bytes(const void *bytes, size_t size);
 // Reports the calls of this turn if they are recorded, and returns the hash of all calls.
 uint32_t finish_calls(void);

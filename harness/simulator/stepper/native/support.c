@@ -1,4 +1,4 @@
-// Errors, memory, randomness and byte queues.
+// Errors, memory and byte queues.
 #include <fcntl.h>
 #include <stdarg.h>
 
@@ -43,21 +43,6 @@ void *grow(void *items, int *capacity, int count, size_t item_size) {
   memset(grown + *capacity * item_size, 0, (wanted - *capacity) * item_size);
   *capacity = wanted;
   return grown;
-}
-
-// SplitMix64
-uint64_t random_word(void) {
-  uint64_t word = configuration.seed += 0x9e3779b97f4a7c15;
-  word = (word ^ word >> 30) * 0xbf58476d1ce4e5b9;
-  word = (word ^ word >> 27) * 0x94d049bb133111eb;
-  return word ^ word >> 31;
-}
-
-void fill_random(void *bytes, size_t size) {
-  for (size_t at = 0; at < size; at += sizeof(uint64_t)) {
-    uint64_t word = random_word();
-    memcpy((char *)bytes + at, &word, MIN(sizeof word, size - at));
-  }
 }
 
 const char *read_text(const char *format, ...) {

@@ -3,15 +3,10 @@
 
 #include "disk.h"
 
-#define FASTEST_SYNC_NS (200 * NS_PER_US)
-#define SYNC_SPREAD_NS NS_PER_MS
-// One sync in this many may take that many times as long.
-#define SLOW_SYNC_ODDS 16
-
 static long await_sync(struct thread *thread) {
   if (thread->attempt.deadline == NEVER) {
-    uint64_t spread = SYNC_SPREAD_NS * (random_word() % SLOW_SYNC_ODDS == 0 ? SLOW_SYNC_ODDS : 1);
-    thread->attempt.deadline = NOW + FASTEST_SYNC_NS + (int64_t)(random_word() % spread);
+    int64_t spread = one_in(FOR_SYNCS, policy.slow_sync_odds) ? policy.slow_sync_spread_ns : policy.sync_spread_ns;
+    thread->attempt.deadline = NOW + policy.fastest_sync_ns + random_below(FOR_SYNCS, spread);
   }
   if (!has_expired(thread)) return block(thread, UNINTERRUPTIBLE);
   thread->attempt.deadline = NEVER;

@@ -3,8 +3,6 @@
 
 #include "stepper.h"
 
-// Code takes no virtual time, but each stop does. Otherwise a loop of calls would keep the clock still.
-#define STOP_NS 1000
 #define SYSCALL_STOP (SIGTRAP | 0x80)
 
 uint32_t stop_count;
@@ -216,7 +214,7 @@ void resume(struct thread *thread) {
   let_run(thread, PTRACE_CONT, 0);
   await_call(thread);
   stop_count++;
-  NOW += STOP_NS;
+  NOW += policy.stop_ns;
   thread->cpu_ns += NOW - start;
   thread->process->cpu_ns += NOW - start;
 }

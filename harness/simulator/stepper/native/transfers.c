@@ -95,7 +95,7 @@ static long read_real(struct thread *thread, struct descriptor *descriptor, cons
   if (!is_immediate && transfer->flags & MSG_WAITALL && !is_ready(descriptor, POLLRDHUP) &&
       ioctl(descriptor->file, FIONREAD, &available) == 0 && (size_t)available < transfer->buffers.size) {
     // No event says that enough bytes have arrived.
-    thread->attempt.deadline = NOW + NS_PER_MS;
+    thread->attempt.deadline = NOW + policy.retry_ns;
     return block(thread, RESTARTS);
   }
   note_file_change();

@@ -26,7 +26,7 @@ static inline long system_call(long number, long first, void *second) {
 
 // The thread yields after the read, so a stall there leaves it with an old time.
 static inline int64_t read_clock(int is_wall) {
-  PAGE->monotonic_ns += CLOCK_READ_NS;
+  PAGE->monotonic_ns += PAGE->read_ns;
   int64_t ns = PAGE->monotonic_ns + (is_wall ? PAGE->wall_offset_ns : 0);
   if (--PAGE->reads_left < 0) system_call(SYS_sched_yield, 0, 0);
   return ns;

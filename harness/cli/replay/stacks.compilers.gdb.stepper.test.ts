@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import { deadlocked } from "./testing/stepped-project.ts";
 
-// CI has neither javac nor rustc.
 test.each([
   ["java", "Server.java"],
   ["rust", "server.rs"],
