@@ -147,10 +147,8 @@ async function main(given: readonly string[]): Promise<void> {
   if (args.every((it) => ["--version", "--help", "help"].includes(it)))
     cli.version(packageVersion());
   else cli.version(false);
-  // yargs formats the help before every command in case it fails. Wrapping that text takes a fifth of startup time.
-  cli.middleware(({ help }) => {
-    if (!help) cli.wrap(null);
-  });
+  // yargs formats the help before every command, in case it fails. That is slow, and `fail` above never prints it.
+  Reflect.get(cli, "getInternalMethods").call(cli).getUsageInstance().cacheHelpMessage = () => {};
   await cli.parseAsync().catch((thrown) => {
     // yargs throws an error of its own for a flag without a value.
     if (thrown?.name !== "YError") throw thrown;
