@@ -1,7 +1,8 @@
 import { displayFaultName } from "../../core/faults/fault-types.ts";
 import { causeIn } from "../../core/history/crash-cause.ts";
 import type { History } from "../../core/history/history.ts";
-import { environmentErrorIn, symptomsIn } from "../../core/history/log-signatures.ts";
+import { type ReportKind, reportText } from "../../core/history/log-reports.ts";
+import { crashIn, environmentErrorIn, symptomsIn } from "../../core/history/log-signatures.ts";
 import { type HarnessNote, harnessNotes, notedLines } from "../../core/history/notes.ts";
 import type { Op } from "../../core/history/op.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
@@ -35,7 +36,7 @@ export function logs({ beyondClaim = [] }: LogsOptions = {}): Checker {
   return {
     name: "logs",
     anomalies: {
-      panic: "A node logged a panic or a crash that no fault explains.",
+      panic: "A node logged a panic, a crash or a sanitizer's report that no fault explains.",
       "failed-assertion": "A node logged a failed assertion that no fault explains.",
       "log-pattern": "A node logged a line that matches one of your failOnLog patterns.",
     },
@@ -67,21 +68,28 @@ export function hasLogResults(history: History): boolean {
   );
 }
 
-/** What explains a crash, or null. The user's own patterns always count. */
+/** What explains a crash, or null. The user's own patterns and data races always count. */
 function causeOf(
-  { anomaly, following, isLate = false, line, node }: LogNote,
+  note: LogNote,
   op: Op,
   history: History,
   beyondClaim: readonly string[],
 ): Cause | null {
-  if (anomaly === "log-pattern") return null;
-  const text = [line, ...(IS_COMPLETE.test(line) ? [] : following)].join("\n");
+  const { anomaly, isLate = false, node, report } = note;
+  if (anomaly === "log-pattern" || report?.kind === "data-race") return null;
+  const text = statedCause(note);
   const error = environmentErrorIn(text);
   if (error !== null) return { text: error, isCertain: true };
   const found = faultBehind({ node, symptoms: symptomsIn(text), op, isLate }, history, beyondClaim);
   return (
     found && { text: `the fault '${displayFaultName(found.fault)}'`, isCertain: found.isCertain }
   );
+}
+
+/** The text that may say why the node failed. A name such as `MemorySanitizer` does not. */
+function statedCause({ following, line, report }: LogNote): string {
+  if (report) return report.title.replace(/^\w+Sanitizer: /, "");
+  return [line, ...(IS_COMPLETE.test(line) ? [] : following)].join("\n");
 }
 
 function doubtOf(note: LogNote, op: Op, cause: Cause): Doubt {
@@ -91,7 +99,33 @@ function doubtOf(note: LogNote, op: Op, cause: Cause): Doubt {
   return { name: groupName("logs", finding), node: note.node, ops: finding.ops, reason };
 }
 
-function findingOf({ anomaly, following, line, node, pattern }: LogNote, { index }: Op): Finding {
+const REPORTED: Readonly<Record<ReportKind, string>> = {
+  "data-race": "a ",
+  "undefined-behavior": "",
+  sanitizer: "a report of ",
+  "recovered-panic": "a recovered ",
+};
+
+function findingOf(
+  { anomaly, following, line, node, pattern, report }: LogNote,
+  { index }: Op,
+): Finding {
+  if (report) {
+    const group = reportText({ ...report, title: groupOfCause(report.title) });
+    const hint =
+      report.kind === "undefined-behavior"
+        ? `. To accept it, pass --known-failure '${group}', or 'undefined behavior' for all of UBSan's reports.`
+        : "";
+    const seen = `Node ${node} logged ${REPORTED[report.kind]}${reportText(report)}${hint}`;
+    const oldName = crashIn(line) && { oldName: `logs/${anomaly}: ${groupOfCause(line)}` };
+    return {
+      anomaly,
+      group,
+      ...oldName,
+      message: [seen, line, ...following].join("\n"),
+      ops: [index],
+    };
+  }
   const what = {
     panic: "a panic",
     "failed-assertion": "a failed assertion",

@@ -29,7 +29,7 @@ export function logRecordOf(line: string): LogRecord {
   return { level, message: tidied(message) || tidied(plain), fields: null };
 }
 
-const COLORS = new RegExp(`${String.fromCharCode(27)}\\[[\\d;]*m`, "g");
+export const COLORS = new RegExp(`${String.fromCharCode(27)}\\[[\\d;]*m`, "g");
 
 const LEVELS: readonly (readonly [LogLevel, RegExp])[] = [
   ["WARN", /^(?:w|wrn|warn|warning|40)$/i],

@@ -15,7 +15,7 @@ const SIGNATURES: readonly (readonly [LogAnomaly, RegExp])[] = [
   ["failed-assertion", /^TRAP: (?:FailedAssertion|failed Assert)\(/], // PostgreSQL
   ["failed-assertion", /"msg":"Invariant failure"/], // MongoDB
   ["panic", /^(?:panic|fatal error): /], // Go
-  ["panic", /^thread '.*'(?: \(\d+\))? panicked at /], // Rust
+  ["panic", /(?:^|[\s"])thread '.*'(?: \(\d+\))? panicked at /], // Rust, also through a logger
   ["panic", /\bPANIC: {2}|\bwas terminated by signal 11\b/], // PostgreSQL
   ["panic", /# (?:Redis|Valkey|valkey) \S+ crashed by signal|# Guru Meditation: /],
   ["panic", /\b(?:mysqld|mariadbd) got signal 11\b/],

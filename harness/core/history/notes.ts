@@ -6,6 +6,8 @@ import type { JsonObject } from "../values/json.ts";
 import { auditRangeSchema } from "./audit.ts";
 import type { History } from "./history.ts";
 import { LOG_ANOMALIES } from "./log-lines.ts";
+import { logReportSchema } from "./log-reports.ts";
+import { crashIn } from "./log-signatures.ts";
 import type { Op } from "./op.ts";
 
 /** The faults that a `mockService` injects by itself. */
@@ -70,6 +72,8 @@ const noteSchema = z.discriminatedUnion("note", [
     line: z.string(),
     /** The next lines of the same log. */
     following: z.array(z.string()),
+    /** What the whole report of a sanitizer or of a recovered panic says. */
+    report: logReportSchema.exactOptional(),
     /** The user's pattern that matched. */
     pattern: z.string().exactOptional(),
     /** True if the log was read only after the run, so that the time of the line is unknown. */
@@ -261,6 +265,8 @@ export function crashLoggedAt(history: History, node: string, exitNs: TimeNs): r
         note.note === "log" &&
         note.node === node &&
         note.anomaly !== "log-pattern" &&
+        // A node survives most reports.
+        (note.report === undefined || crashIn(note.line) !== null) &&
         Math.abs(op.time - exitNs) < CRASH_TO_EXIT_MS * NS_PER_MS,
     ) ?? {};
   return note?.note === "log" ? [note.line, ...note.following] : [];

@@ -13,6 +13,7 @@ import { causeIn, outputIn } from "../../core/history/crash-cause.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import { messageIn } from "../../core/history/log-record.ts";
+import { reportText } from "../../core/history/log-reports.ts";
 import { crashLoggedAt, harnessNote } from "../../core/history/notes.ts";
 import type { Op } from "../../core/history/op.ts";
 import { durationText } from "../../core/text/numbers.ts";
@@ -207,7 +208,7 @@ function noteSteps(op: Op, history: History): readonly Step[] {
       return [stepAt(op.time, note.node, note.message, "crash", WEIGHTS.crash)];
     case "log": {
       const cause = note.pattern ? null : causeIn([note.line, ...note.following]);
-      const text = `logged: ${cause ?? messageIn(note.line)}`;
+      const text = `logged: ${note.report ? reportText(note.report) : (cause ?? messageIn(note.line))}`;
       return [stepAt(op.time, note.node, text, "crash", WEIGHTS.crash)];
     }
     default:
