@@ -11,7 +11,7 @@ const UNTYPED_BOUNDARIES = [
   /^harness\/cluster\/server\/uncaught-errors\.ts/,
   // Users' definitions, options, clients and errors.
   /^harness\/(?:compat\/|system\/|api\/(?:hunt|run)\.ts)|^workloads\/final-check\.ts/,
-  /^harness\/cluster\/server\/(?:client-program|http-client|returned-failures|server-requests)\.ts/,
+  /^harness\/cluster\/server\/(?:client-methods|client-program|http-client|returned-failures|server-requests)\.ts/,
   /^harness\/nemesis\/aim\/fault-list\.ts/,
   // Libraries with incomplete declarations.
   /^harness\/(?:api\/jest|cli\/main|drivers\/docker\/helper-container|drivers\/local\/launch)\.ts/,

@@ -117,6 +117,7 @@ export interface NodeDefinition<
         readonly open: (
           endpoint: ServerEndpoint<Name, Key>,
         ) => Awaitable<(Methods & Omit<ServerClient, "create" | "delete" | "scan">) | ServerClient>;
+        readonly methods?: readonly string[];
       };
   /** Called once, when all nodes are ready and before any client starts. Use it to form a cluster or load a schema. */
   readonly setup?: (cluster: ServerCluster<Name, Key>) => unknown;

@@ -146,6 +146,11 @@ export const NODE_FIELDS = {
       (value) => typeof value === "function" || typeof Object(value).open === "function",
       "expected a client class, or { open: ({ url }) => ({ read, write }) }",
     )
+    .refine(
+      (it) =>
+        typeof it === "function" || z.array(z.string()).optional().safeParse(it.methods).success,
+      'expected methods to be a list of names, such as ["read", "write"]',
+    )
     .optional(),
   setup: hookSchema.optional(),
   recover: hookSchema.optional(),

@@ -85,12 +85,16 @@ export interface LockGrant {
   readonly leaseMs?: number | undefined;
 }
 
-/** With a class, its methods determine the supported requests. With `open`, read, write and cas are assumed. */
+/** The methods of the class, or of the object that `open` returns, determine the supported requests. */
 export type ServerClients =
   | (new (
       endpoint: ServerEndpoint,
     ) => ServerClient)
-  | { readonly open: (endpoint: ServerEndpoint) => ServerClient | Promise<ServerClient> };
+  | {
+      readonly open: (endpoint: ServerEndpoint) => ServerClient | Promise<ServerClient>;
+      /** The names of the methods. Default: those that the source of `open` shows. */
+      readonly methods?: readonly string[];
+    };
 
 /** Throw this from a client when the operation definitely had no effect. */
 export class DefiniteFailure extends Error {

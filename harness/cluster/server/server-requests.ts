@@ -1,6 +1,7 @@
 import { errorMeaning } from "../../client/outcomes.ts";
 import { type Json, membersOf } from "../../core/values/json.ts";
 import type { Body } from "../../node/message.ts";
+import { clientMethodsOf, UNKNOWN_METHODS } from "./client-methods.ts";
 import {
   acquireResult,
   booleanResult,
@@ -60,24 +61,25 @@ const PRECONDITION_FAILED = 22;
 /** The request types that a client supports, determined without opening one. */
 export function requestsOf(clients: ServerClients | undefined): readonly string[] {
   if (clients === undefined) return [];
-  if ("open" in clients)
-    return ["read", "write", "cas", ...namedIn(String(clients.open), RANGE_REQUESTS)];
-  const names: string[] = [];
-  for (
-    let methods: object | null = clients.prototype;
-    methods !== null && methods !== Object.prototype;
-    methods = Object.getPrototypeOf(methods)
-  )
-    names.push(...Object.getOwnPropertyNames(methods));
-  return names.filter((name) => !NO_REQUESTS.includes(name));
+  const assumed =
+    "open" in clients && hidesMethods(clients)
+      ? ["read", "write", "cas", ...namedIn(String(clients.open), RANGE_REQUESTS)]
+      : [];
+  return [...new Set([...assumed, ...clientMethodsOf(clients)])].filter(
+    (name) => name !== UNKNOWN_METHODS && !NO_REQUESTS.includes(name),
+  );
 }
 
-/**
- * Like {@link requestsOf}, but reads the methods of an `open` function from its source, because calling it would connect
- * to a node. The result only chooses the default workload.
- */
+/** Whether an `open` function may return methods that its source does not show. */
+export function hidesMethods(clients: ServerClients | undefined): boolean {
+  if (clients === undefined || !("open" in clients)) return false;
+  const methods = clientMethodsOf(clients).filter((name) => !NO_REQUESTS.includes(name));
+  return methods.length === 0 || methods.includes(UNKNOWN_METHODS);
+}
+
+/** Like {@link requestsOf}, but assumes less of a client that hides its methods. The result only chooses the default workload. */
 export function evidentRequestsOf(clients: ServerClients | undefined): readonly string[] {
-  if (clients === undefined || !("open" in clients)) return requestsOf(clients);
+  if (!(clients && "open" in clients && hidesMethods(clients))) return requestsOf(clients);
   const source = String(clients.open);
   const named = namedIn(source, REQUEST_NAMES);
   return named.includes("cas") || /[{,]\s*\.\.\./.test(source) ? requestsOf(clients) : named;

@@ -11,6 +11,7 @@ import type { ServerEndpoint } from "../../cluster/server/endpoint.ts";
 import type { ProgramHost, StartedProgram } from "../../cluster/server/program-host.ts";
 import type { Server } from "../../cluster/server/server.ts";
 import { DefiniteFailure } from "../../cluster/server/server-client.ts";
+import { requestsOf } from "../../cluster/server/server-requests.ts";
 import { mapRoles } from "../../cluster/server/tracked-endpoints.ts";
 import { HarnessError, messageOf } from "../../core/errors.ts";
 import { type NodeId, NS_PER_MS } from "../../core/ids.ts";
@@ -80,7 +81,11 @@ export class ClientPrograms {
           ready({ ...endpoint, ...inRun(endpoint) }),
         isLeader: isLeader && ((endpoint: ServerEndpoint) => isLeader(inRun(endpoint))),
       };
-      return { ...role, ...probes, client: { open: (endpoint) => new Client(inRun(endpoint)) } };
+      return {
+        ...role,
+        ...probes,
+        client: { open: (endpoint) => new Client(inRun(endpoint)), methods: requestsOf(Client) },
+      };
     });
     return { ...served, isTracked: true };
   }

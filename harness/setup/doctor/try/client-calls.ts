@@ -1,5 +1,6 @@
 import type { Session } from "../../../client/client.ts";
 import { completionOfErrorReply } from "../../../client/outcomes.ts";
+import { clientMethodsOf, functionsOf } from "../../../cluster/server/client-methods.ts";
 import { programProbesOf } from "../../../cluster/server/client-program.ts";
 import type { ServerEndpoint } from "../../../cluster/server/endpoint.ts";
 import type { Server } from "../../../cluster/server/server.ts";
@@ -14,7 +15,7 @@ import type { Body } from "../../../node/message.ts";
 import type { Finding } from "../finding.ts";
 
 /** Faultline calls these by itself. */
-const NO_REQUESTS = ["close", "sessionToken"];
+const NO_REQUESTS = ["constructor", "close", "sessionToken"];
 
 /** The statements of `rows` that only prepare a table. A client can pass these and fail everything else. */
 const SETUP = ["drop", "create", "insert"];
@@ -47,13 +48,13 @@ export class ClientCalls {
           if (!Object.hasOwn(programProbesOf(client), name)) this.#methods.add(name);
         return role;
       }
+      const methods = clientMethodsOf(client);
       const open = async (endpoint: ServerEndpoint) => {
         const opened = await client.open(endpoint);
-        for (const [name, member] of Object.entries(opened))
-          if (typeof member === "function") this.#methods.add(name);
+        for (const name of functionsOf(opened)) this.#methods.add(name);
         return opened;
       };
-      return { ...role, client: { open } };
+      return { ...role, client: { open, methods } };
     });
   }
 
