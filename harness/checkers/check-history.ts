@@ -14,6 +14,7 @@ import { namesOf } from "./file/given-options.ts";
 import { namesObjectModels, withObjectModels } from "./file/object-models.ts";
 import { type HistoryReport, namedCheckers, selectCheckers } from "./file/selected-checkers.ts";
 import { type CheckedHistory, surveyFile, surveyFor } from "./file/survey-file.ts";
+import { unwrapped, withUnwrapHint } from "./file/wrapped-results.ts";
 import { LINEARIZABLE } from "./linearizability/linearizable.ts";
 
 export { type CheckSettings, type Claims, selectsCheckers } from "./file/check-options.ts";
@@ -67,13 +68,19 @@ async function checkReading(
     const surveyed = await surveyFile({ path, name, flags: options, initial, timeoutMs, check });
     if (surveyed !== null) return reportOnRegisters(surveyed, options);
   }
-  const recorded = await readHistory(path, { ...options, name });
-  const { history, warnings } = await withPollResults(recorded, path);
-  const ops = commandNames(history, options);
+  const { unwrap, ...fields } = options.fields ?? {};
+  const recorded = await readHistory(path, { ...options, fields, name });
+  const { history: read, warnings } = await withPollResults(recorded, path);
+  const ops = commandNames(read, options);
   if (!ops) {
-    const { check } = await selectCheckers(history, withObjectModels(history, options), path);
-    const report = await check(history);
-    return { ...report, warnings: [...report.warnings, ...warnings] };
+    const history = unwrap === undefined ? read : unwrapped(read, unwrap);
+    try {
+      const { check } = await selectCheckers(history, withObjectModels(history, options), path);
+      const report = await check(history);
+      return { ...report, warnings: [...report.warnings, ...warnings] };
+    } catch (thrown) {
+      throw withUnwrapHint(thrown, history);
+    }
   }
   const report = await checkFile(path, name, { ...options, ops });
   const flags = Object.entries(ops).map((pair) => `--op ${pair.join("=")}`);
@@ -97,7 +104,7 @@ function readingOf({ fields, format, keyIn, ops }: HistoryOptions): ReadOptions 
  * @throws UsageError for invalid options, before a long file is read.
  */
 function mayStream(options: HistoryOptions): boolean {
-  if (namesObjectModels(options)) return false;
+  if (namesObjectModels(options) || options.fields?.unwrap !== undefined) return false;
   const named = namedCheckers(options);
   if (options.checkers !== undefined)
     return options.checkers.length === 1 && named[0] === LINEARIZABLE;

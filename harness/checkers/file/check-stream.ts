@@ -81,7 +81,7 @@ async function follow(
     const { operationCount, violation } = checker;
     const isSure = skipped !== null && survey.shape.disguised === null;
     // Before the first write, a read of 0 may be the start of a counter's history.
-    if (isSure && violation !== null && survey.shape.hasWrites)
+    if (isSure && violation !== null && survey.shape.hasWrites && !survey.shape.mayBeWrapped)
       return { result: withSkipped(violation, skipped), operationCount };
     const whole = isSure && violation === null ? surveyed(survey, skipped) : null;
     if (whole === null)

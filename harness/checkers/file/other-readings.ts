@@ -8,6 +8,7 @@ import { ON_SCANS } from "../../history/reading/records/unrecognized-fields.ts";
 import { SCANS } from "../linearizability/scans.ts";
 import { resultOfWrite, unclearWrites } from "../linearizability/write-results.ts";
 import { hasOnlyUnknownValues } from "./initial-state.ts";
+import { unwrapHint, unwrapped, wrapperPaths } from "./wrapped-results.ts";
 
 type Check = (history: History) => Promise<CheckerResult>;
 
@@ -28,14 +29,28 @@ export async function unlessMisread(
   const { history, lacksArgument } = takesElements ? withLateArguments(read) : { history: read };
   const result = await check(history);
   if (result.valid !== false) return result;
-  const unknown = (doubt: string): CheckerResult => {
+  const unknown = (doubt: string, about = result.reason): CheckerResult => {
     const { findings: _, ...rest } = result;
-    return { ...rest, valid: "unknown", reason: `${doubt}: ${result.reason}` };
+    return { ...rest, valid: "unknown", reason: `${doubt}: ${about}` };
   };
   if (lacksArgument !== undefined)
     return unknown(
       `The ${lacksArgument.f} on ${positionText(lacksArgument)} may have taken effect, and its argument is not recorded. Record arguments in the invocations. That ${lacksArgument.f} may explain this`,
     );
+  // A cas may compare versions, so its violation would prove nothing.
+  const hasCas = history.columns.some((row) => history.columns.f(row) === "cas");
+  let ofValues: CheckerResult | undefined;
+  for (const path of takesElements ? wrapperPaths(history) : []) {
+    const other = hasCas ? null : await unlessMisread(unwrapped(history, path), true, check);
+    if (other?.valid !== false)
+      return unknown(
+        `No read returned a value as it was written. ${unwrapHint(path)} That may explain this`,
+        // The reason may suggest --initial, which would not help.
+        result.findings?.[0]?.message.split("\n")[0],
+      );
+    ofValues ??= { ...other, reason: `${other.reason} (checked with --field unwrap=${path})` };
+  }
+  if (ofValues !== undefined) return ofValues;
   const skipped = result.setAside?.find(
     ({ mayHide, what }) => what.endsWith(WITH_VALUE) || (mayHide && what.startsWith("operation '")),
   );

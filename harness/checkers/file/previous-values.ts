@@ -1,6 +1,7 @@
 import { groupBy, History, type Operation } from "../../core/history/history.ts";
 import { lineOf, type Op, positionText } from "../../core/history/op.ts";
 import { SkippedOperations } from "../../core/history/skipped.ts";
+import { shellWord } from "../../core/text/shell-word.ts";
 import { canonicalJson, isPair, type Json, jsonEqual } from "../../core/values/json.ts";
 import type { CheckerResult } from "../../core/verdicts/verdict.ts";
 import { RESULT_OF_WRITE } from "../../history/reading/records/record-entries.ts";
@@ -29,9 +30,9 @@ export async function withPreviousValues(
   const isWritten = writtenValues(history, initial);
   const stated = statedValues(answered, isWritten);
   const others = answered.filter(({ completion }) => completion?.previous === undefined);
-  const likely = [...groupBy(others, ({ invoke }) => invoke.f).values()]
-    .filter((own) => lookLikePreviousValues(own, isWritten))
-    .flat();
+  const likely = [...groupBy(others, ({ invoke }) => invoke.f).values()].flatMap((own) =>
+    lookLikePreviousValues(own, isWritten) ? own : foundValues(own, others, isWritten),
+  );
   const missing = isKv ? "" : deletedValue(history, initial);
   const checkAsCas = (some: readonly Operation[]) =>
     check(asCas(history, some, missing, isWritten));
@@ -43,7 +44,8 @@ export async function withPreviousValues(
   const used = new Set(likely);
   const unchecked = others.filter((it) => !used.has(it));
   if (all.valid) return withNote(all, unchecked);
-  const reason = `The result of the ${first.invoke.f} on ${positionText(first.invoke)} looks like the value that it replaced. If it is, name its field previous, or add --field previous=NAME. If not, remove it, or add --field ignore=NAME. With such values, the history is INVALID: ${all.reason}`;
+  const field = shellWord(history.facts.resultField ?? "NAME");
+  const reason = `The result of the ${first.invoke.f} on ${positionText(first.invoke)} looks like the value that it replaced. If it is, name its field previous, or add --field previous=${field}. If not, remove it from these records, or add --field ignore=${field} if no read needs that field. With such values, the history is INVALID: ${all.reason}`;
   return withNote({ valid: "unknown", reason, setAside: result.setAside ?? [] }, others);
 }
 
@@ -86,6 +88,28 @@ function lookLikePreviousValues(operations: readonly Operation[], isWritten: IsW
   const telling = operations.filter((it) => !VAGUE.includes(resultOfWrite(it) ?? null));
   const fitting = telling.filter((it) => isWritten(it, resultOfWrite(it) ?? null));
   return fitting.length > 0 && 2 * fitting.length >= telling.length;
+}
+
+const ACKNOWLEDGMENT =
+  /^:?(?:20[024]|1|t|y|yes|true|found|existed|done|gone|ack)$|delet|remov|\bok\b/i;
+
+/** The deletes that found their key and returned something. If writes return revisions, so may deletes. */
+function foundValues(
+  operations: readonly Operation[],
+  answered: readonly Operation[],
+  isWritten: IsWritten,
+): readonly Operation[] {
+  const isTelling = (it: Operation) => {
+    const result = resultOfWrite(it) ?? null;
+    return (
+      typeof result !== "object" && !VAGUE.includes(result) && !ACKNOWLEDGMENT.test(String(result))
+    );
+  };
+  const writes = answered.filter((it) => it.invoke.f !== "delete" && isTelling(it));
+  if (writes.length > 0 && !lookLikePreviousValues(writes, isWritten)) return [];
+  return operations.filter(
+    (it) => it.invoke.f === "delete" && it.completion?.observed === true && isTelling(it),
+  );
 }
 
 function asCas(

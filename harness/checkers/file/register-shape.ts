@@ -42,6 +42,11 @@ export class RegisterShape {
     return this.#written.size > 0;
   }
 
+  /** Whether reads return collections and never a written value. See `wrapperPaths`. */
+  get mayBeWrapped(): boolean {
+    return !this.#isConfirmed && this.#likely === "unwritten-collection";
+  }
+
   /** Null if the lines so far fit a register. */
   get disguised(): Disguised | null {
     if (this.#certain !== null || this.#isConfirmed) return this.#certain;

@@ -3,6 +3,7 @@ import { wordOf } from "../../core/values/exact.ts";
 import { canonicalJson, type Json, jsonEqual } from "../../core/values/json.ts";
 import { plainName } from "../../history/reading/records/field-names.ts";
 import { flagIn, typeNamed } from "../../history/reading/records/outcomes.ts";
+import { tagOf } from "../../history/reading/wrappers.ts";
 
 const WRITES: readonly string[] = ["create", "write", "put", "append"];
 const CREATED = /^(?:created|inserted|stored|added|written|applied|set|new|done)$/;
@@ -62,7 +63,10 @@ export function unclearWrites(history: History): readonly Operation[] {
     if (result === undefined) return false;
     const isWritten = !unwritten.has(textOf(key, result));
     if (f !== "create")
-      return typeof result === "string" && !isWritten && LIKE_AN_ERROR.test(result);
+      return (
+        !isWritten &&
+        (typeof result === "string" ? LIKE_AN_ERROR.test(result) : tagOf(result) === "error")
+      );
     if (hasCreated(operation) !== undefined) return false;
     if (jsonEqual(result, value)) return flagIn(result) === false;
     if (result === null || result === "") return hasAnswers;

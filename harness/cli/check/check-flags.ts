@@ -73,7 +73,7 @@ export const CHECK_FLAGS = {
     }),
     field: option(
       mapping("key=register", "ignore"),
-      "NAME=FIELD: read NAME from a field of the file, as in key=register; ignore=FIELD ignores a field",
+      "NAME=FIELD: read NAME from a field of the file, as in key=register; ignore=FIELD ignores a field; unwrap=PART takes a part of each read's result",
     ),
     op: option(
       mapping("increment=add"),

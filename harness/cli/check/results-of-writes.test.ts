@@ -231,3 +231,71 @@ test("an unknown set names its missing elements", async () => {
   expect(exitCode).toBe(UNKNOWN);
   expect(stdout).toMatch(/Element 7 .*line 2.*line 7.*Also missing: 8\./);
 });
+
+const deleted = (result, ofWrite = "") => [
+  "client,op,key,value,result,found,start,end",
+  `0,write,a,5,${ofWrite},,0,1`,
+  "0,read,a,,5,true,2,3",
+  `0,delete,a,,${result},true,4,5`,
+];
+
+test.each([
+  ["the written value", VALID, deleted(5)],
+  ["an unwritten number", UNKNOWN, deleted(77), "", "--field previous=result"],
+  ["an unwritten word", UNKNOWN, deleted("pear")],
+  ["the same, mapped", INVALID, deleted("pear"), "--field previous=result"],
+  ["a count", VALID, deleted(1)],
+  ["an acknowledgment", VALID, deleted("DELETED")],
+  ["a status", VALID, deleted(204)],
+  ["a revision", VALID, deleted(42, 41)],
+])("a delete finds its key and returns %s", expectExit);
+
+const tagged = (last) => [
+  read({ kind: "missing" }),
+  write(7, { output: { kind: "ok" } }),
+  write(8, { output: { kind: "ok" } }),
+  write(9, { output: { kind: "err", why: "busy" }, client: 1 }),
+  read({ kind: "timeout", data: 0 }),
+  read({ kind: "hit", data: last }),
+];
+const VERSIONED = [...edn("write", 7, "{:n 7 :rev 1}"), ...edn("read", "nil", "{:n 7 :rev 1}")];
+const ENUMS = [read("NotFound"), write(7), read({ Ok: { Value: 7 } })];
+const STREAMED = [
+  ...["invoke", "ok"].map((type) => event(type, "write", { value: 7 })),
+  event("invoke", "read"),
+  event("ok", "read", { value: { n: 7 } }),
+];
+
+test.each([
+  ["tags", UNKNOWN, tagged(8), "", "--field unwrap=data"],
+  ["tags, with the flag", VALID, tagged(8), "--field unwrap=data"],
+  ["a stale read", INVALID, tagged(7)],
+  ["a stale read, with the flag", INVALID, tagged(7), "--field unwrap=data"],
+  ["a wrong flag", REFUSED, tagged(8), "--field unwrap=date", "--field unwrap=data"],
+  ["versions", UNKNOWN, VERSIONED, "", "--field unwrap=n"],
+  ["versions, with the flag", VALID, VERSIONED, "--field unwrap=n"],
+  ["enums", UNKNOWN, ENUMS, "", "--field unwrap=Ok.Value"],
+  ["enums, with the flag", VALID, ENUMS, "--field unwrap=Ok.Value"],
+  ["an unknown tag", UNKNOWN, [...tagged(8), read({ kind: "moved" })], "--field unwrap=data"],
+  ["a stream", UNKNOWN, STREAMED],
+  ["a queue", UNKNOWN, [...edn("enqueue", 7), ...edn("dequeue", "nil", "{:id 1 :body 7}")]],
+  ["get and put", REFUSED, [put("p"), { op: "get", output: { v: "p" } }], "", "unwrap=v"],
+  ["only a write's error", UNKNOWN, [write(7), write(8, { output: { error: "busy" } }), read(7)]],
+  ["one wrong read", INVALID, [write(7), read(7), read({ n: 7 })]],
+  ["objects as values", INVALID, [write({ n: 7 }), read({ n: 8 })]],
+])("wrapped results: %s", expectExit);
+
+const STALE = [write(7), write(8), read(7)].map((it, start) => ({
+  ...{ client: 0, start: 2 * start, end: 2 * start + 1 },
+  ...it,
+}));
+const TWO_LISTS = [JSON.stringify({ warmup: STALE.slice(0, 1), ops: STALE })];
+
+test.each([
+  ["on many lines", INVALID, [JSON.stringify({ nodes: [{ id: 1 }], ops: STALE }, null, 1)]],
+  ["nested", INVALID, [JSON.stringify({ seed: 1, run: { events: STALE } })], "", "seed"],
+  ["in EDN", VALID, [`{:name "a" :history [${[...edn("write", 7), ...edn("read", "nil", 7)]}]}`]],
+  ["two lists", REFUSED, TWO_LISTS, "", "--field ignore=warmup"],
+  ["two lists, with the flag", INVALID, TWO_LISTS, "--field ignore=warmup"],
+  ["two runs", REFUSED, Array(2).fill(JSON.stringify({ ops: STALE }))],
+])("operations under a key: %s", expectExit);

@@ -34,6 +34,8 @@ export interface RecordFacts {
   readonly setAside: readonly SkippedItem[];
   /** The number of keys that were proven linearizable while the file was read, and are not in `ops`. Default: 0. */
   readonly provenKeyCount?: number;
+  /** The file's name for the field that has the results of writes, for hints. */
+  readonly resultField?: string;
 }
 
 const DEFAULT_FACTS: RecordFacts = { file: null, hasTimes: true, hasRealTime: true, setAside: [] };

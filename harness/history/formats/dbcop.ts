@@ -16,7 +16,10 @@ import { parsed } from "./json.ts";
 export const dbcop: Format = {
   name: "dbcop",
   summary: "the JSON files of dbcop",
-  recognises: (beginning) => /^\s*[[{]/.test(beginning) && /"events"\s*:\s*\[/.test(beginning),
+  // Other tools keep their operations under "events" too.
+  recognises: (beginning) =>
+    /^\s*[[{]/.test(beginning) &&
+    /"events"\s*:\s*\[(?!\s*\{\s*"(?!Read"|Write")[^"]*"\s*:\s*[^\s{])/.test(beginning),
   read(sink) {
     const sessions: SessionTransaction[][] = [[]];
     const elements = new JsonElements(sink.file, {

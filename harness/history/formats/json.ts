@@ -11,7 +11,7 @@ export const json: Format = {
   name: "json",
   summary: "one array of operations, as elle-cli takes them, or objects on several lines",
   recognises: (beginning) =>
-    /^\s*\[\s*(?:\{|\]|$)/.test(beginning) || /^\s*\{\s*\n/.test(beginning),
+    /^\s*\[\s*(?:\{|\]|$)/.test(beginning) || /^\s*\{(?:.*[[{,])?\s*\n/.test(beginning),
   hasFields: true,
   read(sink, names) {
     const records = new RecordReader(sink, names, "json");

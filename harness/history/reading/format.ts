@@ -25,6 +25,7 @@ export interface Names {
   /**
    * `--field key=register` is `{ key: "register" }`: Faultline's name for a field, then the name in the file.
    * `{ ignore: "a,b" }` ignores the fields `a` and `b`, and `{ key: "table,id" }` makes one key of two fields.
+   * In a check, `{ unwrap: "text" }` takes the value of each read from the part `text` of its result.
    */
   readonly fields?: Readonly<Record<string, string>> | undefined;
   /** `--op increment=add` is `{ increment: "add" }`: the name of an operation in the file, then Faultline's name. */
@@ -89,6 +90,8 @@ export interface Entry {
   readonly observed?: Json | undefined;
   /** See `Op.result`. */
   readonly result?: Json | undefined;
+  /** The file's name for the field that `result` is from. */
+  readonly resultField?: string | undefined;
   /** See `Op.previous`. */
   readonly previous?: Json | undefined;
   /** Jepsen's `:final? true`. */

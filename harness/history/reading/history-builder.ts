@@ -83,7 +83,16 @@ export class HistoryBuilder implements EntrySink {
     if (!hasTimes || isInOrderOfTime(keyed, times))
       for (let at = 0; at < keyed.length; at++) add(keyed[at] as NamedEntry, times[at] as TimeNs);
     else for (const { entry, time } of inOrderOfTime(keyed, times, this.#tally)) add(entry, time);
-    return new History(ops, { file: this.file, hasTimes, hasRealTime, setAside: this.#tally.all });
+    const resultField = this.#entries.find(
+      (it) => it.resultField && it.result !== null,
+    )?.resultField;
+    return new History(ops, {
+      file: this.file,
+      hasTimes,
+      hasRealTime,
+      setAside: this.#tally.all,
+      ...(resultField && { resultField }),
+    });
   }
 
   #leaveColumns(): void {

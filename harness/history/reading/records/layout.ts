@@ -82,6 +82,13 @@ export class Layouts {
     return (this.#mappingOf(name)?.field ?? fieldNamed(name)) === field;
   }
 
+  /** Whether the user ignores this name. The mapping then counts as used. */
+  ignores(name: string): boolean {
+    const mapping = this.#mappingOf(name);
+    if (mapping?.field === "ignore") this.#used.add(mapping);
+    return mapping?.field === "ignore";
+  }
+
   /** @throws UsageError for a mapping that matched no record. */
   refuseUnused(only?: Field): void {
     const unused = this.#mappings.find(

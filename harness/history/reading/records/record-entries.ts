@@ -79,7 +79,9 @@ export class RecordEntries {
       return { ...entry, previous: this.value(previous) };
     const result = old !== undefined && REPLACING.includes(f) ? old : output;
     const isEcho = REPLACING.includes(f) && acknowledges(result, record.argument(f));
-    return result === undefined || isEcho ? entry : { ...entry, result: this.value(result) };
+    if (result === undefined || isEcho) return entry;
+    const resultField = result === output ? record.nameOf("output") : undefined;
+    return { ...entry, result: this.value(result), resultField };
   }
 
   #outcome(

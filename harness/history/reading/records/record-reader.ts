@@ -1,3 +1,4 @@
+import { UsageError } from "../../../core/errors.ts";
 import { NEMESIS } from "../../../core/ids.ts";
 import { longDigitsOf } from "../../../core/values/exact.ts";
 import type { Json, JsonObject } from "../../../core/values/json.ts";
@@ -6,6 +7,7 @@ import { IndexOrder } from "../index-order.ts";
 import { requestFromResult, requestOfCompletion } from "../missing-invocations.ts";
 import { processIn } from "../processes.ts";
 import { Clock } from "./clock.ts";
+import { recordsInEnvelope } from "./envelope.ts";
 import { type Field, mappingsOf } from "./field-names.ts";
 import { Layouts } from "./layout.ts";
 import { isRead, RETURNED, typeNamed } from "./outcomes.ts";
@@ -45,6 +47,7 @@ export class RecordReader {
   #count = 0;
   #line = 0;
   #sharesLines = false;
+  #hasEnvelope = false;
 
   constructor(sink: EntrySink, { extra = [], fields, ops = {} }: Names, syntax: Syntax) {
     const mappings = mappingsOf(fields);
@@ -60,7 +63,7 @@ export class RecordReader {
 
   /** Whether to try a scanner, which reads only records with Faultline's own field names. */
   get mayScan(): boolean {
-    return !this.#hasMappings && this.#unusualCount < 16;
+    return !this.#hasMappings && !this.#hasEnvelope && this.#unusualCount < 16;
   }
 
   /**
@@ -89,6 +92,21 @@ export class RecordReader {
    * @throws UsageError that names the file, the line and the fix.
    */
   take(fields: JsonObject, line: number, isFollowed = false): void {
+    if (this.#hasEnvelope)
+      throw new UsageError(
+        `${this.#sink.file}:${line}: more data follows the object that holds the operations`,
+        {
+          hint: "Put each history in a file of its own, with all its operations in one list.",
+        },
+      );
+    const inner =
+      this.#count === 0 ? recordsInEnvelope(fields, this.#layouts, this.#sink, line) : null;
+    this.#hasEnvelope = inner !== null;
+    if (inner === null) this.#takeRecord(fields, line, isFollowed);
+    else for (const record of inner) this.#takeRecord(record, line, true);
+  }
+
+  #takeRecord(fields: JsonObject, line: number, isFollowed: boolean): void {
     this.#sharesLines ||= isFollowed || line === this.#line;
     this.#line = line;
     const place = { line, arrayIndex: this.#sharesLines ? this.#count : undefined };
