@@ -8,6 +8,7 @@ import { CHECKER_MEMORY_MB } from "../core/plans/limits.ts";
 import { plural } from "../core/values/plural.ts";
 import { broadEntries, groupName } from "../core/verdicts/failure-groups.ts";
 import { failuresIn } from "../core/verdicts/named-failure.ts";
+import { unknownCauseOf } from "../core/verdicts/unknown-cause.ts";
 import type { CheckerResult, Validity } from "../core/verdicts/verdict.ts";
 import { doubtsOf } from "../core/verdicts/verdict.ts";
 import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
@@ -43,16 +44,27 @@ export async function verdictOf(history: History, run: CheckedRun): Promise<Verd
   const found = await composeCheckers(checkers, history, budget);
   const { known, results } = await amended(found, { history, run, checkers, budget });
   const valid = overall(results);
-  const verdict = documentOf(history, run, {
+  const document = documentOf(history, run, {
     valid,
     reason: reasonOf(valid, results, history),
     results,
   });
+  const verdict = {
+    ...document,
+    ...(valid === "unknown" && { unknownBecause: unknownCauseOf(document.doubts ?? []) }),
+  };
   const stopped = valid === true ? problemThatStopped(history) : undefined;
   if (stopped !== undefined) {
     const reason = `The run was stopped early: ${stopped}`;
     const knownFailures = known.length > 0 && { knownFailures: known };
-    return { ...verdict, ...knownFailures, valid: "unknown", reason, doubts: [{ reason }] };
+    return {
+      ...verdict,
+      ...knownFailures,
+      valid: "unknown",
+      unknownBecause: "weak-test",
+      reason,
+      doubts: [{ reason }],
+    };
   }
   if (known.length === 0) return verdict;
   const rest = valid === true ? "No other violation was found." : verdict.reason;
@@ -179,7 +191,7 @@ function causesFirst(results: CombinedResult["results"]): CombinedResult["result
   return {
     ...(faultline && { faultline }),
     ...(nodes && { nodes }),
-    ...(availability && { availability }),
+    ...(availability && doubtsOf(availability).length > 0 && { availability }),
     ...(nemesis?.doubts?.length && { nemesis }),
     ...results,
   };

@@ -6,6 +6,7 @@ import type { Seed } from "../core/random.ts";
 import { countOf, countText } from "../core/text/numbers.ts";
 import { broadEntries, isListedAs } from "../core/verdicts/failure-groups.ts";
 import type { NotTested } from "../core/verdicts/not-tested.ts";
+import type { UnknownCause } from "../core/verdicts/unknown-cause.ts";
 import type { Gap, Validity } from "../core/verdicts/verdict.ts";
 import { storyDocument, storyLines } from "../report/stories.ts";
 import type { HuntFlags } from "./hunt-request.ts";
@@ -21,6 +22,8 @@ export interface HuntReport {
 /** What `hunt --json` prints. */
 export interface HuntDocument extends ReturnType<typeof totalsOf>, Partial<ClusterFacts> {
   readonly valid: Validity;
+  /** Present if the hunt is unknown. */
+  readonly unknownBecause?: UnknownCause;
   readonly finds: readonly FindFacts[];
   readonly notTested?: readonly { readonly kind: string; readonly message: string }[];
 }

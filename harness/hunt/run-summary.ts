@@ -2,6 +2,7 @@ import { z } from "zod";
 import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 
 const validity = z.union([z.boolean(), z.literal("unknown")]);
+const gaps = z.array(z.object({ subject: z.string(), reason: z.string() })).readonly();
 
 /** The result of one run of a hunt: enough to count it and to recognize it again. */
 export const runSummarySchema = z
@@ -34,7 +35,7 @@ export const runSummarySchema = z
     evidence: z
       .object({
         doubt: z.string().nullable(),
-        gaps: z.array(z.object({ subject: z.string(), reason: z.string() })).readonly(),
+        gaps,
         covered: z.array(z.string()).readonly(),
         notTested: z
           .array(
@@ -43,6 +44,12 @@ export const runSummarySchema = z
           .readonly(),
       })
       .optional(),
+    /** What a tiny simulated run showed or missed of the system's responses. Its gaps count only for the whole hunt. */
+    responses: z.object({ gaps, covered: z.array(z.string()).readonly() }).optional(),
+    /** See `CheckerResult.timeliness`. */
+    timeliness: z.object({ late: z.number(), timely: z.number() }).optional(),
+    /** Whether the run is unknown because the system failed. Default: false. */
+    hasSystemFailed: z.boolean().optional(),
     /** Whether the system served almost no requests. Default: false. */
     isStarved: z.boolean().optional(),
     /** What the simulator could not show about the system. Default: nothing. */

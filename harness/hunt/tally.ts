@@ -1,5 +1,7 @@
 import type { Seed } from "../core/random.ts";
 import { withoutValues } from "../core/verdicts/failure-groups.ts";
+import { timeoutGaps } from "../core/verdicts/timeouts.ts";
+import type { UnknownCause } from "../core/verdicts/unknown-cause.ts";
 import type { Gap, Validity } from "../core/verdicts/verdict.ts";
 import type { RunSummary } from "./run-summary.ts";
 
@@ -47,6 +49,8 @@ export class Tally {
   operations = 0;
   violations = 0;
   unknown = 0;
+  /** What it means if the hunt is UNKNOWN. */
+  unknownCause: UnknownCause = "weak-test";
   /** Runs in which no operation succeeded. Heavy random faults cause a few, even in a correct system. */
   idle = 0;
   /** Runs that a known failure ended before they could be checked. */
@@ -69,6 +73,8 @@ export class Tally {
   /** The number of runs in which each coverage mark occurred. */
   readonly #marks = new Map<string, number>();
   readonly #models = new Map<string, ModelCount>();
+  /** The sums of all runs, and the first run with such a timeout. */
+  readonly #timeliness = { late: 0, timely: 0, seed: 0 };
   #isReal = false;
 
   add(seed: Seed, run: RunSummary): void {
@@ -88,9 +94,13 @@ export class Tally {
     if (run.valid === "unknown" && run.isCutShort) this.cutShort++;
     else if (run.isIdle) this.#addIdle(seed, run);
     else if (run.valid === "unknown" && run.evidence?.doubt !== null) this.#addUnknown(seed, run);
-    for (const subject of run.evidence?.covered ?? []) this.covered.add(subject);
-    for (const gap of run.evidence?.gaps ?? [])
+    const { covered = [], gaps = [] } = run.evidence ?? run.responses ?? {};
+    for (const subject of covered) this.covered.add(subject);
+    for (const gap of gaps)
       if (!this.#gaps.has(gap.subject)) this.#gaps.set(gap.subject, { ...gap, seed });
+    if (this.#timeliness.late === 0) this.#timeliness.seed = seed;
+    this.#timeliness.late += run.timeliness?.late ?? 0;
+    this.#timeliness.timely += run.timeliness?.timely ?? 0;
     for (const [mark, count] of Object.entries(run.marks))
       this.#marks.set(mark, (this.#marks.get(mark) ?? 0) + Number(count > 0));
     for (const [model, holds] of Object.entries(run.models))
@@ -104,7 +114,12 @@ export class Tally {
 
   /** The gaps that no run has closed, each with the first run that had it. */
   get openGaps(): readonly (Gap & UnknownRun)[] {
-    return [...this.#gaps.values()].filter(({ subject }) => !this.covered.has(subject));
+    const ofAllRuns = timeoutGaps(this.#timeliness).flatMap((gap) =>
+      this.#gaps.has(gap.subject) ? [] : { ...gap, seed: this.#timeliness.seed },
+    );
+    return [...this.#gaps.values(), ...ofAllRuns].filter(
+      ({ subject }) => !this.covered.has(subject),
+    );
   }
 
   get hasTooManyIdle(): boolean {
@@ -175,6 +190,7 @@ export class Tally {
   #addUnknown(seed: Seed, run: RunSummary): void {
     const { reason } = run;
     this.unknown++;
+    if (run.hasSystemFailed) this.unknownCause = "system-failed";
     // Later sentences, and the description of a fault, have details that vary.
     count(this.#unknownKinds, withoutValues(reason.replace(/ \(.*|\. .*/s, "")), seed, run);
     if (this.#unknownRuns.length < MAX_UNKNOWN_RUNS) this.#unknownRuns.push({ seed, reason });

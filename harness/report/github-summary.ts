@@ -1,6 +1,7 @@
 import { displayFaultName } from "../core/faults/fault-types.ts";
 import { positionText } from "../core/history/op.ts";
 import { countOf, shareText } from "../core/text/numbers.ts";
+import { UNKNOWN_CAUSE_TEXTS } from "../core/verdicts/unknown-cause.ts";
 import { anomalyLabelOf, anomalyLabelText, transactionAnomalyIn } from "./facts/anomaly-label.ts";
 import { indeterminateCount, okShareText } from "./facts/availability-stats.ts";
 import { commandsOf } from "./facts/commands.ts";
@@ -33,6 +34,7 @@ export function renderGithubSummary(data: RunData): string {
     `### ${EMOJI[tone]} ${word}${interrupted}: ${subject}`,
     "",
     ...(anomaly === null ? [] : [`**${anomalyLabelText(anomaly)}**`, ""]),
+    ...(verdict.unknownBecause ? [`**${UNKNOWN_CAUSE_TEXTS[verdict.unknownBecause]}**`, ""] : []),
     code(verdict.reason, 1_000),
     "",
     ...briefNotTestedTexts(verdict)

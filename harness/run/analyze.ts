@@ -37,6 +37,8 @@ export function checkedRunOf(testCase: Case): CheckedRun {
     clientsAskAllNodes: matchingResponsesNeeded(testCase) !== null,
     runsPrograms: workload.template !== undefined,
     failsWithoutFaults,
+    allowedOutageMs: Math.max(system.failoverMs ?? 0, system.recoveryTimeoutMs ?? 0),
+    members: traitsOf(system).administration?.membersAtStart(plan.nodes, plan.settings),
     coverage: coverageOf(testCase),
     limits: engineLimits(plan),
   };

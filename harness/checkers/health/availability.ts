@@ -18,8 +18,8 @@ import {
 import { type Recovery, recoveries } from "./availability-recovery.ts";
 import { checkRecovery, type RecoveryRules } from "./did-not-recover.ts";
 import { neverRecovered } from "./never-recovered.ts";
+import { checkResponsiveness, type ResponsivenessRules } from "./responsiveness.ts";
 import { countOutcomes } from "./stats.ts";
-import { stoppedServing } from "./stopped-serving.ts";
 import { stuckNode } from "./stuck.ts";
 
 export const AVAILABILITY: NamedChecker = {
@@ -32,8 +32,8 @@ export const AVAILABILITY: NamedChecker = {
 const MAX_INTERVALS = 3_600;
 
 export interface AvailabilityOptions extends RecoveryRules {
-  /** Whether a system that stops serving without any fault makes the result unknown. Default: false. */
-  readonly reportsHangs?: boolean;
+  /** What the system must do while no fault is active. Default: nothing. */
+  readonly responsiveness?: ResponsivenessRules | undefined;
   /** All nodes, so that a time in which all were stopped counts as an outage. Default: only operations show outages. */
   readonly nodes?: readonly string[];
   /** The nodes by role, so that an outage lasts as long as a whole role is stopped, even if clients send no more. */
@@ -64,9 +64,12 @@ export function availability(options: AvailabilityOptions = {}): Checker {
       if (stall) return { ...stall, details };
       const excuse = excuseOf(history);
       if (excuse) return { valid: true, details: { ...details, progressNotOwed: excuse } };
-      const hang = options.reportsHangs ? stoppedServing(history) : null;
-      const recovery = stuckNode(history, options) ?? hang ?? checkRecovery(history, options);
-      return { ...recovery, details: { ...details, ...recovery.details } };
+      const recovery = stuckNode(history, options) ?? checkRecovery(history, options);
+      if (recovery.valid !== true || !options.responsiveness)
+        return { ...recovery, details: { ...details, ...recovery.details } };
+      const result = checkResponsiveness(history, options.responsiveness);
+      const notTested = [recovery, result].flatMap((it) => it.notTested ?? []);
+      return { ...result, ...(notTested.length > 0 && { notTested }), details };
     },
   };
 }

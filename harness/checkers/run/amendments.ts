@@ -4,8 +4,8 @@ import type { History } from "../../core/history/history.ts";
 import { harnessNotes } from "../../core/history/notes.ts";
 import { hasRealPrograms } from "../../core/plans/plan.ts";
 import type { CheckBudget, Checker } from "../../core/verdicts/checker.ts";
+import { failuresIn } from "../../core/verdicts/named-failure.ts";
 import type { CheckerResult } from "../../core/verdicts/verdict.ts";
-import { overall } from "../compose.ts";
 import { withAgeOfLoss } from "../explain/age-of-loss.ts";
 import { withEarlierCrash } from "../explain/earlier-crash.ts";
 import { explainViolation } from "../explain/explain.ts";
@@ -59,18 +59,19 @@ export async function amended(
   return withoutKnownFailures(results, plan.knownFailures, sdkAssertionsIn(history));
 }
 
-/** The simulator's departure from reality may have caused any violation, and any exit of a node. */
+/**
+ * The simulator's departure from reality, or a call that it refused, may have caused any failure. Such a run cannot be
+ * INVALID, so it cannot be VALID either.
+ */
 function withDeparture(results: Results, history: History): Results {
-  // A run in which the program caught a refusal can be valid, but the refusal may be the cause of any other result.
-  const kinds = overall(results) === true ? ["departure"] : ["departure", "refusal"];
   const [reason] = harnessNotes(history).flatMap((it) =>
-    it.note === "incident" && kinds.includes(it.kind) ? it.message : [],
+    it.note === "incident" && ["departure", "refusal"].includes(it.kind) ? it.message : [],
   );
   if (reason === undefined) return results;
   return Object.fromEntries(
     Object.entries(results).map(([name, it]) => [
       name,
-      it.valid === false || name === "nodes" ? { valid: "unknown", reason } : it,
+      failuresIn(it).length > 0 || name === "nodes" ? { valid: "unknown", reason } : it,
     ]),
   );
 }

@@ -1,3 +1,4 @@
+import { RECOVERY_WAIT_MS } from "../../core/history/recovery-status.ts";
 import { historyOfGroups, recoveringWorkloads } from "../../core/plans/client-groups.ts";
 import { hasRealPrograms, mayHaveGaps, type Plan } from "../../core/plans/plan.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
@@ -12,6 +13,7 @@ import { type CoverageOptions, nemesisCoverage } from "../health/nemesis-coverag
 import { nodeIncidents } from "../health/node-incidents.ts";
 import { partitionSides } from "../health/partition-sides.ts";
 import { recovery } from "../health/recovery.ts";
+import type { ResponsivenessRules } from "../health/responsiveness.ts";
 import { servedShare } from "../health/served-share.ts";
 import { stats } from "../health/stats.ts";
 import { thresholds } from "../health/thresholds.ts";
@@ -36,10 +38,19 @@ export interface CheckedRun {
   /** The operations are programs, which have no home node. Some run only once, and some never end. */
   readonly runsPrograms?: boolean;
   readonly failsWithoutFaults: boolean;
+  /** How long the system says that a failover or a recovery may take. Default: 0. */
+  readonly allowedOutageMs?: number;
+  /** The members of the cluster at its start. Default: all nodes. */
+  readonly members?: Plan["nodes"] | undefined;
   readonly coverage: CoverageOptions;
   /** What the driver cannot show. */
   readonly limits: readonly NotTested[];
 }
+
+/** A system hangs if it serves nothing for this much longer than its own timeouts explain. */
+const HANG_MS = 5_000;
+/** If more packets are lost, even a correct system can serve nothing for a long time. */
+const HEAVY_LOSS_PPM = 100_000;
 
 /** Stands in for the checkers of a workload that has none, because health checks alone cannot make a history valid. */
 const NO_CHECKER: Checker = {
@@ -81,8 +92,7 @@ export function checkersOf(run: CheckedRun, hasAssertions = false): readonly Che
     exceptions(),
     availability({
       failsWithoutFaults,
-      // In virtual time, a busy machine cannot be the cause.
-      reportsHangs: Boolean(plan.stepper?.roles.length) && !plan.overload,
+      responsiveness: responsivenessOf(run),
       byType: needsEachType,
       workloadOf: recoveringWorkloads(plan),
       hasOwnClient: plan.service !== undefined,
@@ -99,6 +109,22 @@ export function checkersOf(run: CheckedRun, hasAssertions = false): readonly Che
       asserts: traits.asserts,
     }),
   ];
+}
+
+function responsivenessOf(run: CheckedRun): ResponsivenessRules | undefined {
+  const { allowedOutageMs = 0, plan, members = plan.nodes, runsPrograms = false } = run;
+  if (plan.overload || plan.lossPpm > HEAVY_LOSS_PPM || run.failsWithoutFaults) return undefined;
+  const expectsTimeouts = plan.lossPpm > 0 || runsPrograms;
+  const hangMs = Math.max(HANG_MS + allowedOutageMs, expectsTimeouts ? RECOVERY_WAIT_MS : 0);
+  return {
+    // In virtual time, a busy machine cannot be the cause.
+    hangMs: plan.stepper?.roles.length ? Math.min(hangMs, RECOVERY_WAIT_MS) : hangMs,
+    // Other simulated hunts have their own probes for each type and node.
+    checksParts: hasRealPrograms(plan) || !plan.isOneOfMany,
+    expectsTimeouts,
+    members,
+    mayHaveGaps: mayHaveGaps(plan),
+  };
 }
 
 function onAuditedGroups(checker: Checker, plan: Plan): Checker {

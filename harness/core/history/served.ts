@@ -48,6 +48,19 @@ export function mayBeByDesign(outcome: Outcome): boolean {
   return REFUSALS.has(errorName(outcome));
 }
 
+/** How client libraries and servers word their own timeouts. */
+const TIMEOUT_TEXT = /time(?:d ?)?out|deadline.exceeded/i;
+
+/** Whether the request got no result in time. A definite refusal, such as an abort after a wait for a lock, is a result. */
+export function timedOut(outcome: Outcome): boolean {
+  const name = errorName(outcome);
+  return (
+    name === "timeout" ||
+    name === "client-timeout" ||
+    (name === "crash" && TIMEOUT_TEXT.test(String(outcome.error)))
+  );
+}
+
 /** Timeout, Misdirected Request, Locked, Failed Dependency, Too Early, Too Many Requests, and nginx's timeout. */
 const TRY_LATER_STATUSES = [408, 421, 423, 424, 425, 429, 499];
 /** These can be the right response, or the sign of sessions that were lost for good. */

@@ -10,6 +10,7 @@
  * - `no-traffic-dropped`: partitions dropped none of the system's own traffic.
  * - `no-operations`: clients did not use the system during the fault.
  * - `few-successes`: the system served almost no requests.
+ * - `no-responses`: a node or the system did not respond, with no fault to explain it. Only in a run that may have gaps.
  * - `no-failover`: no other node took over while the leader was faulty, or the leader is unknown.
  * - `recovery`: the run ended too soon after the last heal to show recovery.
  * - `final-reads`: some final reads never succeeded.
@@ -30,6 +31,7 @@ export type NotTestedKind =
   | "no-traffic-dropped"
   | "no-operations"
   | "few-successes"
+  | "no-responses"
   | "no-failover"
   | "recovery"
   | "final-reads"

@@ -1,6 +1,7 @@
 import type { IoSite } from "../faults/io-sites.ts";
 import type { Json } from "../values/json.ts";
 import type { NotTested } from "./not-tested.ts";
+import type { UnknownCause } from "./unknown-cause.ts";
 import type { CheckerResult, Doubt, Gap, Validity } from "./verdict.ts";
 
 /** Operation counts by outcome. Operations that never completed count only in `invoked`. */
@@ -29,6 +30,8 @@ export interface FaultCounts {
 export interface VerdictDocument {
   readonly schema: 1;
   readonly valid: Validity;
+  /** Present if a checked run is unknown, except in files of older versions. */
+  readonly unknownBecause?: UnknownCause;
   /** The verdict in one plain sentence. */
   readonly reason: string;
   /** The names of the violations. Like `doubts` and `gaps`, it leaves out known failures, and is absent in files of older versions. */

@@ -112,6 +112,12 @@ export interface Gap {
   readonly reason: string;
 }
 
+/** How many requests timed out, and how many got a result. */
+export interface Timeliness {
+  readonly late: number;
+  readonly timely: number;
+}
+
 /** The result of one checker on one history. */
 export interface CheckerResult {
   readonly valid: Validity;
@@ -123,6 +129,8 @@ export interface CheckerResult {
   readonly gaps?: readonly Gap[];
   /** The subjects that this run did test, which closes the gaps of other runs. */
   readonly covered?: readonly string[];
+  /** Of the requests that no fault affected. A hunt sums these, because a small run has too few to judge. */
+  readonly timeliness?: Timeliness;
   /** The parts of the history that were not checked. See `withSkipped` for the effect on the verdict. */
   readonly setAside?: readonly SkippedItem[];
   /** Present in an invalid result if writes were lost. */

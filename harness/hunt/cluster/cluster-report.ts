@@ -6,6 +6,7 @@ import { displayFaultName } from "../../core/faults/fault-types.ts";
 import { unmetGoals } from "../../core/history/sometimes.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { countOf } from "../../core/text/numbers.ts";
+import { UNKNOWN_CAUSE_TEXTS } from "../../core/verdicts/unknown-cause.ts";
 import { shellWord } from "../../options/command-line.ts";
 import { renderHunt } from "../../report/report.ts";
 import { traitsOf } from "../../system/node-traits.ts";
@@ -150,7 +151,8 @@ function findingsOf({ elapsedMs, runs, tally, usual }: ClusterOutcome): HuntTota
 
 export function clusterReport(outcome: ClusterOutcome): HuntReport {
   const { finds, folder, hunt, runs } = outcome;
-  const { reason } = verdictOf(outcome);
+  const document = documentOf(outcome);
+  const { reason, unknownBecause } = document;
   const summary = [reason, ...coverageLines(outcome), ...remarks(findingsOf(outcome), hunt)];
   const lines = [
     ...finds.flatMap((find) => findLines(find, hunt)),
@@ -160,9 +162,10 @@ export function clusterReport(outcome: ClusterOutcome): HuntReport {
         : [],
     ),
     ...(finds.some((it) => it.isViolation) && !hunt.keepGoing ? [] : summary),
+    ...(unknownBecause ? [`UNKNOWN: ${UNKNOWN_CAUSE_TEXTS[unknownBecause]}`] : []),
     `  hunt    ${join(folder, "index.html")}`,
   ];
-  return { document: documentOf(outcome), text: `${lines.join("\n")}\n` };
+  return { document, text: `${lines.join("\n")}\n` };
 }
 
 function documentOf(outcome: ClusterOutcome): HuntDocument & ClusterFacts {
@@ -175,9 +178,11 @@ function documentOf(outcome: ClusterOutcome): HuntDocument & ClusterFacts {
   });
   const count = (type: "ok" | "info") =>
     outcome.runs.reduce((sum, it) => sum + (it.ops?.[type] ?? 0), 0);
+  const verdict = verdictOf(outcome);
   return {
     ...totalsOf(findingsOf(outcome), outcome.hunt),
-    ...verdictOf(outcome),
+    ...verdict,
+    ...(verdict.valid === "unknown" && { unknownBecause: outcome.tally.unknownCause }),
     driver: outcome.usual.driver,
     ops: { invoked: outcome.tally.operations, ok: count("ok"), info: count("info") },
     finds: outcome.finds.filter((it) => it.isViolation).map(described),

@@ -53,6 +53,8 @@ export function summaryOf(
     marks: Object.fromEntries(assertionMarks(verdict)),
     faultCount,
     isIdle: load !== null,
+    ...(verdict.unknownBecause === "system-failed" && { hasSystemFailed: true }),
+    timeliness: checkers.availability?.timeliness,
     evidence: {
       doubt: doubt ?? null,
       gaps,

@@ -3,6 +3,7 @@ import type { Plan } from "../../core/plans/plan.ts";
 import { countOf, durationText } from "../../core/text/numbers.ts";
 import { shellWord } from "../../core/text/shell-word.ts";
 import { spanText } from "../../core/time/span-text.ts";
+import { UNKNOWN_CAUSE_TEXTS } from "../../core/verdicts/unknown-cause.ts";
 import { storyDocument, storyLines } from "../../report/stories.ts";
 import { isBuiltIn } from "../../system/registry.ts";
 import type { HuntFlags } from "../hunt-request.ts";
@@ -59,15 +60,19 @@ export function foundText({ group, plan, run }: Find, { keepGoing }: HuntFlags):
 /** The text of a hunt that stopped at a violation shows only that violation. */
 export function huntReport(findings: HuntFindings, flags: HuntFlags): HuntReport {
   const { catches, result } = findings;
-  const { operations, seeds, known } = result.tally;
+  const { operations, seeds, known, isInconclusive, openGaps, unknownCause } = result.tally;
+  const isUnknown = catches.length === 0 && isInconclusive;
+  const gaps = openGaps.map(({ reason, seed }) => `Not tested: ${reason} See seed ${seed}.`);
   const none = `No ${known.size > 0 ? "new " : ""}violation found in ${countOf(seeds, "seed")}, ${countOf(operations, "operation")}.`;
   const lines = [
     ...(catches.length === 0 ? [none] : catches.flatMap((it) => violationLines(it, flags))),
     ...(catches.length === 0 || flags.keepGoing ? remarks(findings, flags) : []),
+    ...(isUnknown ? [...gaps, `UNKNOWN: ${UNKNOWN_CAUSE_TEXTS[unknownCause]}`] : []),
   ];
   const document: HuntDocument = {
     ...totalsOf(findings, flags),
-    valid: catches.length > 0 ? false : result.tally.isInconclusive ? "unknown" : true,
+    valid: catches.length > 0 ? false : isUnknown ? "unknown" : true,
+    ...(isUnknown && { unknownBecause: unknownCause }),
     ...(result.limits.length > 0 && { notTested: result.limits }),
     finds: catches.map(({ run, shrunk }) => ({
       ...factsOf(run, storyDocument(run.story)),

@@ -56,6 +56,14 @@ function summarize({ verdict, history, marks, ...run }: SimulatedRun, cpuMs: num
       verdict.knownFailures &&
       (verdict.knownFailures.some(stopsTheSystem) || harnessNotes(history).some(haltsRun)),
     ...(faultsTooEarly(history, "programs" in verdict.checkers) && { isTooEarly: true }),
+    ...(verdict.unknownBecause === "system-failed" && { hasSystemFailed: true }),
+    responses: {
+      gaps: (verdict.notTested ?? []).flatMap(({ kind, message, subject }) =>
+        kind === "no-responses" && subject ? { subject, reason: message } : [],
+      ),
+      covered: verdict.checkers.availability?.covered ?? [],
+    },
+    timeliness: verdict.checkers.availability?.timeliness,
     isStarved: verdict.notTested?.some(({ kind }) => kind === "few-successes"),
     ...(limits.length > 0 && { limits }),
     faultCount: faults.reduce((sum, [, { installed }]) => sum + installed, 0),

@@ -2,6 +2,7 @@ import { displayFaultName } from "../../core/faults/fault-types.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import { durationText } from "../../core/text/numbers.ts";
 import { oneLine } from "../../core/text/visible.ts";
+import { UNKNOWN_CAUSE_TEXTS } from "../../core/verdicts/unknown-cause.ts";
 import { transactionAnomalyIn } from "../facts/anomaly-label.ts";
 import { beyondClaimText } from "../facts/beyond-claim.ts";
 import { commandsOf } from "../facts/commands.ts";
@@ -35,6 +36,9 @@ export function HeadlineSection({ data, findings }: HeadlineSectionProps) {
         {verdict.interrupted ? <span class="badge badge-interrupted">INTERRUPTED</span> : null}
       </h1>
       <Anomaly findings={findings} />
+      {verdict.unknownBecause && (
+        <p class="happened">{UNKNOWN_CAUSE_TEXTS[verdict.unknownBecause]}</p>
+      )}
       <div class="reason">
         <LongText text={verdict.reason} chars={REASON_CHARS} />
       </div>

@@ -1,5 +1,6 @@
 import { NS_PER_MS } from "../../core/ids.ts";
 import { durationText } from "../../core/text/numbers.ts";
+import { UNKNOWN_CAUSE_TEXTS } from "../../core/verdicts/unknown-cause.ts";
 import { anomalyLabelText, transactionAnomalyIn } from "../facts/anomaly-label.ts";
 import { beyondClaimText } from "../facts/beyond-claim.ts";
 import { headlineOf, nonValidResults, type Tone } from "../facts/headline.ts";
@@ -42,6 +43,9 @@ export function verdictLines(data: RunData, findings: readonly ReportFinding[]):
   const others = nonValidResults(verdict).filter(({ reason }) => reason !== verdict.reason);
   return [
     ...anomalyLine(findings),
+    ...(verdict.unknownBecause
+      ? [{ label: "meaning", text: UNKNOWN_CAUSE_TEXTS[verdict.unknownBecause] }]
+      : []),
     { label: "reason", text: verdict.reason, style: "bold", rows: REASON_ROWS },
     ...notTestedLines(data),
     ...others.slice(0, MAX_OBJECTIONS).map(({ checker, valid, reason }, i) => {

@@ -134,12 +134,13 @@ test("a seed gives the same run after other seeds, with a client that uses ws", 
   expect((await run({ ...options, seed: 1 })).verdict.hash).toBe(first.verdict.hash);
 });
 
-test("a caught refusal is listed in a valid run, and makes a violation unknown", async () => {
+test("a caught refusal makes a run unknown, with or without a violation", async () => {
   const message = expect.stringMatching(/used child_process\.execSync at \S*refused\.mjs:6:/);
   const runWith = (DEPENDS: string) =>
     run({ ...SHORT, system: systemOf("refused", HttpClient, { DEPENDS }), seed: 1 });
   expect((await runWith("no")).verdict).toMatchObject({
-    valid: true,
+    valid: "unknown",
+    unknownBecause: "weak-test",
     notTested: expect.arrayContaining([{ kind: "simulator-limit", message }]),
   });
   expect(await runWith("yes")).toMatchObject({ valid: "unknown", reason: message });
