@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { defineSystem } from "../api/define-system.ts";
 import { run } from "../api/run.ts";
+import { verdictMessage } from "../cli/testing/retry-on-unknown.ts";
 import { outcomeOf } from "../core/history/history.ts";
 
 const out = mkdtempSync(join(tmpdir(), "faultline-telemetry-"));
@@ -37,7 +38,14 @@ const ids = defineSystem({
     }
   },
 });
-const options = { system: ids, workload: "unique-ids", nodeCount: 2, out, telemetry: true };
+const options = {
+  system: ids,
+  workload: "unique-ids",
+  nodeCount: 2,
+  seed: 1,
+  out,
+  telemetry: true,
+};
 
 beforeAll(async () => {
   await new Promise((resolve) => collector.listen(0, "127.0.0.1", resolve));
@@ -62,8 +70,8 @@ test("a collector receives one span per operation, with its outcome and the acti
   // Discard the spans of an earlier attempt, if the test is retried.
   received["/v1/traces"] = [];
   const paused = { ...options, nemesis: ["pause"], timeLimit: 5, log };
-  const { history, valid, summary } = await run(paused);
-  expect(valid, summary).toBe(true);
+  const { history, valid, verdict } = await run(paused);
+  expect(valid, verdictMessage(verdict)).toBe(true);
   const spans = received["/v1/traces"].flatMap(({ resourceSpans }) =>
     resourceSpans.flatMap(({ scopeSpans }) => scopeSpans.flatMap((it) => it.spans)),
   );
@@ -105,7 +113,7 @@ test("an unresponsive collector is reported and does not prevent a verdict", asy
   });
   const logged = [];
   const log = (message) => logged.push(message);
-  const { valid } = await run({ ...options, nemesis: "none", timeLimit: 2, log });
+  const { valid } = await run({ ...options, nemesis: "none", timeLimit: 1, log });
   expect(valid).toBe(true);
   expect(gone).toEqual(expect.any(String));
   expect(logged.at(-1)).toMatch(/^Could not send telemetry: /);

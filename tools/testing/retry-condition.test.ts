@@ -1,17 +1,18 @@
 import { expect, test } from "vitest";
+import { verdictMessage } from "../../harness/cli/testing/retry-on-unknown.ts";
 import { RETRY_CONDITION } from "./retry-condition.ts";
 
-const GAP = "The fault 'partition' dropped none of the system's own traffic.";
+const GAP = { valid: "unknown", reason: "Any.", problems: [], gaps: [{ subject: "fault kill" }] };
 
 test.each([
-  [`${GAP}: expected 'unknown' to be true`, true],
-  [`raft-kv\nUNKNOWN  ${GAP}`, true],
-  ["expected 'unknown' to be true", false],
-  ["UNKNOWN  Node n2 exited with status 2.", false],
-  [`UNKNOWN  Node n2 is stuck.\nnot tested: ${GAP}`, false],
-  [`UNKNOWN  ${GAP}\nThe system did not recover.`, false],
-  [`INVALID  a stale read\nUNKNOWN  ${GAP}`, false],
-  [`${GAP}: expected false to be true`, false],
-])("%j is retried: %s", (message, expected) => {
+  [{}, true],
+  [{ doubts: [{ reason: "n2 is stuck." }] }, false],
+  [{ problems: ["The client threw."] }, false],
+  [{ gaps: [] }, false],
+  [{ valid: false }, false],
+  [{ valid: true }, false],
+])("a failed expectation on a gap with %j is retried: %s", async (changes, expected) => {
+  const fail = async () => expect(1, verdictMessage({ ...GAP, ...changes })).toBe(0);
+  const { message } = await fail().catch((error) => error);
   expect(RETRY_CONDITION.test(message)).toBe(expected);
 });

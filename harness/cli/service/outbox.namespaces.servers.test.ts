@@ -13,6 +13,7 @@ import { execa } from "execa";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { packageRoot } from "../../node/compiled-entry.ts";
 import { installPacked } from "../testing/install-packed.ts";
+import { verdictMessage } from "../testing/retry-on-unknown.ts";
 import { FIXED_WORKER, OUTBOX_FILES, OUTBOX_RUNS, stalling } from "./testing/outbox-tutorial.ts";
 
 const project = realpathSync(mkdtempSync(join(tmpdir(), "faultline-outbox-")));
@@ -48,7 +49,7 @@ test("docs/test-an-application.md needs at most 25 lines of Faultline code", () 
 
 test("a kill of the worker causes a double charge", async () => {
   const { all, verdict } = await runWith(OUTBOX_FILES["worker.mjs"], findBug);
-  expect(verdict.valid, all).toBe(false);
+  expect(verdict.valid, `${verdictMessage(verdict)}\n${all}`).toBe(false);
   expect(verdict.reason).toMatch(/Task \d+ had its effect \d times/);
   expect(verdict.checkers.tasks.findings.map((it) => it.anomaly)).not.toContain("lost-task");
 });
@@ -57,7 +58,7 @@ test("the fixed worker is valid, even when the database is partitioned", async (
   // On a busy machine, a partition each second leaves no time for a write.
   const slower = checkFix.with(checkFix.indexOf("--fault-interval") + 1, "3");
   const { all, verdict } = await runWith(FIXED_WORKER, slower, 5_000);
-  expect(verdict.valid, `${verdict.reason}\n${all}`).toBe(true);
+  expect(verdict.valid, `${verdictMessage(verdict)}\n${all}`).toBe(true);
   expect(verdict.nemesis.kill.installed).toBeGreaterThan(0);
   expect(verdict.nemesis.partition.installed).toBeGreaterThan(0);
 });

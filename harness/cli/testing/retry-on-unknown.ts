@@ -21,8 +21,22 @@ export async function retryOnUnknown<T extends { readonly exitCode?: number | un
     const result = await run(attempt);
     if (result.exitCode !== UNKNOWN || attempt >= maxAttempts) return result;
     const written = verdictFilesIn(results).filter((file) => !earlier.includes(file));
-    if (whyNoRetry(written) !== null) return result;
+    if (whyNoRetry(written.map(readVerdict)) !== null) return result;
   }
+}
+
+/** The message for an `expect` on a live run. CI retries the test once if the run was UNKNOWN only because of gaps. */
+export function verdictMessage(verdict: VerdictDocument): string {
+  return `${hasOnlyGaps(verdict) ? "[only gaps] " : ""}${verdict.reason}`;
+}
+
+export function hasOnlyGaps(verdict: VerdictDocument): boolean {
+  const { gaps = [], valid } = verdict;
+  return valid === "unknown" && gaps.length > 0 && whyNoRetry([verdict]) === null;
+}
+
+export function readVerdict(file: string): VerdictDocument {
+  return JSON.parse(readFileSync(file, "utf8"));
 }
 
 export function verdictFilesIn(results: string): readonly string[] {
@@ -36,15 +50,10 @@ export function verdictFilesIn(results: string): readonly string[] {
  * Null if these runs have only gaps. A stuck node, a crash and a failure to recover are doubts.
  * Violations do not count: a command that exits with UNKNOWN expected them, as a suite does of its canaries.
  */
-export function whyNoRetry(verdictFiles: readonly string[]): string | null {
-  if (verdictFiles.length === 0) return "No run has a verdict.";
-  const reasons = verdictFiles.flatMap((file) => {
-    const {
-      doubts = [],
-      problems,
-      valid,
-    }: VerdictDocument = JSON.parse(readFileSync(file, "utf8"));
-    return valid === false ? [] : [...problems, ...doubts.map(({ reason }) => reason)];
-  });
+export function whyNoRetry(verdicts: readonly VerdictDocument[]): string | null {
+  if (verdicts.length === 0) return "No run has a verdict.";
+  const reasons = verdicts.flatMap(({ doubts = [], problems, valid }) =>
+    valid === false ? [] : [...problems, ...doubts.map(({ reason }) => reason)],
+  );
   return reasons[0] ?? null;
 }

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { execa } from "execa";
 import { expect, onTestFinished, test } from "vitest";
+import { retryOnUnknown } from "../../cli/testing/retry-on-unknown.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 import { dockerForTests } from "./testing/docker-for-tests.ts";
 
@@ -49,11 +50,13 @@ test("roles start in order, from an image or the project's folder, and their log
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   for (const [name, text] of Object.entries(FILES)) writeFileSync(join(cwd, name), text);
   const args =
-    "run shop --on docker --faults partition:target=db --fault-interval 2 --time-limit 5 --rate 20";
-  const { all, exitCode } = await execa(
-    process.execPath,
-    [compiledEntry("harness/cli/main.js"), ...args.split(" ")],
-    { cwd, reject: false, all: true },
+    "run shop --on docker --faults partition:target=db --fault-interval 2 --time-limit 5 --rate 20 --seed 1";
+  const { all, exitCode } = await retryOnUnknown(join(cwd, "results"), () =>
+    execa(process.execPath, [compiledEntry("harness/cli/main.js"), ...args.split(" ")], {
+      cwd,
+      reject: false,
+      all: true,
+    }),
   );
   expect(exitCode, all).toBe(0);
   for (const file of ["work.log", "other.log"])

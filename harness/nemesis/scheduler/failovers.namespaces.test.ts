@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
 import { DefiniteFailure, defineSystem, run } from "../../api/index.ts";
+import { verdictMessage } from "../../cli/testing/retry-on-unknown.ts";
 
 const out = mkdtempSync(join(tmpdir(), "faultline-failover-"));
 afterAll(() => rmSync(out, { recursive: true }));
@@ -61,10 +62,10 @@ test.each([
   [true, true],
 ])("a slow failover is awaited: with fencing %s, the verdict is %s", async (fencing, expected) => {
   const options = { system: store, workload: "register", settings: { fencing }, out, ...SHORT };
-  const { folder, reason, valid } = await run(options);
+  const { folder, valid, verdict } = await run(options);
   const lines = readFileSync(join(folder, "history.jsonl"), "utf8").trim().split("\n");
   const [failover] = lines.flatMap((line) => JSON.parse(line).value?.failover ?? []);
   const faults = lines.filter((line) => line.includes("-partition")).join("\n");
   expect(failover, faults).toMatchObject({ from: "n1", to: expect.stringMatching(/^n[23]$/) });
-  expect(valid, reason).toBe(expected);
+  expect(valid, verdictMessage(verdict)).toBe(expected);
 });

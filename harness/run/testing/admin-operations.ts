@@ -1,8 +1,10 @@
 import { expect } from "vitest";
 import { parseRunFlags } from "../../cli/run-flags.ts";
+import { verdictMessage } from "../../cli/testing/retry-on-unknown.ts";
 import type { Driver } from "../../cluster/driver.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
+import { analyze } from "../analyze.ts";
 import { RUN_DEFAULTS } from "../plan/run-defaults.ts";
 import { builtInCase, builtInPlan } from "./built-in.ts";
 import { runForHistory } from "./run-for-history.ts";
@@ -29,10 +31,11 @@ export async function expectAdminOperations(driver: Driver, request: object): Pr
   const flags = parseRunFlags({ ...RUN_DEFAULTS, ...given, ...request });
   const plan = builtInPlan(flags, 5, new Date(), driver.capabilities);
   const history = await runForHistory(driver, builtInCase(plan));
-  // A starved system refuses admin requests. Such a run is UNKNOWN, which CI retries once.
+  // A starved system refuses admin requests. Such a run has a gap, so CI retries it once.
+  const message = verdictMessage(await analyze(history, builtInCase(plan)));
   const attempts = faultRecords(history).map(({ record }) => record.description);
   for (const fault of plan.faults) {
-    const untested = `UNKNOWN, because '${fault}' was not tested: ${attempts.join("; ")}`;
+    const untested = `${message} Attempts: ${attempts.join("; ")}`;
     expect(outcomesOf(history, fault), untested).toContain("installed");
   }
   const heals = faultRecords(history).filter(({ record }) => record.phase === "stop");

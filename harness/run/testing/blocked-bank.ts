@@ -1,5 +1,6 @@
 import { expect } from "vitest";
 import { parseRunFlags } from "../../cli/run-flags.ts";
+import { hasOnlyGaps } from "../../cli/testing/retry-on-unknown.ts";
 import type { Driver } from "../../cluster/driver.ts";
 import { BLOCKING_CHECKER, blockingIn } from "../../core/verdicts/blocking.ts";
 import { renderHtmlReport } from "../../report/html-report.tsx";
@@ -17,8 +18,8 @@ export async function expectBlockingReported(on: string, driver: Driver): Promis
   for (let seed = 1; ; seed++) {
     const data = await bankWithKills(on, driver, seed);
     const { valid, reason, checkers } = data.verdict;
-    // On a busy machine a run may be UNKNOWN.
-    if (valid === "unknown" && seed < MAX_RUNS) continue;
+    // A busy machine can leave the kills untested.
+    if (hasOnlyGaps(data.verdict) && seed < MAX_RUNS) continue;
     expect(valid, reason).toBe(true);
     const found = blockingIn(checkers[BLOCKING_CHECKER]?.details);
     const faults = found?.longest.flatMap((each) => each.faults).join() ?? "";

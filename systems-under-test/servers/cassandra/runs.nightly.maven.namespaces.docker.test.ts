@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { verdictMessage } from "../../../harness/cli/testing/retry-on-unknown.ts";
 import {
   anomaliesIn,
   argumentsOf,
@@ -23,8 +24,8 @@ test.each([
   "-w counter --on local",
   "-w set --on docker --faults power-loss:target=all --time-limit 25",
 ])("the claim holds with %s", async (flags) => {
-  const { reason, valid } = await run(["run", "cassandra", ...flags.split(" ")]);
-  expect(valid, reason).toBe(true);
+  const verdict = await run(["run", "cassandra", ...flags.split(" ")]);
+  expect(verdict.valid, verdictMessage(verdict)).toBe(true);
 });
 
 test.each(cassandra.configurations.filter((it) => it.shows))(

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { verdictMessage } from "../../../harness/cli/testing/retry-on-unknown.ts";
 import {
   anomaliesIn,
   installDefaultVersion,
@@ -17,8 +18,8 @@ const run = (...flags) =>
   runServerConfiguration(["run", "kafka", "--on", "local", "--seed", "1", "--out", out, ...flags]);
 
 test.each(kafka.workloads)("%s is valid under the default faults", async (workload) => {
-  const { reason, valid } = await run("-w", workload);
-  expect(valid, reason).toBe(true);
+  const verdict = await run("-w", workload);
+  expect(verdict.valid, verdictMessage(verdict)).toBe(true);
 });
 
 test("an isolated leader loses writes with acks=1", async () => {

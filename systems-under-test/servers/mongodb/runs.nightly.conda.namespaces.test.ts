@@ -1,5 +1,6 @@
 import { beforeAll, expect, test } from "vitest";
 import { temporaryOut } from "../../../harness/api/testing/run-ledger.ts";
+import { verdictMessage } from "../../../harness/cli/testing/retry-on-unknown.ts";
 import { installVersion } from "../../../harness/software/software.ts";
 import { runServerConfiguration } from "../testing/run-configuration.ts";
 import { mongodb } from "./system.ts";
@@ -15,10 +16,6 @@ test.each([
   "-w rows --set shards=2 --faults maintenance:operation=move-chunk,pause",
 ])("the claim holds with %s", async (flags) => {
   const command = `run mongodb --set version=${VERSION} --time-limit 40 --seed 1 ${flags}`;
-  const { reason, valid } = await runServerConfiguration([
-    ...command.split(" "),
-    "--out",
-    temporaryOut(),
-  ]);
-  expect(valid, reason).toBe(true);
+  const verdict = await runServerConfiguration([...command.split(" "), "--out", temporaryOut()]);
+  expect(verdict.valid, verdictMessage(verdict)).toBe(true);
 });

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { defineSystem } from "../../../api/define-system.ts";
 import { withCluster } from "../../../api/with-cluster.ts";
+import { retryOnUnknown } from "../../../cli/testing/retry-on-unknown.ts";
 import { dockerForTests } from "../testing/docker-for-tests.ts";
 import { composeProject } from "./testing/compose-project.ts";
 
@@ -68,7 +69,9 @@ test("a partition blocks both networks and an undeclared port", async () => {
     "--rate",
     "40",
   ];
-  const { all, exitCode } = await faultline("run", "peers", ...args);
+  const { all, exitCode } = await retryOnUnknown(join(cwd, "results"), () =>
+    faultline("run", "peers", ...args, "--seed", "1"),
+  );
   expect(exitCode, all).toBe(0);
 
   const read = (file) => readFileSync(join(cwd, "results/latest", file), "utf8");
@@ -128,7 +131,7 @@ test("services restart after what they depend on, and a restart policy is not an
   };
   const system = defineSystem({ name: "shop", existing: { project: name }, roles });
   const worker = daemon.docker.getContainer((await compose("ps", "-q", "worker")).stdout);
-  await withCluster({ system, out: cwd }, async ({ heal, kill, partition }) => {
+  await withCluster({ system, seed: 1, out: cwd }, async ({ heal, kill, partition }) => {
     await (await worker.exec({ Cmd: ["kill", "-USR2", "1"] })).start({ Detach: true });
     const hasRestarted = async () => {
       const { RestartCount, State } = await worker.inspect();
