@@ -114,17 +114,20 @@ test("recover also runs when a node fails to restart", async () => {
     ...role({ name: "once", count: 1 }, { OPEN: "yes", ONCE: "yes" }),
     recover: ({ restart }) => restart("n1", { env: { ONCE: "" } }),
   });
-  await withCluster({ system, out, checkers: [] }, async ({ heal, kill, nodes: [{ url }] }) => {
-    await kill("n1");
-    await heal();
-    expect((await fetch(url)).ok).toBe(true);
-  });
+  await withCluster(
+    { system, seed: 1, out, checkers: [] },
+    async ({ heal, kill, nodes: [{ url }] }) => {
+      await kill("n1");
+      await heal();
+      expect((await fetch(url)).ok).toBe(true);
+    },
+  );
   expect(list().filter((it) => it === "n1 started")).toHaveLength(3);
 });
 
 test("withCluster restarts one of several killed nodes", async () => {
   const system = defineSystem(events("one").role({ name: "two", count: 2 }, { OPEN: "yes" }));
-  const { history } = await withCluster({ system, out, checkers: [] }, async (cluster) => {
+  const { history } = await withCluster({ system, seed: 1, out, checkers: [] }, async (cluster) => {
     const isUp = ({ url }) =>
       fetch(url).then(
         ({ ok }) => ok,
@@ -144,10 +147,13 @@ test("with restartOnExit, a node that exits comes back and is no incident", asyn
   const system = defineSystem(
     role({ name: "exits", count: 1, restartOnExit: true }, { OPEN: "yes" }),
   );
-  const result = await withCluster({ system, out, checkers: [] }, async ({ nodes: [{ url }] }) => {
-    await fetch(`${url}/exit`).catch(() => {});
-    await expect.poll(async () => (await fetch(url)).ok, { timeout: 60_000 }).toBe(true);
-  });
+  const result = await withCluster(
+    { system, seed: 1, out, checkers: [] },
+    async ({ nodes: [{ url }] }) => {
+      await fetch(`${url}/exit`).catch(() => {});
+      await expect.poll(async () => (await fetch(url)).ok, { timeout: 60_000 }).toBe(true);
+    },
+  );
   expect(list().filter((it) => it === "n1 started")).toHaveLength(2);
   expect(harnessNotes(result.history).filter(({ note }) => note === "incident")).toEqual([]);
 });
@@ -163,6 +169,7 @@ test("a node that ignores SIGTERM is killed after the grace period of its role",
     workload,
     out,
     faults: "terminate",
+    seed: 1,
     timeLimit: 3,
     faultInterval: 0.5,
   });
@@ -191,4 +198,20 @@ test("a failed start shows progress, the last readiness error and the node's log
   );
   expect(error.hint).toContain("readyTimeout");
   expect(printed.join("\n")).toContain("Waiting for db1");
+});
+
+test("a restarted node that is still catching up counts as healed", async () => {
+  let isRestart = false;
+  const options = { name: "late", count: 1, ready: () => !isRestart, readyTimeout: 2 };
+  const system = defineSystem(events("late").role(options, { OPEN: "yes" }));
+  const { history, verdict } = await withCluster(
+    { system, seed: 1, out, checkers: [] },
+    async ({ heal, kill }) => {
+      await kill("n1");
+      isRestart = true;
+      await heal();
+    },
+  );
+  expect(verdict.nemesis.kill).toMatchObject({ installed: 1, healed: 1 });
+  expect(JSON.stringify(faultRecords(history))).toContain("not ready within 2 s");
 });

@@ -6,14 +6,13 @@ import { temporaryOut } from "../../api/testing/run-ledger.ts";
 import { compiledEntry } from "../../node/compiled-entry.ts";
 import { retryOnUnknown } from "../testing/retry-on-unknown.ts";
 
-function hunt(flags, out) {
+function hunt(flags, out, env = {}) {
   const args = `hunt store --on local --seed 1 --no-shrink --json ${flags}`.split(" ");
   const options = { cwd: join(import.meta.dirname, "fixtures/store"), reject: false, all: true };
-  return execa(
-    process.execPath,
-    [compiledEntry("harness/cli/main.js"), ...args, "--out", out],
-    options,
-  );
+  return execa(process.execPath, [compiledEntry("harness/cli/main.js"), ...args, "--out", out], {
+    ...options,
+    env,
+  });
 }
 
 const latest = (out, file) => readFileSync(join(out, "latest", file), "utf8");
@@ -39,7 +38,7 @@ test.each([
   "a store that serves only reads after a restart makes a hunt with %s exit with 2",
   async (given) => {
     const flags = `--set bug=read-only-after-restart --seeds 1 ${given}`;
-    const { all, exitCode, stdout } = await hunt(flags, temporaryOut());
+    const { all, exitCode, stdout } = await hunt(flags, temporaryOut(), { RECOVERY_SECONDS: "3" });
     expect(exitCode, all).toBe(2);
     expect(JSON.parse(stdout).notRecovered, all).toMatchObject([
       { fingerprint: "availability/no-recovery" },

@@ -1,5 +1,3 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import {
   expectStaleRead,
@@ -65,25 +63,4 @@ test("a service that never becomes ready is reported with the result of its prob
   expect(exitCode).toBe(255);
   expect(stderr).toContain("5 s");
   expect(stderr).toContain("false");
-});
-
-test("a restarted node that is still catching up counts as healed", async () => {
-  // Each start of a node loads the configuration in its data folder. Only a restart is short of time, and never ready.
-  const own = storeProject(
-    (config) => `import { existsSync, writeFileSync } from "node:fs";
-      const isRestart = existsSync("started");
-      ${config.replace(
-        /ready: .*/,
-        `readyTimeout: isRestart ? 1 : 120,
-        ready: () => !isRestart && writeFileSync("started", "") === undefined,`,
-      )}`,
-  );
-  const args = ["run", "my-kv", "-w", "sessions", "--nemesis", "kill", "--set", "reads=primary"];
-  const { stderr, stdout } = await own.faultline(...args, "--time-limit", "10", "--json");
-  expect(stdout, stderr).toContain('"kill"');
-  const { installed, healed } = JSON.parse(stdout).nemesis.kill;
-  expect(installed).toBeGreaterThan(0);
-  expect(healed).toBe(installed);
-  const history = readFileSync(join(own.cwd, "results", "latest", "history.jsonl"), "utf8");
-  expect(history).toContain("not ready within 1 s");
 });

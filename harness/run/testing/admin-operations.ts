@@ -30,7 +30,11 @@ export async function expectAdminOperations(driver: Driver, request: object): Pr
   };
   const flags = parseRunFlags({ ...RUN_DEFAULTS, ...given, ...request });
   const plan = builtInPlan(flags, 5, new Date(), driver.capabilities);
-  const history = await runForHistory(driver, builtInCase(plan));
+  const history = await runForHistory(driver, builtInCase(plan), (records) =>
+    plan.faults.every((fault) =>
+      records.some((it) => it.fault === fault && it.outcome === "installed"),
+    ),
+  );
   // A starved system refuses admin requests. Such a run has a gap, so CI retries it once.
   const message = verdictMessage(await analyze(history, builtInCase(plan)));
   const attempts = faultRecords(history).map(({ record }) => record.description);

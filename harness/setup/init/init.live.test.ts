@@ -18,7 +18,18 @@ const faultline = (...args) =>
     all: true,
   });
 const run = (name) =>
-  faultline("run", name, "--node-count", "2", "--time-limit", "4", "--nemesis", "none");
+  faultline(
+    "run",
+    name,
+    "--node-count",
+    "2",
+    "--time-limit",
+    "2",
+    "--nemesis",
+    "none",
+    "--seed",
+    "1",
+  );
 
 test("in an empty folder, writes a runnable example that shows a bug", async () => {
   expect((await faultline("init")).all).toContain("npx faultline run my-service");
@@ -40,7 +51,7 @@ test("starts an existing program unchanged", async () => {
   writeFileSync(join(folder, "server.js"), server);
   writeFileSync(join(folder, "package.json"), '{"scripts":{"start":"node server.js"}}');
   await faultline("init");
-  const args = ["--node-count", "1", "--time-limit", "4", "--nemesis", "none"];
+  const args = ["--node-count", "1", "--time-limit", "2", "--nemesis", "none", "--seed", "1"];
   const { all, exitCode } = await faultline("run", "my-service", ...args);
   expect(exitCode, all).toBe(0);
 });
