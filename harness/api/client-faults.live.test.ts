@@ -16,6 +16,7 @@ test.each([
     settings: { deduplicates },
     checkers: ["counter"],
     proxy: true,
+    seed: 1,
   };
   const script = async ({ heal, inject, nodes, record }) => {
     const client = new LedgerClient(nodes[0]);
@@ -35,7 +36,7 @@ test("withCluster names the option that the faults need", async () => {
   await expect(using).rejects.toThrow("proxy: true");
 });
 
-const short = { system: ledger, keyCount: 1, rate: 50, timeLimit: 2 };
+const short = { system: ledger, keyCount: 1, rate: 50, timeLimit: 2, seed: 1 };
 
 test("a run whose fault affected no request is inconclusive", async () => {
   const faults = [{ fault: "lost-response", match: "absent", percent: 100, duration: "500ms" }];

@@ -67,16 +67,19 @@ test("containers are partitioned, killed and paused manually, and are left runni
   const existing = { project: name, services: SERVICES };
   const system = defineSystem({ name: "shop", existing, port: 8080, client: Store });
   const seen = [];
-  await withCluster({ system, out: project }, async ({ heal, kill, nodes, partition, pause }) => {
-    expect(nodes.map((node) => node.name)).toEqual(SERVICES);
-    await partition(["kv1"], ["kv2", "kv3"]);
-    await kill("kv2");
-    await pause("kv3");
-    seen.push(...(await states()));
-    await heal();
-    // Each node restarts while others are still down.
-    await kill("kv1", "kv2", "kv3");
-  });
+  await withCluster(
+    { system, seed: 1, out: project },
+    async ({ heal, kill, nodes, partition, pause }) => {
+      expect(nodes.map((node) => node.name)).toEqual(SERVICES);
+      await partition(["kv1"], ["kv2", "kv3"]);
+      await kill("kv2");
+      await pause("kv3");
+      seen.push(...(await states()));
+      await heal();
+      // Each node restarts while others are still down.
+      await kill("kv1", "kv2", "kv3");
+    },
+  );
   expect(seen).toEqual(["running", "exited", "paused"]);
   expect(await states()).toEqual(["running", "running", "running"]);
   const own = { label: [`com.docker.compose.project=${name}`] };
@@ -90,7 +93,7 @@ test("containers are left running even if the controller is killed", async () =>
     import { defineSystem, withCluster } from "faultline";
     const existing = ${JSON.stringify({ project: name, services: SERVICES })};
     const system = defineSystem({ name: "shop", existing, port: 8080, client: class {} });
-    await withCluster({ system }, async ({ kill, partition, pause }) => {
+    await withCluster({ system, seed: 1 }, async ({ kill, partition, pause }) => {
       await partition(["kv1"], ["kv2", "kv3"]);
       await kill("kv2");
       await pause("kv3");

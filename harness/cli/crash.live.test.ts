@@ -54,14 +54,14 @@ const CASES = [
   },
   {
     name: "suite run and its jobs",
-    args: () => ["suite", "run", "night"],
+    args: () => ["suite", "run", "night", "--run-name", "2026-01-01"],
     config: SUITE_CONFIG,
     hasBegun: hasProcesses(8),
     withinMs: 10_000,
   },
   {
     name: "a worker of suite run",
-    args: () => ["suite", "run", "night"],
+    args: () => ["suite", "run", "night", "--run-name", "2026-01-01"],
     config: SUITE_CONFIG,
     hasBegun: hasProcesses(8),
     withinMs: 10_000,
@@ -84,7 +84,17 @@ describe.skipIf(!existsSync("/proc/self/environ"))("kill -9", () => {
 
 test("Ctrl-C stops the run gracefully: it heals, checks, reports and exits with 130", async () => {
   const cwd = realpathSync(mkdtempSync(join(tmpdir(), "faultline-interrupt-")));
-  const args = ["run", "raft-kv", "--time-limit", "90", "--json"];
+  const args = [
+    "run",
+    "raft-kv",
+    "--time-limit",
+    "90",
+    "--fault-interval",
+    "1",
+    "--seed",
+    "1",
+    "--json",
+  ];
   const main = compiledEntry("harness/cli/main.js");
   const run = execa(process.execPath, [main, ...args], { cwd, reject: false, stdin: "ignore" });
   const history = join(cwd, "results", "latest", "history.jsonl");

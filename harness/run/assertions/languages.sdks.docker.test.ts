@@ -29,7 +29,7 @@ async function expectFailureAcrossKill(folder, on, program) {
   const command = ({ dataFolder }) => [...program, `${dataFolder}/started`];
   const defined = defineSystem({ name: "app", count: 1, command, sharesNetwork: true });
   const system = { ...defined, nodes: { ...defined.nodes, folder } };
-  const { verdict } = await withCluster({ system, on, out: join(folder, "out") }, (it) =>
+  const { verdict } = await withCluster({ system, seed: 1, on, out: join(folder, "out") }, (it) =>
     it.kill("n1"),
   );
   expect(verdict.assertions).toEqual({ held: ["has data", "restarts"], neverHeld: ["never"] });

@@ -31,7 +31,7 @@ test("a Compose project for Antithesis runs after init", { timeout: 180_000 }, a
   const { all, exitCode, stdout } = await faultline(
     "run",
     name,
-    ..."--faults kill --fault-interval 1 --time-limit 6 --json".split(" "),
+    ..."--faults kill --fault-interval 1 --time-limit 6 --seed 1 --json".split(" "),
   );
   expect(exitCode, all).toBe(1);
   const { checkers, ops } = JSON.parse(stdout);

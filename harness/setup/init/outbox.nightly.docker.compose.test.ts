@@ -63,12 +63,12 @@ test("the steps of docs/compose.md find the double charge, and pass with the fix
     file,
     written.replace(/^.*YOUR REQUESTS[\s\S]*end of your requests.*$/m, () => block("js")),
   );
-  const buggy = await faultline("run", name, ...RUNS[0]);
+  const buggy = await faultline("run", name, ...RUNS[0], "--seed", "1");
   expect(buggy.exitCode, buggy.all).toBe(1);
   expect(buggy.all).toMatch(/was charged [2-9] times/);
 
   writeFileSync(join(cwd, "worker.mjs"), FIXED_WORKER);
   await compose("restart", "-t", "0", "worker");
-  const fixed = await faultline("run", name, ...RUNS[1]);
+  const fixed = await faultline("run", name, ...RUNS[1], "--seed", "1");
   expect(fixed.exitCode, fixed.all).toBe(0);
 }, 420_000);

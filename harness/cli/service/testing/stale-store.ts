@@ -35,14 +35,14 @@ export async function expectStaleRead(
   driver: string,
 ): Promise<void> {
   const run = join(own.cwd, "results", "latest");
-  const verdictOfRun = async () => {
-    const { exitCode, stderr } = await own.faultline(...args);
+  const verdictOfRun = async (seed: number) => {
+    const { exitCode, stderr } = await own.faultline(...args, "--seed", String(seed));
     expect([0, 1], stderr).toContain(exitCode);
     return JSON.parse(readFileSync(join(run, "verdict.json"), "utf8"));
   };
-  let verdict = await verdictOfRun();
+  let verdict = await verdictOfRun(1);
   for (let runs = 1; runs < MAX_RUNS && !verdict.checkers.staleness.details.stale; runs++)
-    verdict = await verdictOfRun();
+    verdict = await verdictOfRun(runs + 1);
   expect(verdict).toMatchObject({ valid: false });
   expect(readFileSync(join(run, "plan.json"), "utf8")).toContain(`"driver": "${driver}"`);
   const report = readFileSync(join(run, "report.html"), "utf8");
