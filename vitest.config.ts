@@ -12,6 +12,8 @@ const ALL = "{harness,workloads,systems-under-test,bench,tools}/**/*.test.{ts,ts
 const NEVER = ["**/node_modules/**", "**/dist/**"];
 const CORES = availableParallelism();
 const SLOWEST = Number(process.env.FAULTLINE_SLOWEST ?? 0);
+/** Where CI keeps the duration and the failures of each file. */
+const JUNIT = process.env.FAULTLINE_TEST_REPORT;
 
 export default defineConfig(async () => {
   const missing = await missingKinds();
@@ -23,16 +25,21 @@ export default defineConfig(async () => {
     maxWorkers: CORES,
     sequence: { groupOrder: 0 },
   };
-  const slow = Object.entries(PROJECTS).map(([name, kinds]) => ({
-    name,
-    include: kinds.map((kind) => `**/*.${kind}.test.{ts,tsx}`),
-    exclude: [...NEVER, ...[...missing.keys()].map(filesOf)],
-    // These tests often wait, so they can share cores. With more of them, nodes starve and runs end UNKNOWN.
-    maxWorkers: CORES + 1,
-    // A busy machine can leave a fault untested. Any other failure may be a false alarm or a stuck node, and is never retried.
-    retry: { count: process.env.CI ? 1 : 0, condition: RETRY_CONDITION },
-    sequence: { groupOrder: 1 },
-  }));
+  const slow = Object.entries(PROJECTS).map(([name, own], index) => {
+    const later = Object.values(PROJECTS)
+      .slice(index + 1)
+      .flat();
+    return {
+      name,
+      include: own.map(filesOf),
+      exclude: [...NEVER, ...[...missing.keys(), ...later].map(filesOf)],
+      // Live tests mostly wait, so they can share cores. With more of them, nodes starve and runs end UNKNOWN.
+      maxWorkers: name === "live" ? 2 * CORES : name === "equipped" ? CORES + 1 : CORES,
+      // A busy machine can leave a fault untested. Any other failure may be a false alarm or a stuck node, and is never retried.
+      retry: { count: process.env.CI ? 1 : 0, condition: RETRY_CONDITION },
+      sequence: { groupOrder: index + 1 },
+    };
+  });
   return {
     // tsconfig.json covers the source only, so tests need the JSX settings here.
     oxc: { jsx: { runtime: "automatic" as const, importSource: "preact" } },
@@ -71,9 +78,11 @@ export default defineConfig(async () => {
       reporters: [
         "default",
         ...(SLOWEST > 0 ? [slowestFilesReporter(SLOWEST)] : []),
+        ...(JUNIT ? (["junit"] as const) : []),
         skippedKindsReporter(missing),
         retriedTestsReporter(),
       ],
+      ...(JUNIT && { outputFile: JUNIT }),
       projects: [fast, ...slow].map((test) => ({ extends: true as const, test })),
     },
   };

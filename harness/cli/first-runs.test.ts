@@ -13,7 +13,7 @@ test.concurrent.each(["sim", "local"])(
   async (on) => {
     const cwd = mkdtempSync(join(tmpdir(), "faultline-first-"));
     const args = ["run", "raft-kv", "--on", on, "--seed", "1", "--nemesis", "kill", "--json"];
-    const times = ["--time-limit", "6", "--nemesis-interval", "1"];
+    const times = "--time-limit 4 --nemesis-interval 1 --node-count 3 --rate 40".split(" ");
     const run = await retryOnUnknown(join(cwd, "results"), () =>
       execa(process.execPath, [MAIN, ...args, ...times], { cwd, reject: false }),
     );

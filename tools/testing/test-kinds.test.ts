@@ -18,6 +18,6 @@ test("every test file names only known kinds", () => {
 
 test("CI runs each kind once", () => {
   const run = readFileSync(".ci/run", "utf8");
-  const projects = [...run.matchAll(/test:all -- --project (\w+)/g)].map(([, name]) => name);
+  const projects = [...run.matchAll(/^ +tests (\w+)$/gm)].map(([, name]) => name);
   expect(projects.flatMap((name) => PROJECTS[name]).sort()).toEqual(Object.keys(TEST_KINDS).sort());
 });

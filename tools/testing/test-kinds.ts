@@ -33,6 +33,14 @@ const MAY_LACK_CONDA = process.env.GITHUB_ACTIONS === undefined;
 export const TEST_KINDS: Readonly<Record<string, TestKind>> = {
   live: { needs: "real processes running in real time", programs: {} },
   seeds: { needs: "time for many simulated runs or random cases", programs: {} },
+  commands: {
+    needs: "time for many commands, whose results do not depend on timing",
+    programs: {},
+  },
+  unsynced: {
+    needs: "a machine on which no other test syncs all disks, as Galera does",
+    programs: {},
+  },
   docker: {
     needs: "a Docker daemon",
     programs: { dockerd: "docker.io", iptables: "iptables", mmdebstrap: "mmdebstrap" },
@@ -139,13 +147,20 @@ export const TEST_KINDS: Readonly<Record<string, TestKind>> = {
   },
 };
 
+const REAL_TIME = ["live", "docker", "compose", "kubernetes", "namespaces", "maven", "programs"];
+const NODE_ONLY = ["seeds", "commands", "histories", "nightly"];
+
 /**
- * The vitest projects and their test kinds. All kinds that need tools share a project, because each project has its own
- * processes and each process must first load the whole source.
+ * The vitest projects after `fast`, in the order in which they run. A file belongs to the last project that has one of
+ * its kinds. The first two keep the cores busy, and give the same results under any load. The others wait in real time.
  */
 export const PROJECTS: Readonly<Record<string, readonly string[]>> = {
-  live: ["live", "seeds"],
-  equipped: Object.keys(TEST_KINDS).filter((kind) => kind !== "live" && kind !== "seeds"),
+  slow: NODE_ONLY,
+  equipped: Object.keys(TEST_KINDS).filter(
+    (kind) => ![...NODE_ONLY, ...REAL_TIME, "unsynced"].includes(kind),
+  ),
+  live: REAL_TIME,
+  unsynced: ["unsynced"],
 };
 
 /** Container tests need both a Docker daemon and a base image. */

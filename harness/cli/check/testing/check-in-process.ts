@@ -25,10 +25,11 @@ export async function checkInProcess(args: readonly string[], stdin = ""): Promi
     ),
   ];
   try {
-    await yargs(["check", ...args])
+    const cli = yargs(["check", ...args]);
+    // As in main.ts: formatting the help takes longer than most checks.
+    Reflect.get(cli, "getInternalMethods").call(cli).getUsageInstance().cacheHelpMessage = () => {};
+    await cli
       .command({ command: "check <history>", describe: "", ...checkCommand })
-      // yargs formats the help before every command, and wrapping it takes longer than most checks.
-      .wrap(null)
       .strict()
       .fail(false)
       .parseAsync();

@@ -17,7 +17,7 @@ export async function expectDurable(
   faults: readonly string[],
   seconds: number,
 ): Promise<void> {
-  const how = ["--faults", faults.join(), "--fault-interval", "2", "--time-limit"];
+  const how = ["--faults", faults.join(), "--rate", "40", "--fault-interval", "2", "--time-limit"];
   const args = ["run", "durable-kv", "-w", "register", "--on", driver, "--node-count", "3"];
   const run = (seed: number) =>
     own.faultline(...args, ...how, String(seed * seconds), "--seed", String(seed), "--json");

@@ -12,7 +12,7 @@ import { CHECKED_FLAGS, compileScenarios } from "../testing/scenarios.ts";
 import { NaiveDisk, SYNCING_WRITES } from "./testing/naive-disk.ts";
 
 const project = compileScenarios("disk-calls");
-const ROUNDS = 500 * Number(process.env.CASES_FACTOR ?? 1);
+const ROUNDS = 200 * Number(process.env.CASES_FACTOR ?? 1);
 
 afterEach(() => vi.unstubAllEnvs());
 

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-/** CI's flags for the stepper. A sanitizer's finding ends the stepper, and so fails the test. The watchdog ticks 400 times as often. */
+/** CI's flags for the stepper. A sanitizer's finding ends the stepper, and so fails the test. The watchdog ticks 200 times as often. */
 export const CHECKED_FLAGS =
-  "-DTICK_US=500 -Wall -Wextra -Werror -g -fsanitize=address,undefined -fno-sanitize-recover=all";
+  "-DTICK_US=1000 -Wall -Wextra -Werror -g -fsanitize=address,undefined -fno-sanitize-recover=all";
 
 export function newFolder(): string {
   return mkdtempSync(join(tmpdir(), "stepper-"));

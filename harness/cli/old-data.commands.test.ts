@@ -3,6 +3,7 @@ import { basename, dirname, join, relative } from "node:path";
 import { expect, test } from "vitest";
 import { openRunFolder } from "../run/folder/run-folder.ts";
 import { readTimedLines } from "../run/logs/timed-lines.ts";
+import { checkInProcess } from "./check/testing/check-in-process.ts";
 import { unpack } from "./fixtures/releases/unpack.ts";
 import { startServer } from "./serve/server.ts";
 
@@ -56,7 +57,9 @@ test.each(RUNS)("%s %s can be indexed, served and checked", async (release, name
     );
     const stored = await fetch(new URL(`${path}/verdict.json`, server.url));
     expect(await stored.json()).toMatchObject({ valid });
-    expect(await json("check", run)).toMatchObject({ exitCode: valid ? 0 : 1, valid });
+    const { exitCode, stderr, stdout } = await checkInProcess([run, "--json"]);
+    expect(exitCode, stderr).toBe(valid ? 0 : 1);
+    expect(JSON.parse(stdout)).toMatchObject({ valid });
     expect((await fetch(new URL(`${path}/report.html`, server.url))).status).toBe(200);
   } finally {
     await server.close();

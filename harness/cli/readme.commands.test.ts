@@ -16,7 +16,7 @@ test("the README's commands find a planted bug, repeat it and check its history"
   expect(commands.map(([name]) => name)).toEqual(["hunt", "replay", "check"]);
   for (const command of commands) {
     // A number of seeds, unlike the default time limit, gives the same result on a busy machine.
-    const seeds = command[0] === "hunt" ? ["--seeds", "2000"] : [];
+    const seeds = command[0] === "hunt" ? ["--seeds", "2000", "--jobs", "1"] : [];
     const options = { cwd, nodeOptions: [], reject: false, all: true };
     const { all, exitCode } = await execaNode(
       compiledEntry("harness/cli/main.js"),

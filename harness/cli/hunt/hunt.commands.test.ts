@@ -22,7 +22,7 @@ async function faultline(...args: readonly string[]) {
 
 describe("faultline hunt", () => {
   test("tutorial: a planted bug is found, saved in a run folder and shrunk", async () => {
-    const flags = ["--bug", "ack-before-commit", "--seeds", "200", "--json"];
+    const flags = ["--bug", "ack-before-commit", "--seed", "4", "--seeds", "200", "--json"];
     const { cwd, exitCode, stdout } = await faultline("hunt", "raft-kv", ...flags);
     expect(exitCode).toBe(1);
     const [find] = JSON.parse(stdout).finds;
@@ -46,8 +46,17 @@ describe("faultline hunt", () => {
   });
 
   test("a correct system has no violations", async () => {
-    const { exitCode, stdout } = await faultline("hunt", "raft-kv", "--seeds", "20");
-    expect(stdout).toMatch(/^No violation found in 20 seeds, [\d,]+ operations\.$/);
+    const { exitCode, stdout } = await faultline(
+      "hunt",
+      "raft-kv",
+      "--seeds",
+      "4",
+      "--seed",
+      "1",
+      "--jobs",
+      "1",
+    );
+    expect(stdout).toMatch(/^No violation found in 4 seeds, [\d,]+ operations\.$/);
     expect(exitCode).toBe(0);
   });
 

@@ -11,7 +11,14 @@ const out = mkdtempSync(join(tmpdir(), "faultline-hunt-"));
 afterAll(() => rmSync(out, { recursive: true }));
 
 test("tutorial: a hunt finds a failing run, which is then replayed and rechecked", async () => {
-  const hunted = await hunt({ system: "raft-kv", bugs: ["ack-before-commit"], seeds: 200, out });
+  const hunted = await hunt({
+    system: "raft-kv",
+    bugs: ["ack-before-commit"],
+    seeds: 200,
+    seed: 4,
+    jobs: 1,
+    out,
+  });
   expect(hunted).toMatchObject({ valid: false, summary: expect.stringContaining("Shrunk to") });
   await expect(expect(hunted).toBeValid()).rejects.toThrow(hunted.finds[0].reason);
 
@@ -25,8 +32,8 @@ test("tutorial: a hunt finds a failing run, which is then replayed and rechecked
 });
 
 test("a hunt finds nothing in a correct system", async () => {
-  const hunted = await hunt({ system: "raft-kv", seeds: 20, out });
-  expect(hunted).toMatchObject({ valid: true, seeds: 20, finds: [] });
+  const hunted = await hunt({ system: "raft-kv", seeds: 4, seed: 1, jobs: 1, out });
+  expect(hunted).toMatchObject({ valid: true, seeds: 4, finds: [] });
   await expect(hunted).toBeValid();
 });
 

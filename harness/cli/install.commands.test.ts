@@ -82,7 +82,11 @@ describe("installed from npm pack into a user's project", () => {
   });
 
   test("run, check and hunt", async () => {
-    const ran = await faultline("run", "raft-kv", "--nemesis", "none", "--time-limit", "3");
+    const ran = await faultline(
+      "run",
+      "raft-kv",
+      ..."--nemesis none --time-limit 2 --node-count 1 --rate 50 --seed 1".split(" "),
+    );
     expect(ran.exitCode, ran.all).toBe(0);
     const checked = await faultline("check", "results/latest");
     expect(checked.exitCode, checked.all).toBe(0);

@@ -15,7 +15,7 @@ In a project, start each command with \`npx\`. Add \`--help\` for examples, or \
 With \`--json\`, a command prints its result as JSON on stdout. Only \`init\`, \`serve\` and \`suite work\` lack that flag.
 \`suite run\` and \`suite merge\` share these flags with \`suite plan\`: \`${SUITE_FLAGS.join("`, `")}\`.
 
-<!-- Generated. To update: npm run build && npx vitest run harness/cli/cli-page.live.test.ts --update -->
+<!-- Generated. To update: npm run build && npx vitest run harness/cli/cli-page.commands.test.ts --update -->
 `;
 
 const OPTIONS = readFileSync(join(packageRoot(), "docs/options.md"), "utf8");
