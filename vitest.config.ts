@@ -16,8 +16,10 @@ const SLOWEST = Number(process.env.FAULTLINE_SLOWEST ?? 0);
 const JUNIT = process.env.FAULTLINE_TEST_REPORT;
 
 export default defineConfig(async () => {
-  const missing = await missingKinds();
   const kinds = Object.keys(TEST_KINDS);
+  // Looking for the tools and the files of the other projects takes seconds.
+  const isFastOnly = process.env.npm_lifecycle_event === "test";
+  const missing = await missingKinds(isFastOnly ? ["nightly"] : kinds);
   const fast = {
     name: "fast",
     include: [ALL],
@@ -83,7 +85,10 @@ export default defineConfig(async () => {
         retriedTestsReporter(),
       ],
       ...(JUNIT && { outputFile: JUNIT }),
-      projects: [fast, ...slow].map((test) => ({ extends: true as const, test })),
+      projects: [fast, ...(isFastOnly ? [] : slow)].map((test) => ({
+        extends: true as const,
+        test,
+      })),
     },
   };
 });

@@ -14,14 +14,14 @@ import { parseHuntFlags } from "./hunt/hunt-flags.ts";
 import { parseRunFlags } from "./run-flags.ts";
 import { withServerVersion } from "./server-version.ts";
 
-const argvOf = (command, line) => {
-  const argv = command
-    .builder(yargs(line).version(false).wrap(null))
-    .strictOptions()
-    .exitProcess(false)
-    .parseSync();
-  return { ...argv, system: "raft-kv" };
-};
+/** Declaring the flags takes longer than parsing a line. */
+const parsers = new Map(
+  [runCommand, huntCommand].map((it) => [
+    it,
+    it.builder(yargs().version(false)).strictOptions().fail(false),
+  ]),
+);
+const argvOf = (command, line) => ({ ...parsers.get(command).parseSync(line), system: "raft-kv" });
 const runWith = (line) => parseRunFlags(argvOf(runCommand, line));
 const huntWith = (line) => parseHuntFlags(argvOf(huntCommand, line));
 const plansOf = (line) => [1, 2, 3, 4, 5, 6].map(huntPlans(huntWith(line), new Date(0)));

@@ -201,9 +201,10 @@ export function filesOf(kind: string): string {
 }
 
 /** The kinds that cannot be tested here, with the reason. */
-export async function missingKinds(): Promise<ReadonlyMap<string, string>> {
+export async function missingKinds(among: readonly string[]): Promise<ReadonlyMap<string, string>> {
   const missing = new Map<string, string>();
   for (const [kind, { programs, whyNot }] of Object.entries(TEST_KINDS)) {
+    if (!among.includes(kind)) continue;
     const why = whyNot ? await whyNot() : programMissing(...Object.keys(programs));
     if (why !== null) missing.set(kind, why);
   }
