@@ -90,7 +90,7 @@ describe("installed from npm pack into a user's project", () => {
     expect(ran.exitCode, ran.all).toBe(0);
     const checked = await faultline("check", "results/latest");
     expect(checked.exitCode, checked.all).toBe(0);
-    const flags = ["--bug", "stale-read", "--seeds", "200", "--no-shrink"];
+    const flags = "--bug ack-before-commit --seed 4 --seeds 200 --jobs 1 --no-shrink".split(" ");
     const hunted = await faultline("hunt", "raft-kv", ...flags);
     expect(hunted.exitCode, hunted.all).toBe(1);
   });

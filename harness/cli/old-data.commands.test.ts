@@ -43,7 +43,7 @@ const RUNS = [
 ];
 
 test.each(RUNS)("%s %s can be indexed, served and checked", async (release, name, valid) => {
-  const { cwd, json } = unpack(release);
+  const { cwd, faultline, json } = unpack(release);
   const results = join(cwd, name);
   const run = newestRun(results);
   const path = relative(results, run);
@@ -57,7 +57,10 @@ test.each(RUNS)("%s %s can be indexed, served and checked", async (release, name
     );
     const stored = await fetch(new URL(`${path}/verdict.json`, server.url));
     expect(await stored.json()).toMatchObject({ valid });
-    const { exitCode, stderr, stdout } = await checkInProcess([run, "--json"]);
+    // Only this run needs the configuration in its folder, and so a process of its own.
+    const { exitCode, stderr, stdout } = await (name === "shop-hunt"
+      ? faultline("check", run, "--json")
+      : checkInProcess([run, "--json"]));
     expect(exitCode, stderr).toBe(valid ? 0 : 1);
     expect(JSON.parse(stdout)).toMatchObject({ valid });
     expect((await fetch(new URL(`${path}/report.html`, server.url))).status).toBe(200);

@@ -22,7 +22,17 @@ async function faultline(...args: readonly string[]) {
 
 describe("faultline hunt", () => {
   test("tutorial: a planted bug is found, saved in a run folder and shrunk", async () => {
-    const flags = ["--bug", "ack-before-commit", "--seed", "4", "--seeds", "200", "--json"];
+    const flags = [
+      "--bug",
+      "ack-before-commit",
+      "--seed",
+      "4",
+      "--seeds",
+      "200",
+      "--jobs",
+      "1",
+      "--json",
+    ];
     const { cwd, exitCode, stdout } = await faultline("hunt", "raft-kv", ...flags);
     expect(exitCode).toBe(1);
     const [find] = JSON.parse(stdout).finds;
@@ -37,7 +47,7 @@ describe("faultline hunt", () => {
 
   test("a rare bug is found with the faults that it declares", async () => {
     // The first seed finds it, unless a change of the simulator has moved the bug to a later one.
-    const seeds = ["--seed", "457", "--seeds", "2000"];
+    const seeds = ["--seed", "457", "--seeds", "2000", "--jobs", "1"];
     const flags = ["--bug", "single-server-race", "--no-shrink", "--json"];
     const { exitCode, stdout } = await faultline("hunt", "raft-kv", ...flags, ...seeds);
     expect(exitCode).toBe(1);
