@@ -41,7 +41,7 @@ test("the tutorial's stale read is found with its Go client, and replays from an
   await execa("go", ["build", "-o", "bin/", "./..."], { cwd, env: { CGO_ENABLED: "0" } });
   // After a restart, a new leader has applied nothing until its first entry has reached a follower.
   const flags =
-    "--faults kill --latency 40 --set electionMs=400 --fault-interval 1 --time-limit 12";
+    "--faults kill --latency 40 --set electionMs=400 --fault-interval 1 --rate 60 --time-limit 6";
   const command = `run store --on sim --seed 1 --bug stale-read --test-count 4 ${flags}`;
   const found = await first.faultline(...command.split(" "));
   expect(found.exitCode, `${found.stdout}${found.stderr}`).toBe(1);

@@ -24,7 +24,7 @@ const STORY_ROWS = 10;
 
 /**
  * The summary printed at the end of a run: verdict, counterexample, coverage, and the command to reproduce the run. The
- * command comes last so that it stays on screen. The result has at most 25 lines and no trailing newline. Its only
+ * command comes last so that it stays on screen. The result has at most 26 lines and no trailing newline. Its only
  * control characters are newlines and, with `color`, Faultline's own color codes.
  */
 export function renderTerminalSummary(data: RunData, options: TerminalOptions): string {
@@ -40,7 +40,9 @@ export function renderTerminalSummary(data: RunData, options: TerminalOptions): 
     ...problemLines(data),
     ...commandLines(data, options),
   ];
-  return renderLines(lines, options, MAX_ROWS).join("\n");
+  // The meaning of UNKNOWN must not push out the last row of a story, which says where a stuck node waits.
+  const maxRows = MAX_ROWS + (data.verdict.unknownBecause && story.length > 0 ? 1 : 0);
+  return renderLines(lines, options, maxRows).join("\n");
 }
 
 /** A counterexample of operations explains itself. A story is for what programs, mocks and faults did in between. */

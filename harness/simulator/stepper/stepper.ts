@@ -163,8 +163,6 @@ export class Stepper {
     const reports = this.#ask();
     this.#reportFailure(reports);
     for (const it of reports) if (it.type === "disk") this.disk.onReport(it);
-    // The stores to mapped files are found only now.
-    for (const it of reports) if (it.type === "idle") this.#options.world.addToHash(hashOf(it));
     // After a power loss, the peers hear nothing.
     if (ending.by !== "power")
       for (const it of reports) if (it.type === "closed") life.connections?.onReport(it);
