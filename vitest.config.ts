@@ -35,8 +35,8 @@ export default defineConfig(async () => {
       name,
       include: own.map(filesOf),
       exclude: [...NEVER, ...[...missing.keys(), ...later].map(filesOf)],
-      // Live tests mostly wait, so they can share cores. With more of them, nodes starve and runs end UNKNOWN.
-      maxWorkers: name === "live" ? 2 * CORES : name === "equipped" ? CORES + 1 : CORES,
+      // These tests often wait, so they can share cores. With more of them, nodes starve and runs end UNKNOWN.
+      maxWorkers: name === "live" || name === "equipped" ? CORES + 1 : CORES,
       // A busy machine can leave a fault untested. Any other failure may be a false alarm or a stuck node, and is never retried.
       retry: { count: process.env.CI ? 1 : 0, condition: RETRY_CONDITION },
       sequence: { groupOrder: index + 1 },
