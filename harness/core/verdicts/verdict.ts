@@ -129,7 +129,7 @@ export interface CheckerResult {
   readonly gaps?: readonly Gap[];
   /** The subjects that this run did test, which closes the gaps of other runs. */
   readonly covered?: readonly string[];
-  /** Of the requests that no fault affected. A hunt sums these, because a small run has too few to judge. */
+  /** Of the requests that no fault affected. A hunt sums these, because a small run has too few to decide. */
   readonly timeliness?: Timeliness;
   /** The parts of the history that were not checked. See `withSkipped` for the effect on the verdict. */
   readonly setAside?: readonly SkippedItem[];

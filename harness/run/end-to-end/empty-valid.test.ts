@@ -126,7 +126,7 @@ test.each([
 test.each([
   ["works", () => false],
   ["hangs", hangs],
-])("after a refusal by the simulator, a system that %s is not judged", async (_, errorOf) => {
+])("after a refusal by the simulator, a system that %s is UNKNOWN", async (_, errorOf) => {
   const notes = [{ note: "incident", kind: "refusal", node: "n1", message: "n1 used UDP." }];
   expect(await verdictOf(errorOf, { plan: { driver: "sim" }, notes })).toMatchObject({
     valid: "unknown",
