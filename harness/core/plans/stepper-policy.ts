@@ -7,6 +7,10 @@ import { z } from "zod";
 const count = (usual: number) => z.int().min(1).max(1e6).default(usual);
 const duration = (usual: number) => z.int().min(1).max(1e9).default(usual);
 const doublings = (usual: number) => z.int().min(1).max(12).default(usual);
+const bufferSchema = z
+  .int()
+  .min(4_608)
+  .max(2 ** 26);
 const choices = <Entry extends z.ZodType>(entry: Entry) => z.array(entry).min(1).readonly();
 
 /** The stepper's C gets these by name. native/policy.def lists the same names. */
@@ -38,6 +42,9 @@ const kernelSchema = z.object({
   epollOversleepNs: duration(1_000_000),
   /** How often a call is tried again if no event says that it can go on. */
   retryNs: duration(1_000_000),
+  /** The buffers of a TCP socket, unless its program sets them. A full send buffer grows up to this size. */
+  maxSendBytes: bufferSchema.default(1_048_576),
+  receiveBytes: bufferSchema.default(131_072),
 
   shortestStallNs: duration(100_000),
   /** The longest stall is 25.6 ms, which is less than the network's usual delays can be. */
@@ -114,6 +121,10 @@ const networkSchema = z.object({
     { maxBytes: 65_536, splitPercent: 30 },
   ]),
   chunkGapUs: duration(20),
+  /** The send buffer of a binary's new connection. The first two are what Linux gives a connection over Ethernet. */
+  firstSendBytes: choices(bufferSchema).default([46_080, 87_040, 1_048_576]),
+  /** Whether datagrams overtake each other without a fault too. */
+  reordersDatagrams: choices(z.boolean()).default([false, true]),
   /** After a heal, each connection's held packets have their own delay, so a node hears from some peers well before others. */
   fastestReleaseUs: duration(1_000),
   releaseSpreadUs: duration(199_000),

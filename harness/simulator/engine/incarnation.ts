@@ -1,3 +1,4 @@
+import type { Loss } from "../../cluster/cluster.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Seed } from "../../core/random.ts";
 import type { Cancel } from "../../core/time/clock.ts";
@@ -96,7 +97,10 @@ export interface NodeDisk {
   onWritten(listener: (write: { readonly replaces: boolean }) => void): () => void;
 }
 
-/** Bytes that one process wrote to one TCP connection in one event. */
+/** The connection of a datagram. */
+export const NO_CONNECTION = 0;
+
+/** Bytes that one process wrote to one TCP connection in one event, or one datagram. */
 export interface Segment {
   /** Identifies the connection within the run. Both directions have the same number. */
   readonly connection: number;
@@ -105,7 +109,7 @@ export interface Segment {
   readonly to: string;
   /** Whether `from` opened the connection. */
   readonly isFromOpener: boolean;
-  /** The port that accepted the connection. */
+  /** The port that accepted the connection, or the datagram's destination. */
   readonly port: number;
   readonly data: Buffer;
 }
@@ -168,8 +172,8 @@ export interface ServiceObserver {
   onSent?(segment: Segment): void;
   /** The receiver is about to read the end of the segment. It is the same object as in `onSent`. */
   onReceived?(segment: Segment): void;
-  /** The segment will never be read, because its connection was reset or its receiver exited. */
-  onLost?(segment: Segment): void;
+  /** The segment will never be read. @param why default: its connection was reset, or its receiver exited. */
+  onLost?(segment: Segment, why?: Loss): void;
   /** Called on the stack of the program's call, or just before the socket's callbacks run. */
   onSocket?(node: string, call: SocketCall): void;
   /** Called just before the callback. @param timer its async resource. */

@@ -1,13 +1,10 @@
 import { isIPv4 } from "node:net";
 import { constants } from "node:os";
 import { End } from "../tcp/end.ts";
-import { type Address, LOOPBACK, type SocketOwner, type Tcp } from "../tcp/tcp.ts";
-import { type Frame, ipAt, type Report, wordOfIp, words } from "./protocol.ts";
+import { type Address, LOOPBACK, type Tcp } from "../tcp/tcp.ts";
+import { Datagrams, type SocketsOptions } from "./datagrams.ts";
+import { ipAt, type Report, wordOfIp, words } from "./protocol.ts";
 
-/** The most that the stepper holds for a program that does not read. The rest stays in the connection's window. */
-const RECEIVE_BYTES = 1 << 18;
-/** The stepper learns of new room only when it has less than this left. */
-const LOW_ROOM_BYTES = 1 << 18;
 /** The idle time of a connection that has a user timeout, but no keep-alive probes. */
 const NO_PROBES_MS = 2 ** 31;
 
@@ -18,38 +15,40 @@ interface Connection {
   isConnected: boolean;
   hasEnded: boolean;
   isBroken: boolean;
+  receiveBytes: number;
+  /** What the stepper holds for the program. The rest stays in the connection. */
   unreadBytes: number;
-  room: number;
+  unacknowledged: number;
+  /** The program waits until at most this many bytes are unacknowledged. -1: it does not wait. */
+  awaitedBytes: number;
 }
 
-export interface ConnectionsOptions {
-  readonly tcp: Tcp;
-  readonly owner: SocketOwner;
-  readonly post: (frame: Frame) => void;
-  /** Called when the stepper has something to learn. */
-  readonly onChange: () => void;
-  /** Called when the program connects to an address that is no node's. */
-  readonly onOutsideHost: (address: string) => void;
-}
-
-/** Ties the TCP sockets of one start of a stepped program to the simulator's connections. */
+/** Ties the TCP sockets of one start of a stepped program to the simulator's connections, and passes on what concerns UDP. */
 export class Connections {
-  readonly #options: ConnectionsOptions;
+  readonly #options: SocketsOptions;
+  readonly #datagrams: Datagrams;
   readonly #open = new Map<number, Connection>();
   readonly #listeners = new Map<number, () => void>();
   readonly #changed = new Set<Connection>();
 
-  constructor(options: ConnectionsOptions) {
+  constructor(options: SocketsOptions) {
     this.#options = options;
+    this.#datagrams = new Datagrams(options);
   }
 
   /** Tells the stepper what has happened. Call this before each turn. */
   postChanges(): void {
-    for (const connection of this.#changed) this.#postChange(connection);
-    this.#changed.clear();
+    // Within a node, the change of one end changes the other again.
+    for (const connection of this.#changed) {
+      this.#changed.delete(connection);
+      this.#postChange(connection);
+    }
+    this.#datagrams.postChanges();
   }
 
-  onReport({ data, id, type }: Report): void {
+  onReport(report: Report): void {
+    if (this.#datagrams.onReport(report)) return;
+    const { data, id, type } = report;
     const connection = this.#open.get(id);
     if (type === "listen") this.#listen(id, addressAt(data, 0));
     else if (type === "connect") this.#connect(id, addressAt(data, 0), addressAt(data, 8));
@@ -57,14 +56,18 @@ export class Connections {
     else if (connection === undefined) return;
     else if (type === "accepted") connection.end.isAccepted = true;
     else if (type === "keepAlive") setKeepAlive(connection.end, data);
-    else if (type === "consumed") {
-      connection.unreadBytes -= data.readUInt32LE();
+    else if (type === "consumed" || type === "receiveBuffer") {
+      const bytes = data.readUInt32LE();
+      if (type === "receiveBuffer") connection.receiveBytes = bytes;
+      setUnread(connection, connection.unreadBytes - (type === "consumed" ? bytes : 0));
       if (connection.end.hasData) this.#onChange(connection);
+    } else if (type === "full") {
+      connection.awaitedBytes = data.readUInt32LE();
+      this.#onAcknowledged(connection);
     } else if (data.length === 0) connection.end.shutdown();
     else {
-      connection.room -= data.length;
+      connection.unacknowledged += data.length;
       connection.end.write(data);
-      if (newRoomOf(connection) > 0) this.#onChange(connection);
     }
   }
 
@@ -83,8 +86,7 @@ export class Connections {
   #connect(id: number, local: Address, remote: Address): void {
     const { onChange, onOutsideHost, owner, post, tcp } = this.#options;
     const { node } = owner.machine;
-    const hosts = [...tcp.options.hosts.keys()];
-    const host = LOOPBACK.test(remote.ip) ? node : hosts.find((it) => tcp.ipOf(it) === remote.ip);
+    const host = LOOPBACK.test(remote.ip) ? node : tcp.hostOf(remote.ip);
     if (host === undefined) {
       onOutsideHost(`${remote.ip}:${remote.port}`);
       post({ command: "broken", id, data: words(constants.errno.ENETUNREACH) });
@@ -97,7 +99,7 @@ export class Connections {
   }
 
   #add(id: number, end: End): Connection {
-    const { isConnected, room } = end;
+    const { isConnected, receiveRoom } = end;
     const connection = {
       id,
       end,
@@ -105,9 +107,12 @@ export class Connections {
       hasEnded: false,
       isBroken: false,
       unreadBytes: 0,
-      room,
+      receiveBytes: receiveRoom,
+      unacknowledged: 0,
+      awaitedBytes: -1,
     };
     end.onChange = () => this.#onChange(connection);
+    end.onAcknowledged = () => this.#onAcknowledged(connection);
     this.#open.set(id, connection);
     return connection;
   }
@@ -118,6 +123,7 @@ export class Connections {
     this.#listeners.delete(id);
     if (connection === undefined) return;
     connection.end.report("close");
+    if (withReset) connection.end.discardUnsent();
     connection.end.close(withReset);
     this.#open.delete(id);
     this.#changed.delete(connection);
@@ -128,17 +134,27 @@ export class Connections {
     this.#options.onChange();
   }
 
+  /** Only a program that waits for room needs a turn for this. */
+  #onAcknowledged(connection: Connection): void {
+    const { awaitedBytes, end } = connection;
+    this.#changed.add(connection);
+    if (awaitedBytes < 0 || end.unacknowledged > awaitedBytes) return;
+    connection.awaitedBytes = -1;
+    this.#options.onChange();
+  }
+
   #postChange(connection: Connection): void {
     const { post } = this.#options;
     const { end, id } = connection;
     if (connection.isBroken) return;
     if (end.isConnected && !connection.isConnected) post({ command: "connected", id });
     connection.isConnected = end.isConnected;
-    const limit = end.error ? Number.POSITIVE_INFINITY : RECEIVE_BYTES - connection.unreadBytes;
+    const limit = end.error ? Number.POSITIVE_INFINITY : end.receiveRoom;
     const size = Math.min(end.available, limit);
     if (size > 0) {
       const data = Buffer.allocUnsafe(size);
-      connection.unreadBytes += end.read(data);
+      setUnread(connection, connection.unreadBytes + size);
+      end.read(data);
       post({ command: "received", id, data });
     }
     if (end.hasReceivedFin && !end.hasData && !connection.hasEnded) {
@@ -146,17 +162,18 @@ export class Connections {
       end.report("closed");
       post({ command: "received", id });
     }
-    const room = newRoomOf(connection);
-    connection.room += room;
-    if (room > 0) post({ command: "room", id, data: words(room) });
+    const freed = end.error ? 0 : Math.max(0, connection.unacknowledged - end.unacknowledged);
+    connection.unacknowledged -= freed;
+    if (freed > 0) post({ command: "acknowledged", id, data: words(freed) });
     connection.isBroken = end.error !== null;
     if (end.error) end.report(end.error);
     if (end.error) post({ command: "broken", id, data: words(constants.errno[end.error]) });
   }
 }
 
-function newRoomOf({ end, room }: Connection): number {
-  return room < LOW_ROOM_BYTES && end.error === null ? Math.max(0, end.room - room) : 0;
+function setUnread(connection: Connection, bytes: number): void {
+  connection.unreadBytes = bytes;
+  connection.end.receiveRoom = Math.max(0, connection.receiveBytes - bytes);
 }
 
 function addressAt(data: Buffer, offset: number): Address {

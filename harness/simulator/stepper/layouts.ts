@@ -4,7 +4,6 @@ import { constants } from "node:os";
 import type { StepperPolicy } from "../../core/plans/stepper-policy.ts";
 import type { Ending } from "../engine/incarnation.ts";
 import { watchdogSeconds } from "../engine/watchdog.ts";
-import { WINDOW_BYTES } from "../tcp/end.ts";
 import { LIMITS } from "./limits.ts";
 import { type Frame, type Report, wordOfIp, words } from "./protocol.ts";
 
@@ -19,6 +18,7 @@ interface Configuration {
   readonly ip: string;
   readonly processors: number;
   readonly hasInput: boolean;
+  readonly firstSendBytes: number;
   readonly recordsCalls: boolean;
   readonly policy: StepperPolicy["kernel"];
 }
@@ -30,7 +30,7 @@ export function configurationOf(given: Configuration): Frame {
   const numbers = words(
     ...[seed, seed / 2 ** 32, wordOfIp(ip), processors],
     ...[LIMITS.threads, LIMITS.memoryMegabytes, watchdogSeconds() * 1_000],
-    ...[Number(recordsCalls), Number(hasInput), WINDOW_BYTES],
+    ...[Number(recordsCalls), Number(hasInput), given.firstSendBytes],
   );
   const entries = Object.entries(given.policy).map(
     ([name, value]) => ` ${name.replace(/[A-Z]/g, "_$&").toLowerCase()}=${value}`,

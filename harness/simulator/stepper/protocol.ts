@@ -19,12 +19,14 @@ export const COMMAND = {
   connected: 16,
   received: 17,
   broken: 18,
-  room: 19,
+  acknowledged: 19,
   holdDisk: 20,
   answerDisk: 21,
   fillDisk: 22,
   listThreads: 40,
   breakAt: 41,
+  datagramArrived: 50,
+  datagramRefused: 51,
 } as const;
 export type Command = keyof typeof COMMAND;
 
@@ -44,6 +46,12 @@ export const REPORTS = [
   "disk",
   "thread",
   "stopped",
+  "receiveBuffer",
+  "full",
+  "portOpened",
+  "portClosed",
+  "datagramSent",
+  "datagramQueued",
 ] as const;
 
 export const STREAMS = ["stdout", "stderr", "assertions"] as const;

@@ -125,16 +125,6 @@ test("a loop that waits for a time goes on while virtual time is faster than rea
   expect(run("await_time")).toMatchObject({ output: "done\n", problems: [] });
 });
 
-test("a datagram for another node is refused, and never reaches its sender", () => {
-  const { output, problems } = run("connected_udp");
-  expect(output.match(/(?<=\): ).*/g)).toEqual([
-    "0",
-    "Network is unreachable",
-    "Resource temporarily unavailable",
-  ]);
-  expect(problems).toMatchObject([{ kind: "refusal", error: { kind: "unsupported" } }]);
-});
-
 test("virtual time passes while a thread makes calls without a pause, unless it reads its data", () => {
   expect(run("retry_without_pause").output).toBe(
     "at first: 0 s\nlater: 8 s\nfrom a file: 0 s\nafter a wait: 0 s\n",

@@ -184,7 +184,8 @@ export class Stepper {
     const [[host, ip] = ["localhost", "127.0.0.1"]] = view.hosts;
     const recordsCalls = machine.observer.onCalls !== undefined;
     const settings = { seed: machine.seed, host, ip, processors, hasInput, recordsCalls };
-    this.#channel.post(configurationOf({ ...settings, policy: policy.kernel }));
+    const firstSendBytes = this.#options.tcp?.firstSendBytes ?? policy.kernel.maxSendBytes;
+    this.#channel.post(configurationOf({ ...settings, firstSendBytes, policy: policy.kernel }));
     this.#channel.post({ command: "loadVdso", data: vdso });
     for (const frame of viewFrames(view, processors)) this.#channel.post(frame);
     this.#channel.post({ command: "enterRoot", data: strings(view.dataFolder) });

@@ -2,11 +2,12 @@ import type { Segment, SocketCall } from "../engine/incarnation.ts";
 import { chunksOf } from "./chunks.ts";
 import { KeepAlive } from "./keep-alive.ts";
 import { type Link, RETRANSMIT_US } from "./links.ts";
-import { type Chunk, type Control, type Packet, SendQueue } from "./send-queue.ts";
+import { type Chunk, type Control, countWithin, type Packet, SendQueue } from "./send-queue.ts";
 import type { Address, SocketOwner, Tcp } from "./tcp.ts";
 
-/** The sender's and the receiver's buffer together. A sender must wait once this many bytes are unread. */
-export const WINDOW_BYTES = 1 << 20;
+/** A Node.js program must wait once this many of its bytes are unread. A stepper sizes its own buffers. */
+const WINDOW_BYTES = 1 << 20;
+const DEFAULT_RECEIVE_BYTES = 1 << 17;
 
 export type TcpError = "ECONNREFUSED" | "ECONNRESET" | "EPIPE" | "ETIMEDOUT";
 
@@ -44,6 +45,10 @@ export class End {
   isAccepted: boolean;
   /** Called after a change of the state, as the last step of an event. `causedIn` is the event that led to it. */
   onChange = (_causedIn: number): void => {};
+  /** How many of the bytes that {@link End.read} has not taken fit into the receive buffer. */
+  receiveRoom = DEFAULT_RECEIVE_BYTES;
+  /** Called when {@link End.unacknowledged} may have fallen. */
+  onAcknowledged = (): void => {};
   /** Called if the process exits while the end is open. */
   onRelease = (): void => {};
   readonly #tcp: Tcp;
@@ -99,6 +104,12 @@ export class End {
     return this.#isWaitingForRoom ? 0 : WINDOW_BYTES - this.#unreadBytes;
   }
 
+  /** The written bytes that have not reached the peer's receive buffer. */
+  get unacknowledged(): number {
+    const peer = this.#peer;
+    return this.#unreadBytes - (peer ? Math.min(peer.available, peer.receiveRoom) : 0);
+  }
+
   get #isOpen(): boolean {
     return this.#process !== null && this.error === null;
   }
@@ -109,7 +120,7 @@ export class End {
     if (this.#isOpen) this.#send("syn");
   }
 
-  /** Takes ownership of `data`, which must fit into {@link End.room}. */
+  /** Takes ownership of `data`. A Node.js program's must fit into {@link End.room}. */
   write(data: Buffer): void {
     const { io } = this.#tcp.options;
     if (io?.isActive && this.#isOpen && data.length > 0)
@@ -163,6 +174,18 @@ export class End {
     if (this.#isOpen && (withReset || this.hasData || !this.isAccepted)) this.#send("reset");
     else this.shutdown();
     this.#detach();
+  }
+
+  /** Call this before a reset, which loses the bytes for which the peer has no room yet. */
+  discardUnsent(): void {
+    const peer = this.#peer;
+    this.flush();
+    if (peer === null || this.#unreadBytes <= peer.receiveRoom) return;
+    this.#queue.truncate(peer.receiveRoom - peer.available);
+    for (const chunk of peer.#received.splice(countWithin(peer.#received, peer.receiveRoom))) {
+      this.#lose(chunk);
+      peer.hasReceivedFin = false;
+    }
   }
 
   /** After a kill, the kernel closes the connection. After a power loss, the peer hears nothing. */
@@ -234,6 +257,7 @@ export class End {
     const listener = isListening ? this.#tcp.listenerFor(this.link, this.remote) : undefined;
     if (listener) peer.#attach(listener.process);
     for (const packet of packets) peer.#receive(packet);
+    this.onAcknowledged();
     if (listener) listener.onConnection(peer, sentIn);
     else peer.onChange(sentIn);
   }
@@ -259,6 +283,7 @@ export class End {
   /** As in Linux, a blocked writer continues when a third of the buffer is free. */
   #free(bytes: number): void {
     this.#unreadBytes -= bytes;
+    this.onAcknowledged();
     if (!this.#isWaitingForRoom || this.#unreadBytes > (WINDOW_BYTES * 2) / 3) return;
     this.#isWaitingForRoom = false;
     this.#notifyAfter(this.link.baseline.baseUs);
@@ -298,7 +323,7 @@ export class End {
     if (this.#process) endsOf(this.#process).delete(this);
     this.#process = null;
     this.#written = [];
-    this.onChange = this.onRelease = () => {};
+    this.onChange = this.onRelease = this.onAcknowledged = () => {};
     this.#tcp.open.delete(this);
     this.keepAlive.set(null);
     for (const chunk of this.#received.splice(0)) {

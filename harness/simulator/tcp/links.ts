@@ -1,5 +1,9 @@
 import type { Grudge, LinkConditions } from "../../cluster/cluster.ts";
-import { type LinkBaseline, messageOutcomeOf } from "../../cluster/common/message-outcome.ts";
+import {
+  type LinkBaseline,
+  type MessageOutcome,
+  messageOutcomeOf,
+} from "../../cluster/common/message-outcome.ts";
 import { DEFAULT_POLICY, type StepperPolicy } from "../../core/plans/stepper-policy.ts";
 import { deriveSeed, drawBelow, random, type Seed } from "../../core/random.ts";
 import { CLIENT } from "../engine/incarnation.ts";
@@ -9,7 +13,7 @@ import { type EventLabel, eventLabel } from "../engine/world.ts";
 export const RETRANSMIT_US = 200_000;
 const MAX_RETRANSMISSIONS = 6;
 
-/** One direction between two hosts, which all their connections share. */
+/** One direction between two hosts, which all their connections and datagrams share. */
 export interface Link {
   readonly from: string;
   readonly to: string;
@@ -30,7 +34,7 @@ export interface LinksOptions {
   readonly mocks?: ReadonlyMap<string, readonly string[]>;
 }
 
-/** The links between hosts: their delays and their faults. TCP hides loss, so every fault here only delays data. */
+/** The links between hosts: their delays and their faults. */
 export class Links {
   /** How many packets partitions have dropped, including retransmissions. */
   heldPackets = 0;
@@ -66,14 +70,19 @@ export class Links {
     return link;
   }
 
-  /** The delay of the link's next packet, including its retransmissions. */
-  delayUs(link: Link): number {
+  /** What happens to the link's next packet, unless a partition drops it. */
+  nextOutcome(link: Link): MessageOutcome {
     const shaped = this.#shaped.get(link.from);
     const conditions = link.isBetweenNodes
       ? [this.#options.conditions, ...(shaped ? [shaped] : [])]
       : [];
+    return messageOutcomeOf(link.seed, link.count++, link.baseline, conditions);
+  }
+
+  /** The delay of the link's next TCP packet, including its retransmissions. TCP hides everything but delays. */
+  delayUs(link: Link): number {
     for (let losses = 0; ; losses++) {
-      const { delayUs } = messageOutcomeOf(link.seed, link.count++, link.baseline, conditions);
+      const { delayUs } = this.nextOutcome(link);
       if (delayUs !== null || losses === MAX_RETRANSMISSIONS)
         return (delayUs ?? 0) + RETRANSMIT_US * (2 ** losses - 1);
     }

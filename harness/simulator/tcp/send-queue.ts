@@ -52,6 +52,17 @@ export function kernelWaitUs(link: Link, nowUs: number, waitMs: number): number 
   return waitMs * (US_PER_MS + late);
 }
 
+/** How many of the packets come before the first whose data starts after this many bytes. */
+export function countWithin(packets: readonly (Chunk | Packet)[], bytes: number): number {
+  let start = 0;
+  for (const [at, packet] of packets.entries()) {
+    if (!("data" in packet)) continue;
+    if (start >= bytes) return at;
+    start += packet.data.length;
+  }
+  return packets.length;
+}
+
 /** The packets that one end has sent and that have not arrived. Only the first has an event, which keeps them in order. */
 export class SendQueue {
   readonly #tcp: Tcp;
@@ -80,6 +91,13 @@ export class SendQueue {
   discard(): void {
     this.#resetLosses();
     this.#sender.onDiscarded(this.#packets.splice(0));
+  }
+
+  /** Discards the data that starts after this many bytes, and all that follows it. */
+  truncate(bytes: number): void {
+    const kept = bytes < 0 ? 0 : countWithin(this.#packets, bytes);
+    if (kept === 0) this.#resetLosses();
+    this.#sender.onDiscarded(this.#packets.splice(kept));
   }
 
   /** Lets the packets that a partition has held back arrive before their next retransmission, if it has healed. */

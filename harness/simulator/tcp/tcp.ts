@@ -9,6 +9,7 @@ import {
 import type { World } from "../engine/world.ts";
 import type { Chunking } from "./chunks.ts";
 import { type Link, Links, type LinksOptions } from "./links.ts";
+import { Udp } from "./udp.ts";
 
 const FIRST_EPHEMERAL_PORT = 32_768;
 const EPHEMERAL_PORTS = 28_232;
@@ -65,8 +66,11 @@ export interface TcpOptions extends LinksOptions {
 export class Tcp {
   readonly options: TcpOptions;
   readonly links: Links;
+  readonly udp: Udp;
   readonly counts = { sent: 0, delivered: 0, dropped: 0, betweenServers: 0 };
   readonly chunking: Chunking;
+  /** The send buffer with which the connections of stepped programs start. */
+  readonly firstSendBytes: number;
   /** The nodes whose connections to other nodes are reset. */
   readonly resetting = new Set<string>();
   readonly open = new Set<Connected>();
@@ -93,6 +97,8 @@ export class Tcp {
         for (const [place, waiter] of [...this.#recovering].entries()) waiter.release?.(place);
     };
     this.chunking = random(options.seed, "splits").pick(this.links.policy.chunkings);
+    this.firstSendBytes = random(options.seed, "buffers").pick(this.links.policy.firstSendBytes);
+    this.udp = new Udp(this);
   }
 
   /** For how long no connection between nodes has been recovering from a fault. */
@@ -108,6 +114,10 @@ export class Tcp {
   /** Hosts are numbered in the order of the plan: 10.0.0.1, 10.0.0.2, and so on. */
   ipOf(host: string): string {
     return `10.0.0.${[...this.options.hosts.keys()].indexOf(host) + 1}`;
+  }
+
+  hostOf(ip: string): string | undefined {
+    return [...this.options.hosts.keys()].find((_, at) => ip === `10.0.0.${at + 1}`);
   }
 
   /** The address of each host, with this one first. */

@@ -84,7 +84,7 @@ export class ServiceTraceRecorder {
       ...((inspection || !isStepped || !isOneOfMany) && {
         onSent: (segment) => this.#onSent(segment),
         onReceived: (segment) => this.#onReceived(segment),
-        onLost: (segment) => this.#onLost(segment),
+        onLost: (segment, why) => this.#onLost(segment, why),
       }),
       onSynced: (lane) => this.#log.add({ kind: "synced", lane }),
       onPowerLost: (lane, lost, kept, changes = []) => {
@@ -190,11 +190,11 @@ export class ServiceTraceRecorder {
     this.#receipts.set(message, event);
   }
 
-  #onLost(segment: Segment): void {
+  #onLost(segment: Segment, why = "connection-closed"): void {
     const message = this.#sent.get(segment);
     if (message === undefined) return;
     const { id: sent, type, detail } = message;
-    const once = { why: "connection-closed", times: 1, untilUs: this.#log.nowUs() };
+    const once = { why, times: 1, untilUs: this.#log.nowUs() };
     this.#log.add({
       kind: "lost",
       lane: segment.from,

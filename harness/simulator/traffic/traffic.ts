@@ -1,4 +1,4 @@
-import type { Segment } from "../engine/incarnation.ts";
+import { NO_CONNECTION, type Segment } from "../engine/incarnation.ts";
 import { httpDecoder, REQUEST_LINE } from "./http.ts";
 import { mqttDecoder } from "./mqtt.ts";
 import { postgresDecoder } from "./postgres.ts";
@@ -20,6 +20,7 @@ export class TrafficReader {
   readonly #scripts = new Map<string, string>();
 
   read({ connection, data, isFromOpener }: Segment): Traffic {
+    if (connection === NO_CONNECTION) return { type: "datagram", detail: printable(data) };
     if (!this.#decoders.has(connection)) {
       const start = data.toString("latin1", 0, READ_BYTES);
       const protocol = PROTOCOLS.find(([pattern]) => pattern.test(start));

@@ -1,11 +1,9 @@
 // Knows what each descriptor of a process is, and decides the calls that close, lock or control one.
 #include <fcntl.h>
-#include <linux/sockios.h>
 #include <sys/file.h>
-#include <sys/ioctl.h>
 #include <sys/sysmacros.h>
 
-#include "tcp.h"
+#include "stepper.h"
 
 #define CLOSE_RANGE_ONLY_MARKS 4
 
@@ -117,13 +115,4 @@ long on_fcntl(struct thread *thread) {
     default:
       return PASS;
   }
-}
-
-long on_ioctl(struct thread *thread) {
-  unsigned request = thread->args.control.operation;
-  if (request != FIONREAD && request != SIOCOUTQ && request != SIOCATMARK) return PASS;
-  const struct socket *socket = object_of(held_descriptor(thread), &tcp_type);
-  if (!socket) return PASS;
-  int count = request == FIONREAD ? (int)socket->received.size : 0;
-  return give(thread, thread->args.control.value, &count, sizeof count);
 }

@@ -68,8 +68,12 @@ static void obey(const struct frame *frame) {
     case CONNECTED:
     case RECEIVED:
     case BROKEN:
-    case ROOM:
+    case ACKNOWLEDGED:
       on_network_frame(frame);
+      break;
+    case DATAGRAM_ARRIVED:
+    case DATAGRAM_REFUSED:
+      on_datagram_frame(frame);
       break;
     case HOLD_DISK:
     case ANSWER_DISK:

@@ -22,11 +22,11 @@ enum command {
   SIGNAL,  // id: the signal; 32 bits: the process. None: the first one.
   INPUT,   // bytes for stdin. None: its end.
   // The id is that of a socket.
-  INCOMING,   // struct route
-  CONNECTED,  //
-  RECEIVED,   // bytes. None: the end of the stream.
-  BROKEN,     // a 32-bit errno
-  ROOM,       // 32 bits: how many more bytes may be sent
+  INCOMING,      // struct route
+  CONNECTED,     //
+  RECEIVED,      // bytes. None: the end of the stream.
+  BROKEN,        // a 32-bit errno
+  ACKNOWLEDGED,  // 32 bits: how many more bytes have left the send buffer
   // For the data folder.
   HOLD_DISK,    // id: whether each call that changes it waits for an answer
   ANSWER_DISK,  // id: the thread; struct disk_answer
@@ -34,6 +34,9 @@ enum command {
   // For looking inside.
   LIST_THREADS = 40,  // The answer ends with IDLE.
   BREAK_AT,           // id: the number of a report, from 1. STOPPED replaces that report.
+  // For UDP.
+  DATAGRAM_ARRIVED = 50,  // struct datagram, and then its bytes. The answer is DATAGRAM_QUEUED.
+  DATAGRAM_REFUSED,       // struct datagram, as it was sent
 };
 
 enum report {
@@ -54,6 +57,14 @@ enum report {
   // For looking inside.
   THREAD,   // id: the thread; struct thread_record, and then its registers
   STOPPED,  // IDLE follows. From then on, any command but LIST_THREADS ends the stepper.
+  // The id is that of a TCP socket.
+  RECEIVE_BUFFER,  // 32 bits: its size
+  FULL,            // 32 bits: the number of unacknowledged bytes at which the socket is writable again
+  // For UDP.
+  PORT_OPENED,      // id: the port. Once for each socket.
+  PORT_CLOSED,      //
+  DATAGRAM_SENT,    // id: whether the socket wants to hear of a refusal; struct datagram, and then its bytes
+  DATAGRAM_QUEUED,  // id: 0, or ECONNREFUSED or ENOBUFS if it was dropped
 };
 
 enum stream { STANDARD_OUTPUT, STANDARD_ERROR, ASSERTIONS, STREAM_COUNT };
@@ -78,7 +89,7 @@ struct configuration {
   uint32_t watchdog_ms;
   uint32_t records_calls;
   uint32_t has_input;
-  uint32_t sends_at_once;  // The room of a new connection, in bytes.
+  uint32_t first_send_bytes;  // The send buffer of a new connection to another host.
   char host_name[64];
 };
 
@@ -97,6 +108,10 @@ struct idle {
 // IPv4 addresses are in network order, and everything else in the machine's.
 struct route {
   uint32_t local_address, local_port, remote_address, remote_port, listener;
+};
+
+struct datagram {
+  uint32_t from_address, from_port, to_address, to_port, traffic_class, hop_limit;
 };
 
 enum disk_call { SYNCS, RENAMES, WRITES, TRUNCATES, CREATES, UNLINKS };

@@ -1,4 +1,6 @@
-// The Unix sockets that stand in for TCP sockets, timers and signal files. They carry no data, only readiness.
+// The Unix sockets that stand in for sockets, timers and signal files. They carry no data, only readiness.
+#include <dirent.h>
+#include <fcntl.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -33,7 +35,7 @@ long open_proxy(struct thread *thread, long flags, const struct proxy_type *type
   struct descriptor *descriptor = descriptor_of(thread->process, number);
   if (!descriptor) return MIN(number, -1);
   struct proxy *proxy = allocate(sizeof *proxy);
-  // One reference belongs to the descriptor, and one to our end.
+  // One reference belongs to the descriptor, and one to the list.
   *proxy = (struct proxy){
       proxies, type, object, descriptor->inode, connect_to_outlet(descriptor->file), 2, .is_writable = true};
   must(epoll_ctl(hangups, EPOLL_CTL_ADD, proxy->own_end, &(struct epoll_event){0, {.ptr = proxy}}), "watch a socket");
@@ -52,12 +54,68 @@ void *object_of(const struct descriptor *descriptor, const struct proxy_type *ty
   return descriptor && descriptor->proxy && descriptor->proxy->type == type ? descriptor->proxy->object : NULL;
 }
 
+// The lowest open descriptor of the process from `first` on whose link in /proc has this text, or -1.
+static int find_by_link(const struct process *process, const char *text, int first) {
+  char path[64], link[64];
+  int found = -1;
+  snprintf(path, sizeof path, "/proc/%d/fd", process->id);
+  DIR *folder = opendir(path);
+  if (!folder) return -1;
+  for (const struct dirent *it; found < 0 && (it = readdir(folder));) {
+    int number = (int)strtol(it->d_name, NULL, 10);
+    ssize_t size = number < first ? -1 : readlinkat(dirfd(folder), it->d_name, link, sizeof link);
+    if (size == (ssize_t)strlen(text) && memcmp(link, text, size) == 0) found = number;
+  }
+  closedir(folder);
+  return found;
+}
+
+// The stepper knows only the descriptors that calls have used. A copy by dup or fork takes a search.
 static const struct descriptor *any_descriptor_of(const struct proxy *proxy) {
   EACH_PROCESS(it) {
     for (int at = 0; at < it->descriptor_count; at++)
       if (it->descriptors[at] && it->descriptors[at]->proxy == proxy) return it->descriptors[at];
   }
+  char link[64];
+  snprintf(link, sizeof link, "socket:[%lu]", (unsigned long)proxy->inode);
+  EACH_PROCESS(it) {
+    const struct descriptor *descriptor = descriptor_of(it, find_by_link(it, link, 0));
+    if (descriptor) return descriptor;
+  }
   return NULL;
+}
+
+// Adds the new file at a descriptor to an epoll set, if the old one is in that set.
+static void keep_in_set(struct thread *thread, int set, int number, ino_t old_inode) {
+  char line[256];
+  snprintf(line, sizeof line, "/proc/%d/fdinfo/%d", thread->id, set);
+  FILE *entries = fopen(line, "re");
+  if (!entries) return;
+  unsigned long data = 0, inode = 0;
+  unsigned events = 0;
+  while (inode != old_inode && fgets(line, sizeof line, entries))
+    sscanf(line, "tfd: %*d events: %x data: %lx pos:%*d ino:%lx", &events, &data, &inode);
+  fclose(entries);
+  struct epoll_event event = {events, {.u64 = data}};
+  if (inode == old_inode)
+    perform_as(thread, SYS_epoll_ctl, (long[6]){set, EPOLL_CTL_ADD, number, in_scratch(&event, sizeof event)});
+}
+
+long replace_proxy(struct thread *thread, void *object, struct proxy **opened) {
+  const struct descriptor *old = held_descriptor(thread);
+  int number = thread->args.descriptor;
+  // Another thread may have closed the descriptor while this one waited.
+  if (descriptor_of(thread->process, number) != old) return -EBADF;
+  long flags = perform_as(thread, SYS_fcntl, (long[6]){number, F_GETFD}) == FD_CLOEXEC ? O_CLOEXEC : 0;
+  long temporary = open_proxy(thread, is_nonblocking(old) ? SOCK_NONBLOCK : 0, old->proxy->type, object, opened);
+  if (temporary < 0) return temporary;
+  forget_descriptors(thread->process, number, number);
+  forget_descriptors(thread->process, temporary, temporary);
+  perform_as(thread, SYS_dup3, (long[6]){temporary, number, flags});
+  perform_as(thread, SYS_close, (long[6]){temporary});
+  for (int set = -1; (set = find_by_link(thread->process, "anon_inode:[eventpoll]", set + 1)) >= 0;)
+    keep_in_set(thread, set, number, old->inode);
+  return 0;
 }
 
 static void announce(struct proxy *proxy) {
@@ -101,16 +159,20 @@ static void close_own_end(struct proxy *proxy) {
   epoll_ctl(hangups, EPOLL_CTL_DEL, proxy->own_end, NULL);
   close(proxy->own_end);
   proxy->own_end = -1;
-  release_proxy(proxy);
+  may_have_closed = true;
 }
 
-// Closing our end with unread bytes gives the program's end POLLERR and POLLHUP. A descriptor that the stepper has not
-// seen yet then is a plain Unix socket after a reset, which behaves like a broken connection.
+void raise_hangup(struct proxy *proxy) {
+  raise_writable(proxy);
+  if (proxy->own_end >= 0) close_own_end(proxy);
+}
+
+// Closing our end with unread bytes gives the program's end POLLERR as well as POLLHUP.
 void raise_error(struct proxy *proxy) {
+  announce(proxy);
   if (proxy->own_end < 0) return;
   const struct descriptor *descriptor = any_descriptor_of(proxy);
   if (descriptor) clear_writable(descriptor);
-  announce(proxy);
   close_own_end(proxy);
 }
 
@@ -130,6 +192,15 @@ void note_close(void) {
 
 void collect_closed_proxies(void) {
   if (!may_have_closed || outlet < 0) return;
+  for (struct epoll_event event; epoll_wait(hangups, &event, 1, 0) > 0;) {
+    close_own_end(event.data.ptr);
+    ((struct proxy *)event.data.ptr)->is_readable = false;
+  }
   may_have_closed = false;
-  for (struct epoll_event event; epoll_wait(hangups, &event, 1, 0) > 0;) close_own_end(event.data.ptr);
+  // After a hangup or an error, no event reports the last close. A copy that we have not seen is then a plain Unix
+  // socket at its end, which behaves well unless there is something left to read.
+  for (struct proxy *it = proxies, *next; it; it = next) {
+    next = it->next;
+    if (it->own_end < 0 && it->references == 1 && !(it->is_readable && any_descriptor_of(it))) release_proxy(it);
+  }
 }

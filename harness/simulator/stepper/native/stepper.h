@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ptrace.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
@@ -87,10 +88,12 @@ struct attempt {
   const void *awaited;
   // The signal mask of a call such as ppoll.
   uint64_t mask;
-  // What a read or a write has transferred so far.
+  // What a read or a write has transferred so far. A batch counts its datagrams here.
   size_t done_bytes;
   // The end that a sleep has asked for. Its deadline can be later.
   int64_t sleep_end_ns;
+  // When a batch of datagrams has taken long enough.
+  int64_t batch_end_ns;
   // The reader's descriptor, while the open of a named pipe waits for a writer.
   bool has_pipe;
   int pipe;
@@ -438,7 +441,11 @@ void clear_readable(const struct descriptor *descriptor);
 void raise_writable(struct proxy *proxy);
 void clear_writable(const struct descriptor *descriptor);
 void raise_end_of_stream(struct proxy *proxy);
+// These two are final.
+void raise_hangup(struct proxy *proxy);
 void raise_error(struct proxy *proxy);
+// Puts a new proxy with another object at the descriptor of the call's first argument. Returns 0 or an error.
+long replace_proxy(struct thread *thread, void *object, struct proxy **opened);
 void release_proxy(struct proxy *proxy);
 void note_close(void);
 // Tells the objects whose last descriptor has been closed.
@@ -461,6 +468,9 @@ struct source {
   off_t offset;
   size_t size;
 };
+struct socket_name name_in(const struct msghdr *header);
+// Reads the buffers of a vector. Returns 0 or an error.
+long describe_vector(const struct thread *thread, long address, unsigned long count, struct buffers *buffers);
 // Reports some bytes of the source, and adds them to the hash. Returns false for a bad address.
 bool report_bytes(struct thread *thread, enum report type, uint32_t id, const struct source *source, size_t offset,
                   size_t size);
@@ -538,10 +548,23 @@ void on_network_frame(const struct frame *frame);
 extern const struct proxy_type tcp_type;
 long send_tcp(struct thread *thread, struct descriptor *descriptor, const struct source *source, int flags);
 
-// sockets.c
-// For a file that is not TCP: returns 0 if the thread may send to this name or else to the peer, and otherwise an
-// error.
-long check_send(struct thread *thread, const struct descriptor *descriptor, struct socket_name name);
+// udp.c
+void on_datagram_frame(const struct frame *frame);
+extern const struct proxy_type udp_type;
+// The addresses in the header are the program's. A receive sets its sizes and flags.
+long send_udp(struct thread *thread, const struct buffers *buffers, const struct msghdr *header, int flags);
+long receive_udp(struct thread *thread, const struct buffers *buffers, struct msghdr *header, int flags);
+long transfer_udp_batch(struct thread *thread);
+
+// addresses.c
+// Call this when the machine starts again.
+void forget_time_waits(void);
+
+// kernel-sockets.c
+// Returns 0 if the thread may send to this name, and otherwise an error.
+long check_destination(struct thread *thread, struct socket_name name);
+long connect_real(struct thread *thread);
+long accept_real(struct thread *thread);
 // Sets the call's timeout from SO_RCVTIMEO or SO_SNDTIMEO of a real socket.
 void use_socket_timeout(struct thread *thread, const struct descriptor *descriptor, int option);
 

@@ -1,25 +1,14 @@
 // Moves the bytes of TCP connections between programs and the controller.
-#include "tcp.h"
-
 #include <sys/time.h>
+
+#include "sockets.h"
 
 // More unread bytes than this go through the controller, which has the flow control.
 #define MAX_DIRECT_BYTES 65536
 
-struct socket *sockets;
-
-struct socket *add_socket(int family, uint32_t id) {
-  struct socket **last = &sockets;
-  while (*last) last = &(*last)->next;
-  *last = allocate(sizeof **last);
-  **last = (struct socket){.id = id, .family = family, .room = configuration.sends_at_once};
-  (*last)->local.is_ipv6 = family == AF_INET6;
-  return *last;
-}
-
 static struct socket *find_socket(uint32_t id) {
   struct socket *it = sockets;
-  while (it && it->id != id) it = it->next;
+  while (it && (it->id != id || it->state == TIME_WAIT)) it = it->next;
   return it;
 }
 
@@ -30,83 +19,121 @@ struct socket *first_unaccepted(const struct socket *listener) {
 }
 
 // As in Linux, a close with unread bytes, or with a linger time of zero, resets the connection.
-static void free_socket(struct socket *socket) {
+static void close_socket(struct socket *socket) {
   const struct linger *linger = find_option(socket, SOL_SOCKET, SO_LINGER);
   uint32_t resets = socket->received.size > 0 || socket->listener || (linger && linger->l_onoff && !linger->l_linger);
   if (socket->state != FRESH) report(CLOSED, socket->id, &resets, sizeof resets);
-  if (socket->peer) socket->peer->peer = NULL;
-  struct socket **link = &sockets;
-  while (*link != socket) link = &(*link)->next;
-  *link = socket->next;
-  free(socket->received.data);
-  free(socket->options);
-  free(socket);
+  if (socket->peer) {
+    socket->peer->peer = NULL;
+    socket->peer->has_peer_closed_first |= !socket->peer->has_sent_end;
+  }
+  bool has_closed_first =
+      socket->state == ESTABLISHED && !resets && !socket->is_broken && !socket->has_peer_closed_first;
+  // No program relies on getting a port that the kernel chose for a client.
+  if (has_closed_first && socket->wanted.port != 0) enter_time_wait(socket);
+  else free_socket(socket);
 }
 
-void remove_socket(void *object) {
+void close_tcp(void *object) {
   struct socket *socket = object;
-  for (struct socket *it; socket->state == LISTENING && (it = first_unaccepted(socket));) free_socket(it);
-  free_socket(socket);
+  for (struct socket *it; socket->state == LISTENING && (it = first_unaccepted(socket));) close_socket(it);
+  close_socket(socket);
 }
 
 void show_state(struct socket *socket) {
+  if (!socket->proxy) return;
   if (socket->received.size > 0) raise_readable(socket->proxy);
   if (socket->has_received_end) raise_end_of_stream(socket->proxy);
   if (socket->is_broken) raise_error(socket->proxy);
+  else if (socket->has_received_end && socket->has_sent_end) raise_hangup(socket->proxy);
 }
 
-static bool is_same_endpoint(struct endpoint one, struct endpoint other) {
-  return one.address == other.address && one.port == other.port;
+// Linux sizes the send buffer for a number of packets, and those of the loopback interface are large.
+void size_buffers(struct socket *socket) {
+  if (is_local(socket->remote.address)) socket->tuned_send_bytes = policy.max_send_bytes;
+  report_receive_buffer(socket);
 }
 
-static void find_peer(struct socket *socket) {
-  for (struct socket *it = sockets; it && !socket->peer; it = it->next) {
-    if (it->state != CONNECTING || it->is_broken || it->peer) continue;
-    if (!is_same_endpoint(it->local, socket->remote) || !is_same_endpoint(it->remote, socket->local)) continue;
-    socket->peer = it;
-    it->peer = socket;
-  }
+// As in Linux, a full socket is writable again when a third of its buffer is free.
+void update_writable(struct socket *socket, const struct descriptor *descriptor) {
+  uint32_t size = buffer_bytes(socket, SO_SNDBUF), low_bytes = size / 3 * 2;
+  if (!socket->proxy || socket->state != ESTABLISHED || socket->has_sent_end) return;
+  if (descriptor && socket->unacknowledged_bytes >= size) clear_writable(descriptor);
+  if (socket->proxy->is_writable) return;
+  if (socket->unacknowledged_bytes <= low_bytes) raise_writable(socket->proxy);
+  else report(FULL, socket->id, &low_bytes, sizeof low_bytes);
+}
+
+static void break_connection(struct socket *socket, int error) {
+  socket->is_broken = true;
+  socket->error = error;
+  show_state(socket);
+}
+
+// Null unless the connection comes from this node.
+static struct socket *find_opener(struct endpoint from, struct endpoint to) {
+  for (struct socket *it = sockets; it; it = it->next)
+    if (it->state == CONNECTING && !it->is_broken && is_same_endpoint(it->local, from) &&
+        is_same_endpoint(it->remote, to))
+      return it;
+  return NULL;
 }
 
 static void on_incoming(uint32_t id, const struct route *route) {
-  struct socket *listener = find_socket(route->listener);
+  struct endpoint from = {route->remote_address, route->remote_port, false};
+  struct endpoint to = {route->local_address, route->local_port, false};
+  struct socket *opener = find_opener(from, to);
+  from.is_ipv6 = to.is_ipv6 = opener && opener->remote.is_ipv6;
+  struct socket *listener = find_receiver(true, from, to);
+  if (!listener && !opener) {
+    // The controller lets the clients reach a loopback address.
+    listener = find_socket(route->listener);
+    from.is_ipv6 = to.is_ipv6 = listener && listener->local.is_ipv6;
+  }
   if (!listener) {
+    if (opener) break_connection(opener, ECONNREFUSED);
     report(CLOSED, id, &(uint32_t){1}, sizeof(uint32_t));
     return;
   }
-  struct socket *socket = add_socket(listener->family, id);
-  bool is_ipv6 = listener->local.is_ipv6 &&
-                 (listener->local.address != INADDR_ANY || int_option(listener, IPPROTO_IPV6, IPV6_V6ONLY));
+  struct socket *socket = add_socket(listener->family, IPPROTO_TCP, id);
   socket->state = ESTABLISHED;
   socket->listener = listener;
-  socket->local = (struct endpoint){route->local_address, route->local_port, is_ipv6};
-  socket->remote = (struct endpoint){route->remote_address, route->remote_port, is_ipv6};
+  socket->local = socket->wanted = to;
+  socket->remote = from;
   inherit_options(socket, listener);
-  find_peer(socket);
+  size_buffers(socket);
   raise_readable(listener->proxy);
+  if (!opener) return;
+  // The client is connected before the server can accept.
+  socket->peer = opener;
+  opener->peer = socket;
+  opener->state = ESTABLISHED;
+  update_writable(opener, NULL);
 }
 
 void on_network_frame(const struct frame *frame) {
   uint32_t number = 0;
   if (frame->type == INCOMING) on_incoming(frame->id, (const struct route *)frame->data);
   struct socket *socket = find_socket(frame->id);
-  if (frame->type == INCOMING || !socket) return;
+  if (frame->type == INCOMING || !socket || socket->is_broken) return;
   if (frame->size >= sizeof number) memcpy(&number, frame->data, sizeof number);
-  struct proxy *proxy = socket->proxy;
-  if (frame->type == CONNECTED || frame->type == ROOM) {
+  if (frame->type == CONNECTED || frame->type == ACKNOWLEDGED) {
+    CHECK(number <= socket->unacknowledged_bytes);
     socket->state = ESTABLISHED;
-    socket->room += number;
-    if (proxy && !proxy->is_writable) raise_writable(proxy);
+    socket->unacknowledged_bytes -= number;
+    // Linux grows a buffer that limits the sender, along with the congestion window.
+    if (socket->proxy && !socket->proxy->is_writable)
+      socket->tuned_send_bytes = MIN(socket->tuned_send_bytes + number, (size_t)policy.max_send_bytes);
+    update_writable(socket, NULL);
   } else if (frame->type == BROKEN) {
-    socket->is_broken = true;
-    socket->error = (int)number;
-    if (proxy) raise_error(proxy);
+    break_connection(socket, (int)number);
   } else if (frame->size == 0) {
     socket->has_received_end = true;
-    if (proxy) raise_end_of_stream(proxy);
+    socket->has_peer_closed_first = !socket->has_sent_end;
+    show_state(socket);
   } else {
     memcpy(append_bytes(&socket->received, frame->size), frame->data, frame->size);
-    if (proxy) raise_readable(proxy);
+    if (socket->proxy) raise_readable(socket->proxy);
   }
 }
 
@@ -116,6 +143,7 @@ long take_error(const struct descriptor *descriptor) {
   socket->error = 0;
   // This clears POLLERR.
   if (error) getsockopt(descriptor->file, SOL_SOCKET, SO_ERROR, &unused, &(socklen_t){sizeof unused});
+  if (error && !is_tcp(socket) && socket->received.size == 0) clear_readable(descriptor);
   return -error;
 }
 
@@ -143,7 +171,12 @@ static long receive_tcp(struct thread *thread, struct descriptor *descriptor, co
   uint32_t size = MIN(received->size, buffers->size - *done);
   if (size > 0 && !(flags & MSG_TRUNC) && !scatter(thread, buffers, *done, received->data + received->start, size))
     return -EFAULT;
-  if (size > 0 && flags & MSG_PEEK) return size;
+  bool is_over = socket->has_received_end || socket->is_broken;
+  if (size > 0 && flags & MSG_PEEK) {
+    if (size == buffers->size || is_over || !(flags & MSG_WAITALL) || is_signaled(thread)) return size;
+    long result = await_socket(thread, descriptor, flags, SO_RCVTIMEO, EAGAIN);
+    return result == -EAGAIN ? size : result;
+  }
   if (size > 0) {
     consume_bytes(received, size);
     uint32_t reported = size - MIN(size, socket->direct_bytes);
@@ -152,13 +185,12 @@ static long receive_tcp(struct thread *thread, struct descriptor *descriptor, co
     if (received->size == 0) clear_readable(descriptor);
     *done += size;
   }
-  bool is_over = socket->has_received_end || socket->is_broken;
   if (*done == buffers->size || (*done > 0 && (is_over || !(flags & MSG_WAITALL)))) return (long)*done;
   if (is_over) return socket->has_received_end ? 0 : take_error(descriptor);
   return await_socket(thread, descriptor, flags, SO_RCVTIMEO, EAGAIN);
 }
 
-const struct proxy_type tcp_type = {receive_tcp, remove_socket};
+const struct proxy_type tcp_type = {receive_tcp, close_tcp};
 
 static long fail_to_send(struct thread *thread, const struct descriptor *descriptor, int flags) {
   if (thread->attempt.done_bytes > 0) return (long)thread->attempt.done_bytes;
@@ -175,7 +207,8 @@ static long fail_to_send(struct thread *thread, const struct descriptor *descrip
 static bool send_directly(struct thread *thread, const struct socket *socket, const struct source *source) {
   struct socket *peer = socket->peer;
   if (!peer || peer->state != ESTABLISHED || peer->is_broken || socket->has_reported_bytes) return false;
-  if (!source->buffers || source->size == 0 || peer->received.size + source->size > MAX_DIRECT_BYTES) return false;
+  size_t limit = MIN(MAX_DIRECT_BYTES, buffer_bytes(peer, SO_RCVBUF));
+  if (!source->buffers || source->size == 0 || peer->received.size + source->size > limit) return false;
   char *bytes = append_bytes(&peer->received, source->size);
   if (!gather(thread, source->buffers, 0, bytes, source->size)) {
     peer->received.size -= source->size;
@@ -195,12 +228,13 @@ long send_tcp(struct thread *thread, struct descriptor *descriptor, const struct
     return fail_to_send(thread, descriptor, flags);
   if (socket->state == ESTABLISHED) {
     if (send_directly(thread, socket, source)) return (long)source->size;
-    size_t size = MIN(socket->room, source->size - *done);
+    size_t capacity = buffer_bytes(socket, SO_SNDBUF);
+    size_t size = MIN(capacity - MIN(capacity, socket->unacknowledged_bytes), source->size - *done);
     socket->has_reported_bytes |= size > 0;
     if (!report_bytes(thread, SENT, socket->id, source, *done, size)) return -EFAULT;
     *done += size;
-    socket->room -= size;
-    if (socket->room == 0) clear_writable(descriptor);
+    socket->unacknowledged_bytes += size;
+    update_writable(socket, descriptor);
     if (*done == source->size) return (long)*done;
   }
   return await_socket(thread, descriptor, flags, SO_SNDTIMEO, EAGAIN);

@@ -1,7 +1,6 @@
 // Decides the calls that read and write.
 #include <fcntl.h>
 #include <poll.h>
-#include <sys/ioctl.h>
 #include <sys/socket.h>
 
 #include "stepper.h"
@@ -13,10 +12,15 @@
 struct transfer {
   struct buffers buffers;
   int flags;
-  struct socket_name destination;
+  // Of a socket call: the name and the control messages.
+  struct msghdr header;
 };
 
-static long describe_vector(const struct thread *thread, long address, unsigned long count, struct buffers *buffers) {
+struct socket_name name_in(const struct msghdr *header) {
+  return (struct socket_name){(long)header->msg_name, header->msg_namelen};
+}
+
+long describe_vector(const struct thread *thread, long address, unsigned long count, struct buffers *buffers) {
   if (count > IOV_MAX) return -EINVAL;
   if (!peek(thread, address, buffers->parts, count * sizeof(struct iovec))) return -EFAULT;
   buffers->count = (int)count;
@@ -28,16 +32,15 @@ static long describe_vector(const struct thread *thread, long address, unsigned 
 // Returns 0 or an error.
 static long describe(const struct thread *thread, struct transfer *it) {
   const __auto_type call = thread->args.transfer;
-  struct msghdr message;
+  struct msghdr *header = &it->header;
   it->flags = 0;
-  it->destination = (struct socket_name){0};
+  *header = (struct msghdr){0};
   switch (thread->call) {
     case SYS_recvmsg:
     case SYS_sendmsg:
-      if (!peek(thread, thread->args.sendmsg.message, &message, sizeof message)) return -EFAULT;
+      if (!peek(thread, thread->args.sendmsg.message, header, sizeof *header)) return -EFAULT;
       it->flags = thread->args.sendmsg.flags;
-      it->destination = (struct socket_name){(long)message.msg_name, message.msg_namelen};
-      return describe_vector(thread, (long)message.msg_iov, message.msg_iovlen, &it->buffers);
+      return describe_vector(thread, (long)header->msg_iov, header->msg_iovlen, &it->buffers);
     case SYS_preadv2:
     case SYS_pwritev2:
       if (call.flags & RWF_NOWAIT) it->flags = MSG_DONTWAIT;
@@ -49,7 +52,11 @@ static long describe(const struct thread *thread, struct transfer *it) {
     case SYS_recvfrom:
     case SYS_sendto:
       it->flags = thread->args.sendto.flags;
-      it->destination = thread->args.sendto.name;
+      header->msg_name = (void *)thread->args.sendto.name.address;
+      header->msg_namelen = thread->args.sendto.name.size;
+      if (thread->call == SYS_recvfrom && header->msg_name &&
+          !peek(thread, thread->args.sendto.name.size, &header->msg_namelen, sizeof(socklen_t)))
+        return -EFAULT;
       break;
     default:
       break;
@@ -85,31 +92,63 @@ static long await_file(struct thread *thread, struct descriptor *descriptor, sho
   return block(thread, thread->attempt.deadline == NEVER ? RESTARTS : FAILS);
 }
 
+// Only one thread runs, so no other can see the flag.
+static long perform_nonblocking(struct thread *thread, const struct descriptor *descriptor) {
+  int flags = fcntl(descriptor->file, F_GETFL);
+  fcntl(descriptor->file, F_SETFL, flags | O_NONBLOCK);
+  long result = perform(thread);
+  fcntl(descriptor->file, F_SETFL, flags);
+  note_file_change();
+  return result;
+}
+
+// MSG_WAITALL can ask for more than a socket holds. The thread reads the first part, and the stepper the rest.
+static long read_all(struct thread *thread, struct descriptor *descriptor, const struct buffers *buffers) {
+  static char chunk[CHUNK_BYTES];
+  size_t *done = &thread->attempt.done_bytes;
+  long result;
+  if (*done == 0) {
+    result = perform_nonblocking(thread, descriptor);
+  } else {
+    result = recv(descriptor->file, chunk, MIN(sizeof chunk, buffers->size - *done), MSG_DONTWAIT);
+    if (result < 0) result = -errno;
+    else if (!scatter(thread, buffers, *done, chunk, result)) result = -EFAULT;
+    note_file_change();
+  }
+  if (result <= 0 && result != -EAGAIN) return *done > 0 ? (long)*done : result;
+  *done += MAX(result, 0);
+  if (*done == buffers->size || (*done > 0 && (has_expired(thread) || is_signaled(thread)))) return (long)*done;
+  return await_file(thread, descriptor, POLLIN);
+}
+
 static long read_real(struct thread *thread, struct descriptor *descriptor, const struct transfer *transfer) {
   bool is_immediate = transfer->flags & MSG_DONTWAIT || transfer->buffers.size == 0 || is_nonblocking(descriptor);
+  int type = 0;
+  if (!is_immediate && (transfer->flags & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL)
+    getsockopt(descriptor->file, SOL_SOCKET, SO_TYPE, &type, &(socklen_t){sizeof type});
+  if (type == SOCK_STREAM) return read_all(thread, descriptor, &transfer->buffers);
   if (!is_immediate && !is_ready(descriptor, POLLIN)) {
     bool is_write_only = (fcntl(descriptor->file, F_GETFL) & O_ACCMODE) == O_WRONLY;
     return is_write_only ? PASS : await_file(thread, descriptor, POLLIN);
-  }
-  int available = 0;
-  if (!is_immediate && transfer->flags & MSG_WAITALL && !is_ready(descriptor, POLLRDHUP) &&
-      ioctl(descriptor->file, FIONREAD, &available) == 0 && (size_t)available < transfer->buffers.size) {
-    // No event says that enough bytes have arrived.
-    thread->attempt.deadline = NOW + policy.retry_ns;
-    return block(thread, RESTARTS);
   }
   note_file_change();
   return PASS;
 }
 
-// A stream has neither the address of a sender nor ancillary data.
-static void clear_sender(struct thread *thread) {
-  struct msghdr message;
-  if (thread->call == SYS_recvfrom && thread->args.sendto.name.address)
-    poke(thread, thread->args.sendto.name.size, &(int){0}, sizeof(int));
-  if (thread->call != SYS_recvmsg || !peek(thread, thread->args.sendmsg.message, &message, sizeof message)) return;
-  message.msg_namelen = message.msg_controllen = message.msg_flags = 0;
-  poke(thread, thread->args.sendmsg.message, &message, sizeof message);
+static long read_proxy(struct thread *thread, struct descriptor *descriptor, struct transfer *transfer) {
+  struct msghdr *header = &transfer->header;
+  long result;
+  if (object_of(descriptor, &udp_type)) {
+    result = receive_udp(thread, &transfer->buffers, header, transfer->flags);
+  } else {
+    result = descriptor->proxy->type->read(thread, descriptor, &transfer->buffers, transfer->flags);
+    // A stream has neither the address of a sender nor control messages.
+    header->msg_namelen = header->msg_controllen = header->msg_flags = 0;
+  }
+  if (result >= 0 && thread->call == SYS_recvmsg) poke(thread, thread->args.sendmsg.message, header, sizeof *header);
+  if (result >= 0 && thread->call == SYS_recvfrom && header->msg_name)
+    poke(thread, thread->args.sendto.name.size, &header->msg_namelen, sizeof(socklen_t));
+  return result;
 }
 
 long on_read(struct thread *thread) {
@@ -121,9 +160,7 @@ long on_read(struct thread *thread) {
   if (result < 0) return result;
   if (descriptor->kind == RANDOM_DEVICE) return read_random(thread, &transfer.buffers);
   if (descriptor->kind == CAN_BLOCK) return read_real(thread, descriptor, &transfer);
-  result = descriptor->proxy->type->read(thread, descriptor, &transfer.buffers, transfer.flags);
-  if (result >= 0) clear_sender(thread);
-  return result;
+  return read_proxy(thread, descriptor, &transfer);
 }
 
 bool report_bytes(struct thread *thread, enum report type, uint32_t id, const struct source *source, size_t offset,
@@ -138,16 +175,6 @@ bool report_bytes(struct thread *thread, enum report type, uint32_t id, const st
     report(type, id, chunk, part);
   }
   return true;
-}
-
-// Only one thread runs, so no other can see the flag.
-static long perform_nonblocking(struct thread *thread, const struct descriptor *descriptor) {
-  int flags = fcntl(descriptor->file, F_GETFL);
-  fcntl(descriptor->file, F_SETFL, flags | O_NONBLOCK);
-  long result = perform(thread);
-  fcntl(descriptor->file, F_SETFL, flags);
-  note_file_change();
-  return result;
 }
 
 static long write_rest(struct thread *thread, const struct descriptor *descriptor, const struct buffers *buffers) {
@@ -165,7 +192,7 @@ static long write_rest(struct thread *thread, const struct descriptor *descripto
 
 // A blocking write returns only when all bytes are written. The thread writes the first part, and the stepper the rest.
 static long write_real(struct thread *thread, struct descriptor *descriptor, const struct transfer *transfer) {
-  long result = check_send(thread, descriptor, transfer->destination);
+  long result = check_destination(thread, name_in(&transfer->header));
   if (result < 0) return result;
   note_file_change();
   if (transfer->flags & MSG_DONTWAIT || is_nonblocking(descriptor)) return PASS;
@@ -192,6 +219,7 @@ long on_write(struct thread *thread) {
   long result = describe(thread, &transfer);
   if (result < 0) return result;
   if (descriptor->kind == CAN_BLOCK) return write_real(thread, descriptor, &transfer);
+  if (object_of(descriptor, &udp_type)) return send_udp(thread, &transfer.buffers, &transfer.header, transfer.flags);
   struct source source = {.buffers = &transfer.buffers, .size = transfer.buffers.size};
   if (descriptor->is_log && !thread->attempt.is_retry)
     report_bytes(thread, OUTPUT, STANDARD_ERROR, &source, 0, source.size);
@@ -209,8 +237,7 @@ long on_sendfile(struct thread *thread) {
   if (fstat(from->file, &status) < 0 || !S_ISREG(status.st_mode)) return -EINVAL;
   if (to->kind == DISK_FILE) return write_to_disk(thread, to, NULL, -1);
   if (to->kind == CAN_BLOCK) {
-    long result = check_send(thread, to, (struct socket_name){0});
-    if (result == 0) result = perform_nonblocking(thread, to);
+    long result = perform_nonblocking(thread, to);
     return result == -EAGAIN && !is_nonblocking(to) ? await_file(thread, to, POLLOUT) : result;
   }
   long pointer = call.offset;
@@ -228,17 +255,18 @@ long on_sendfile(struct thread *thread) {
 // splice, tee and vmsplice. Not every kind of file supports them, so programs fall back to read and write.
 long on_splice(struct thread *thread) { return refuse(thread, ABSENT, EINVAL, "splice, tee or vmsplice"); }
 
-// recvmmsg and sendmmsg, as far as datagrams within the node need them.
+// recvmmsg and sendmmsg
 long on_message_batch(struct thread *thread) {
   const __auto_type call = thread->args.sendmmsg;
   struct descriptor *descriptor = held_descriptor(thread);
   struct msghdr first;
   if (!descriptor || !S_ISSOCK(descriptor->mode)) return PASS;
+  if (object_of(descriptor, &udp_type)) return transfer_udp_batch(thread);
   if (descriptor->kind == PROXY) return refuse(thread, UNSUPPORTED, ENOSYS, "recvmmsg or sendmmsg on a TCP socket");
   bool is_send = thread->call == SYS_sendmmsg;
   for (unsigned at = 0; is_send && at < MIN(call.count, IOV_MAX); at++) {
     if (!peek(thread, call.messages + (long)(at * sizeof(struct mmsghdr)), &first, sizeof first)) return -EFAULT;
-    long problem = check_send(thread, descriptor, (struct socket_name){(long)first.msg_name, first.msg_namelen});
+    long problem = check_destination(thread, name_in(&first));
     if (problem < 0) return problem;
   }
   long result = perform_nonblocking(thread, descriptor);
