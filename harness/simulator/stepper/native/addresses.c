@@ -158,7 +158,7 @@ struct socket *find_receiver(bool of_tcp, struct endpoint from, struct endpoint 
 
 long on_bind(struct thread *thread) {
   struct socket *socket = socket_of(thread);
-  if (!socket) return PASS;
+  if (!socket) return bind_netlink(thread);
   struct endpoint before = socket->local, wanted;
   long result = peek_endpoint(thread, socket, thread->args.named.name, EADDRNOTAVAIL, &wanted);
   if (result < 0) return result;

@@ -30,6 +30,7 @@ struct descriptor *descriptor_of(struct process *process, long number) {
   *it = (struct descriptor){file, 1, .mode = status.st_mode, .device = status.st_dev, .inode = status.st_ino};
   it->kind = kind_of(it, &status);
   it->is_log = it->kind == DISK_FILE && is_log(file);
+  it->is_netlink = it->kind == CAN_BLOCK && S_ISSOCK(it->mode) && is_route_socket(file);
   if (it->proxy) it->proxy->references++;
   process->descriptors = grow(process->descriptors, &process->descriptor_count, index + 1, sizeof(struct descriptor *));
   return process->descriptors[index] = it;

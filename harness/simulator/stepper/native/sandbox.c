@@ -1,9 +1,6 @@
 // The node's namespaces and its view of the files. The controller says what that view contains.
-#include <arpa/inet.h>
 #include <fcntl.h>
-#include <net/if.h>
 #include <sched.h>
-#include <sys/ioctl.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
@@ -57,16 +54,8 @@ void enter_namespaces(void) {
   must(mount("root", root, "tmpfs", MS_NOSUID, "mode=755"), "mount a memory file system");
 }
 
-// TCP never uses these interfaces, but programs look their own address up.
 void configure_host(void) {
   must(sethostname(configuration.host_name, strlen(configuration.host_name)), "set the host name");
-  int control = (int)must(socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0), "create a socket");
-  struct ifreq loopback = {.ifr_name = "lo", .ifr_flags = IFF_UP}, own = {.ifr_name = "lo:0"};
-  must(ioctl(control, SIOCSIFFLAGS, &loopback), "set up the loopback interface");
-  struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr = {configuration.address}};
-  memcpy(&own.ifr_addr, &address, sizeof address);
-  must(ioctl(control, SIOCSIFADDR, &own), "set the node's address");
-  close(control);
 }
 
 static void make_parents(char *path) {

@@ -1,7 +1,6 @@
 // The options and ioctls of TCP and UDP sockets. All options are kept. Those of timeouts, keep-alives, addresses,
 // buffers, lingering and control messages have an effect.
 #include <linux/sockios.h>
-#include <net/if.h>
 #include <netinet/tcp.h>
 #include <sys/ioctl.h>
 
@@ -160,23 +159,10 @@ long on_get_option(struct thread *thread) {
   return give_option(thread, &value, sizeof value);
 }
 
-// The program holds a Unix socket, which knows the interfaces but not their addresses.
-static long ask_about_interface(struct thread *thread) {
-  const __auto_type call = thread->args.control;
-  struct ifreq interface;
-  if (!peek(thread, call.value, &interface, sizeof interface)) return -EFAULT;
-  int file = (int)must(socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0), "create a socket");
-  long result =
-      ioctl(file, call.operation, &interface) < 0 ? -errno : give(thread, call.value, &interface, sizeof interface);
-  close(file);
-  return result;
-}
-
 long on_ioctl(struct thread *thread) {
   int request = thread->args.control.operation, count = 0;
-  if (request == SIOCGIFADDR || request == SIOCGIFBRDADDR || request == SIOCGIFDSTADDR || request == SIOCGIFNETMASK)
-    return socket_of(thread) ? ask_about_interface(thread) : PASS;
-  if (request != FIONREAD && request != SIOCOUTQ && request != SIOCOUTQNSD && request != SIOCATMARK) return PASS;
+  if (request != FIONREAD && request != SIOCOUTQ && request != SIOCOUTQNSD && request != SIOCATMARK)
+    return control_interface(thread);
   const struct socket *socket = socket_of(thread);
   if (!socket) return PASS;
   if (request == FIONREAD) count = is_tcp(socket) ? (int)socket->received.size : next_datagram_bytes(socket);

@@ -403,6 +403,7 @@ struct descriptor {
   enum stream stream;
   bool is_log, was_written;
   struct proxy *proxy;
+  bool is_netlink;
 };
 // Null if the number is not open.
 struct descriptor *descriptor_of(struct process *process, long number);
@@ -474,6 +475,23 @@ long describe_vector(const struct thread *thread, long address, unsigned long co
 // Reports some bytes of the source, and adds them to the hash. Returns false for a bad address.
 bool report_bytes(struct thread *thread, enum report type, uint32_t id, const struct source *source, size_t offset,
                   size_t size);
+
+// netlink.c
+bool is_route_socket(int file);
+// Returns PASS for any other kind of socket.
+long bind_netlink(struct thread *thread);
+long write_netlink(struct thread *thread, int file, const struct buffers *buffers);
+long read_netlink(struct thread *thread, int file, const struct buffers *buffers, int flags);
+// These add to the answer to the current request.
+void add_message(int type, const void *body, size_t size);
+void add_attribute(int type, const void *value, size_t size);
+
+// interfaces.c
+struct nlmsghdr;
+// Answers a request of netlink. Returns 0 or an error.
+int describe_network(const struct nlmsghdr *request);
+// Returns PASS for an ioctl that is not about an interface.
+long control_interface(struct thread *thread);
 
 // inodes.c
 void note_modified(dev_t device, ino_t inode);

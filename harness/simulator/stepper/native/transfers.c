@@ -131,6 +131,7 @@ static long read_real(struct thread *thread, struct descriptor *descriptor, cons
     bool is_write_only = (fcntl(descriptor->file, F_GETFL) & O_ACCMODE) == O_WRONLY;
     return is_write_only ? PASS : await_file(thread, descriptor, POLLIN);
   }
+  if (descriptor->is_netlink) return read_netlink(thread, descriptor->file, &transfer->buffers, transfer->flags);
   note_file_change();
   return PASS;
 }
@@ -218,6 +219,7 @@ long on_write(struct thread *thread) {
   if ((thread->call == SYS_pwrite64 || thread->call == SYS_pwritev) && !S_ISREG(descriptor->mode)) return -ESPIPE;
   long result = describe(thread, &transfer);
   if (result < 0) return result;
+  if (descriptor->is_netlink) return write_netlink(thread, descriptor->file, &transfer.buffers);
   if (descriptor->kind == CAN_BLOCK) return write_real(thread, descriptor, &transfer);
   if (object_of(descriptor, &udp_type)) return send_udp(thread, &transfer.buffers, &transfer.header, transfer.flags);
   struct source source = {.buffers = &transfer.buffers, .size = transfer.buffers.size};
