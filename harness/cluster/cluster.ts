@@ -4,6 +4,7 @@ import type { Injection, InjectionOf, ProcessInjection } from "../core/faults/fa
 import type { FaultName } from "../core/faults/faults.ts";
 import type { IoSite } from "../core/faults/io-sites.ts";
 import type { Incident } from "../core/history/notes.ts";
+import type { Stall } from "../core/history/stalls.ts";
 import type { NodeId } from "../core/ids.ts";
 import type { NodeNote } from "../core/verdicts/blocking.ts";
 import type { NotTested } from "../core/verdicts/not-tested.ts";
@@ -57,6 +58,8 @@ export interface Cluster {
   settledForMs?(): number;
   /** Lets the simulator stall threads from now on, if the seed has stalls. Replaces the previous duration. */
   allowStallsFor?(ms: number): void;
+  /** The stalls at code sites, on the driver's clock. Null or absent if no sites are known. */
+  stalls?(): readonly Stall[] | null;
   /** Reports each I/O event just before it happens. Call this before `start`. Absent if the driver cannot see them. */
   watchIo?(listener: IoListener): void;
   /** The proxy for clients in this process. Undefined unless the plan has a fault between clients and nodes. */

@@ -66,6 +66,8 @@ export function huntFlagsOf(values: HuntValues, subject: Subject): HuntFlags {
     seedTimeout,
     shrink,
     feedback: _feedback,
+    coverage: _coverage,
+    focus: _focus,
     prune: _prune,
     shrinkBudget: _shrinkBudget,
     ...ofRuns

@@ -94,6 +94,14 @@ export const HUNT_OPTIONS = {
       "on real nodes and for binaries: past 500 MB, keep only the plan and verdict of older passing runs",
       { default: true },
     ),
+    coverage: toggle("for simulated binaries: report the code that the hunt never ran", {
+      default: true,
+    }),
+    focus: option(
+      text("a part of a file's path or of a function's name, or a regular expression"),
+      "for simulated binaries: stall threads and report coverage only in the files or functions that match",
+      { defaultText: "the program and its dependencies" },
+    ),
     shrinkBudget: option(seconds(), "on real nodes, and for binaries: seconds to shrink", {
       defaultText: `${SHRINK_BUDGET_S}; ${STEPPED_SHRINK_BUDGET_S} in the simulator`,
     }),

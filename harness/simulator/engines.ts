@@ -21,6 +21,7 @@ import { type HostCommand, maelstromCommand, namedFiles } from "./stepper/placem
 import {
   commandsOf,
   hasSlowRuntime,
+  namesCodeSites,
   plannedStepper,
   type SteppedSystem,
   steppedRoles,
@@ -99,6 +100,11 @@ function steppedCommands({ name, nodes }: System, settings: Settings): readonly 
 /** Whether the start of a stepped node costs about a second of CPU. It must not be measured, or plans would not repeat. */
 export function startsSlowly({ name, nodes }: System, settings: Settings = {}): boolean {
   return nodes.kind === "server" && hasSlowRuntime(steppedSystem(name, nodes, settings));
+}
+
+/** Whether a program that the commands name has code sites. Reading them takes a few seconds for each new build. */
+export function hasCodeSites({ name, nodes }: System, settings: Settings): boolean {
+  return nodes.kind === "server" && namesCodeSites(steppedSystem(name, nodes, settings));
 }
 
 function steppedSystem(name: string, server: Server, settings: Settings): SteppedSystem {

@@ -9,6 +9,7 @@ import { LOG_ANOMALIES } from "./log-lines.ts";
 import { logReportSchema } from "./log-reports.ts";
 import { crashIn } from "./log-signatures.ts";
 import type { Op } from "./op.ts";
+import { type Stall, stallSchema } from "./stalls.ts";
 
 /** The faults that a `mockService` injects by itself. */
 export const MOCK_FAULTS = [
@@ -230,6 +231,8 @@ const noteSchema = z.discriminatedUnion("note", [
       .array(z.object({ message: z.string(), hint: z.string().exactOptional() }))
       .exactOptional(),
     ioSites: z.array(ioSiteSchema).readonly().exactOptional(),
+    /** Present if the programs had code sites. */
+    stalls: z.array(stallSchema).readonly().exactOptional(),
     /** A hash of all events of the run, if the driver is deterministic. */
     hash: z.string().exactOptional(),
   }),
@@ -312,4 +315,9 @@ export function haltsRun(note: HarnessNote | null): boolean {
 
 export function divergenceIn(history: History) {
   return harnessNotes(history).find((it) => it.note === "diverged");
+}
+
+/** Undefined unless the programs had code sites. */
+export function stallsIn(history: History): readonly Stall[] | undefined {
+  return harnessNotes(history).find((it) => it.note === "finished")?.stalls;
 }

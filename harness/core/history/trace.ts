@@ -177,9 +177,12 @@ export type TraceEvent =
   | StateChanged
   | ProcessEvent
   | (BaseEvent & { readonly kind: "synced" })
-  /** A program makes a system call on a file, one of its timers fires, or one of its connections starts or ends. */
+  /** A program makes a system call on a file, one of its timers fires, one of its connections starts or ends, or a thread stalls. */
   | (BaseEvent &
-      MessageFacts & { readonly kind: "local"; readonly of: "file" | "timer" | "socket" })
+      MessageFacts & {
+        readonly kind: "local";
+        readonly of: "file" | "timer" | "socket" | "thread";
+      })
   /** A line of the console output of a node. */
   | (BaseEvent & {
       readonly kind: "output";

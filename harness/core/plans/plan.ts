@@ -6,6 +6,7 @@ import { AUDITED_OPERATIONS } from "../history/audit.ts";
 import { logPatternSchema } from "../history/log-lines.ts";
 import { MOCK_FAULTS } from "../history/notes.ts";
 import { CONSISTENCY_MODELS, TRANSACTION_MODELS } from "../verdicts/consistency.ts";
+import { codeSitesSchema, type StallPolicy } from "./code-sites.ts";
 import { loadSchema } from "./load.ts";
 import { overloadSchema } from "./overload.ts";
 import { stepperPolicySchema } from "./stepper-policy.ts";
@@ -124,6 +125,8 @@ export const planSchema = z
         model: z.int().positive().exactOptional(),
         /** Absent in plans of model 1, which get the defaults. */
         policy: stepperPolicySchema.exactOptional(),
+        /** Default: the run has neither coverage nor stalls at code sites. */
+        sites: codeSitesSchema.exactOptional(),
       })
       .readonly()
       .exactOptional(),
@@ -346,4 +349,11 @@ export function mayHaveGaps(plan: Plan): boolean {
   return (
     isOneOfMany && (!hasRealPrograms(plan) || (schedule !== null && !schedule.generatesOperations))
   );
+}
+
+/** The plan of binaries with other stalls at code sites, or with none. */
+export function withStalls(plan: Plan, stalls: StallPolicy | null): Plan {
+  if (plan.stepper === undefined) return plan;
+  const { stalls: _, ...sites } = plan.stepper.sites ?? {};
+  return { ...plan, stepper: { ...plan.stepper, sites: { ...sites, ...(stalls && { stalls }) } } };
 }

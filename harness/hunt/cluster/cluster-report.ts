@@ -92,7 +92,7 @@ export function progressLine({ search, tally }: ClusterOutcome, planned: Planned
 
 export function runLine(
   planned: PlannedRun,
-  { failures, ownFailure, summary }: ClusterRun,
+  { failures, observation, ownFailure, summary }: ClusterRun,
   atMs: number,
 ): string {
   const { faultCount, operationCount, valid } = summary;
@@ -104,6 +104,7 @@ export function runLine(
     countOf(planned.plan.nodes.length, "node"),
     countOf(operationCount, "operation"),
     countOf(faultCount, "fault"),
+    ...(planned.plan.stepper?.sites?.stalls ? [countOf(observation.stalls ?? 0, "stall")] : []),
   ];
   return `${secondsOf(atMs)}  seed ${planned.plan.seed} is ${word}: ${size.join(", ")}${why ? `. ${why}` : ""}`;
 }

@@ -24,6 +24,9 @@ import { isInThisProcess, type Subject } from "../subject.ts";
 export interface ClusterHunt extends HuntFlags {
   readonly feedback: boolean;
   readonly prune: boolean;
+  readonly coverage: boolean;
+  /** Narrows the code sites to some files or functions. */
+  readonly focus: string | undefined;
   readonly shrinkBudgetMs: number;
   /** The command that starts the same hunt. */
   readonly command: string;
@@ -74,6 +77,8 @@ export async function clusterHuntOf(
     jobs: isHere ? 1 : jobs,
     feedback,
     prune: values.prune,
+    coverage: values.coverage,
+    focus: values.focus,
     shrinkBudgetMs: 1_000 * shrinkBudget,
     command: faultlineCommand(["hunt", ...changed, ...(args.length > 0 ? ["--", ...args] : [])]),
   };
@@ -158,6 +163,8 @@ function assertOptionsApply(values: HuntValues, on: Plan["driver"], isCluster: b
   };
   const otherDriver = `This hunt runs on ${on}. Remove the flag, or choose another driver with --on.`;
   if (on === "sim") refuse(["context", "registry"], "on real nodes", otherDriver);
+  if (on !== "sim" || !isCluster)
+    refuse(["coverage", "focus"], "of binaries in the simulator", otherDriver);
   if (isCluster)
     refuse(
       ["everyBug", "everyConfiguration", "ioFaults"],

@@ -7,7 +7,7 @@ import { maintenanceEvent } from "../../core/faults/maintenance.ts";
 import { beforeFinalReads } from "../../core/history/final-phase.ts";
 import type { History } from "../../core/history/history.ts";
 import { templateOf } from "../../core/history/log-lines.ts";
-import { harnessNotes, stuckIn } from "../../core/history/notes.ts";
+import { harnessNotes, stallsIn, stuckIn } from "../../core/history/notes.ts";
 import type { Op } from "../../core/history/op.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import { groupOfProcess } from "../../core/plans/client-groups.ts";
@@ -54,6 +54,8 @@ export const observationSchema = z.object({
   /** How long crashed nodes took to be ready again. */
   restartsMs: z.array(z.number()),
   sites: z.array(ioSiteSchema).readonly(),
+  /** The number of stalls at code sites. Absent if the programs have no sites. */
+  stalls: z.number().optional(),
   /** For how long the clients ran the workloads, without the final reads. */
   workMs: z.number(),
 });
@@ -134,9 +136,7 @@ export function observe(history: History, folder: RunFolder | null, plan: Plan):
     maintenance: records.flatMap(({ op }) => maintenanceEvent(op) ?? []),
     starved: [...starved],
     stuckAfter: faultsBeforeStuck(history),
-    unhealed: [...new Map(records.map(({ record }) => [record.fault, record])).values()].flatMap(
-      (it) => (it.phase === "stop" && it.outcome === "failed" ? it.fault : []),
-    ),
+    unhealed: unhealedIn(history),
     episodes: episodesIn(history).flatMap(({ op, planned }) =>
       planned ? { phase: planned[0], position: planned[1], atMs: op.time / NS_PER_MS } : [],
     ),
@@ -146,6 +146,7 @@ export function observe(history: History, folder: RunFolder | null, plan: Plan):
       it.phase === "start" && needsLeader(it.target) ? it.outcome !== "skipped" : [],
     ),
     restartsMs,
+    stalls: stallsIn(history)?.length,
     sites: harnessNotes(history).flatMap((it) => (it.note === "finished" && it.ioSites) || []),
     workMs:
       columns.count && Math.min(plan.timeLimitMs, beforeFinalReads(history).endNs / NS_PER_MS),
@@ -157,5 +158,12 @@ function faultsBeforeStuck(history: History): string[] {
   const fromIndex = episodesIn(history).at(-1)?.op.index ?? 0;
   return faultRecords(history).flatMap(({ op, record: { fault, outcome, phase } }) =>
     op.index > fromIndex && phase === "start" && outcome !== "skipped" ? fault : [],
+  );
+}
+
+function unhealedIn(history: History): string[] {
+  const latest = new Map(faultRecords(history).map(({ record }) => [record.fault, record]));
+  return [...latest.values()].flatMap((it) =>
+    it.phase === "stop" && it.outcome === "failed" ? it.fault : [],
   );
 }

@@ -49,7 +49,7 @@ export async function huntRunsInOrder(options: OrderedRunsOptions): Promise<void
   };
   const planAhead = (): void => {
     const ahead = plansAhead(jobs, plannedCount - tasks.length);
-    while (tasks.length < ahead && plannedCount < (seedCount ?? Infinity)) {
+    while (workOf(tasks) < ahead && plannedCount < (seedCount ?? Infinity)) {
       if (interrupt.aborted || (budget.aborted && plannedCount > 0)) return;
       const planned = search.next(NO_DEADLINE);
       const result = inTurn(() => simulate(planned, { ...options, interrupt })).then((run) =>
@@ -93,6 +93,11 @@ export async function huntRunsInOrder(options: OrderedRunsOptions): Promise<void
  */
 function plansAhead(jobs: number, finishedCount: number): number {
   return 1 + (jobs - 1) * (finishedCount < 2 * jobs ? 2 : 4);
+}
+
+/** In usual runs. A run that looks for races is much shorter. */
+function workOf(tasks: readonly Task[]): number {
+  return tasks.reduce((sum, it) => sum + (it.planned.plan.stepper?.sites?.stalls ? 1 / 4 : 1), 0);
 }
 
 async function simulate(

@@ -85,25 +85,30 @@ export function faultsFor(plan: Plan, system: System): Setting {
  * @param isBasic whether the stress values must be used.
  */
 export function chooseCluster(
-  { run, subject: { system } }: ClusterHunt,
+  hunt: ClusterHunt,
   choices: Choices,
   isBasic: boolean,
 ): Partial<RunFlags> {
+  const [{ run }, { system }] = [hunt, hunt.subject];
   if (traitsOf(system).server?.existing) return {};
   const nodeCounts = system.nodeCounts?.(run.settings);
   const nodeCount =
     run.nodeCount ?? (nodeCounts && nextSize(nodeCounts, system.nodeCount, choices));
   const isStressed = isBasic || choices.share("stress", 7 / 8);
+  return { nodeCount, ...(isStressed && stressedSettings(hunt, choices)) };
+}
+
+export function stressedSettings({ run, subject: { system } }: ClusterHunt, choices: Choices) {
   const stressed = system.settings.flatMap((it) => {
     const stress = stressOf(it, run.on);
-    return stress.length > 0 && isStressed ? [[it.name, choices.pick(it.name, stress)]] : [];
+    return stress.length > 0 ? [[it.name, choices.pick(it.name, stress)]] : [];
   });
   const settings = { ...Object.fromEntries(stressed), ...run.settings };
   try {
     system.checkSettings(settings);
-    return { nodeCount, settings };
+    return { settings };
   } catch (thrown) {
-    if (thrown instanceof UsageError) return { nodeCount };
+    if (thrown instanceof UsageError) return {};
     throw thrown;
   }
 }

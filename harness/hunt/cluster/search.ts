@@ -25,6 +25,7 @@ import {
 } from "./loads.ts";
 import type { Observation } from "./observe.ts";
 import type { PlannedPhase } from "./phases.ts";
+import { Races, withSites } from "./races.ts";
 import { chooseCluster, usualPlan, withGivenLoad, workloadsOf } from "./search-space.ts";
 import type { Knowledge } from "./store.ts";
 import { type TimeLeft, Timetable } from "./timetable.ts";
@@ -66,6 +67,7 @@ export class Search {
   readonly #capabilities: Capabilities;
   readonly #knowledge: Knowledge;
   readonly #timetable: Timetable;
+  readonly #races: Races;
   readonly #firstSeed: number;
   #count = 0;
   #scale = 1;
@@ -78,6 +80,7 @@ export class Search {
     this.#knowledge = knowledge;
     this.#firstSeed = hunt.run.seed ?? knowledge.nextSeed;
     const usual = usualPlan(hunt, capabilities);
+    this.#races = new Races(hunt, capabilities, usual);
     const { audited, workloads } = workloadsOf(hunt, usual);
     this.workloads = [...new Set([...workloads, audited].flatMap((it) => it?.name ?? []))];
     this.isAudited = audited !== undefined;
@@ -98,13 +101,23 @@ export class Search {
     const isFirst = this.#count === 0;
     const seed = this.#firstSeed + this.#count++;
     this.#knowledge.nextSeed = Math.max(this.#knowledge.nextSeed, seed + 1);
+    const { phases, plan } = this.#races.isDue()
+      ? this.#races.plan(
+          seed,
+          new Choices(this.#knowledge.choices, random(seed, "search", "races")),
+        )
+      : this.#withFaults(seed, time, isFirst);
+    const reproduce = commandFor?.(seed) ?? commandToReplay(plan, run.out);
+    return { isFirst, phases, plan: { ...plan, reproduce } };
+  }
+
+  #withFaults(seed: number, time: TimeLeft, isFirst: boolean): Omit<PlannedRun, "isFirst"> {
     const outline = this.#outlineOf(seed);
     for (const fault of outline.base.faults) this.faults.add(fault);
     const timetable = this.#timetable.fill(outline.base, outline.main.name, time, isFirst);
     const faulty = this.#simulated(timetable.faulty, outline.loads.choices);
     const { phases, plan } = this.#withClients(outline, { ...timetable, faulty });
-    const reproduce = commandFor?.(seed) ?? commandToReplay(plan, run.out);
-    return { isFirst, phases, plan: { ...plan, reproduce } };
+    return { phases, plan: withSites(plan, this.#hunt) };
   }
 
   #outlineOf(seed: number): Outline {
@@ -212,6 +225,9 @@ export class Search {
 
   /** @param nowMs the time since the start of the hunt. */
   learn(run: PlannedRun, observation: Observation, nowMs: number): void {
+    this.#races.hasSites ||= observation.stalls !== undefined;
+    // Stalls distort the pace of the system, and may be why an episode reached something new.
+    if (run.plan.stepper?.sites?.stalls) return;
     // Faults that the user has timed may be meant to stop most requests, and a hunt without faults aims for conflicts.
     if (run.plan.phases && run.plan.faults.length > 0 && this.#hunt.fixed.rate === undefined)
       this.#scale = nextScale(this.#scale, observation);

@@ -1,7 +1,9 @@
 // Any rebuild of a stepped program changes all its timing, so one passing replay proves nothing. A similar run has
 // the same plan with other noise: other delays, and another order of threads.
 
-import type { Plan } from "../../core/plans/plan.ts";
+import type { History } from "../../core/history/history.ts";
+import { stallsIn } from "../../core/history/notes.ts";
+import { type Plan, withStalls } from "../../core/plans/plan.ts";
 import { countOf } from "../../core/text/numbers.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
 import { simulate } from "../simulate.ts";
@@ -33,9 +35,13 @@ export interface SimilarOptions {
   readonly onRun?: (soFar: SimilarRuns, count: number) => void;
 }
 
-/** Attempt 0 is the plan itself. */
+/** Attempt 0 is the plan itself. A single stall would seldom meet its request again, so other attempts have many. */
 export function withOtherNoise(plan: Plan, attempt: number): Plan {
-  return attempt === 0 ? plan : { ...plan, noiseSeed: otherNoise(plan.noiseSeed, attempt) };
+  if (attempt === 0) return plan;
+  const noisy = { ...plan, noiseSeed: otherNoise(plan.noiseSeed, attempt) };
+  if (!plan.stepper?.sites?.stalls) return noisy;
+  const { window: _, ...stalls } = plan.stepper.sites.stalls;
+  return withStalls(noisy, stalls);
 }
 
 /** Simulates similar runs until one fails. */
@@ -44,10 +50,13 @@ export async function trySimilarRuns(plan: Plan, options: SimilarOptions): Promi
   let soFar: SimilarRuns = { runs: 0, passed: 0, failing: null, reason: null };
   while (soFar.runs < count && soFar.failing === null && !interrupt?.aborted) {
     const similar = withOtherNoise(plan, soFar.runs + (startsExactly ? 0 : 1));
-    const { verdict } = await simulate(similar, { subject, ...(interrupt && { interrupt }) });
+    const { history, verdict } = await simulate(similar, {
+      subject,
+      ...(interrupt && { interrupt }),
+    });
     if (interrupt?.aborted) break;
     const failing = hasFailed(verdict) ? similar : null;
-    const reason = failing ? null : whyNotPassed(verdict, plan);
+    const reason = failing ? null : (whyNotPassed(verdict, plan) ?? missedStalls(history, plan));
     const passed = soFar.passed + Number(!failing && reason === null);
     soFar = { runs: soFar.runs + 1, passed, failing, reason: reason ?? soFar.reason };
     onRun?.(soFar, count);
@@ -60,6 +69,12 @@ function whyNotPassed({ doubts, nemesis, reason, valid }: VerdictDocument, { fau
   if (valid === false || doubts?.length) return reason;
   const isHit = Object.values(nemesis).some(({ installed }) => installed > 0);
   return isHit || faults.length === 0 ? null : "No fault took effect.";
+}
+
+function missedStalls(history: History, { stepper }: Plan): string | null {
+  const [site] = stepper?.sites?.stalls?.only ?? [];
+  if (site === undefined || stallsIn(history)?.length) return null;
+  return `No thread stalled in ${site.function}. If you have renamed or removed it, hunt again with --focus.`;
 }
 
 export function neededRuns({ failureRate }: Plan): number {

@@ -31,8 +31,11 @@ export function replayable(
   const here = hasServers
     ? plannedEngines(system, recorded.settings, isExact ? engines : null)
     : {};
-  const policy = stepper?.policy;
-  const now = here.stepper && policy ? { ...here, stepper: { ...here.stepper, policy } } : here;
+  const { policy, sites } = stepper ?? {};
+  const now =
+    here.stepper && policy
+      ? { ...here, stepper: { ...here.stepper, policy, ...(sites && { sites }) } }
+      : here;
   // On a real driver, the run stores its versions when the nodes are ready.
   const versions =
     system && now.engines && expectedVersions(system, recorded.settings, driver, now.engines);

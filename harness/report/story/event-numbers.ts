@@ -27,6 +27,8 @@ function eventOf({ atUs, fault, kind, operation, text, who }: Step, { events }: 
     );
     return (end && responseTo(end, events)) ?? call?.id;
   }
+  if (kind === "fault" && text.includes(" stalled for "))
+    return events.find((it) => it.kind === "local" && it.of === "thread" && isThen(it))?.id;
   if (kind === "fault")
     return events.find((it) => it.kind === "fault" && it.fault === fault && it.atUs >= atUs - 1)
       ?.id;

@@ -17,6 +17,7 @@ import { withEventNumbers } from "./event-numbers.ts";
 import { historySteps, stepAt } from "./history-steps.ts";
 import { logSteps } from "./log-steps.ts";
 import { stackSteps } from "./stack-steps.ts";
+import { stallSteps } from "./stall-steps.ts";
 import { NO_CODE, type Step } from "./step.ts";
 import type { Story } from "./story.ts";
 import { FIRST_ERROR, lastWorkOf } from "./stuck-steps.ts";
@@ -91,7 +92,8 @@ export function serverStoryOf(
   const operations = all.filter(({ kind }) => kind === "operation");
   const omitted = isUnrecovered ? operations : operations.slice(half, -half);
   const missed = anomaly === "lost-write" && blame && !blame.isCounter ? operations.at(-1) : null;
-  const known = [...all, ...work.flatMap((it) => it.steps)]
+  const stalls = stallSteps(data.history, finding, wrongNs ?? data.history.endNs);
+  const known = [...all, ...stalls, ...work.flatMap((it) => it.steps)]
     .filter((it) => !omitted.includes(it))
     .map((it) => (it === missed ? { ...it, text: `misses the write: ${it.text}` } : it));
   const stacks = isUnrecovered && checker !== "nodes" ? stackSteps(data) : [];

@@ -79,12 +79,14 @@ export async function runPlan(given: RunOptions): Promise<History> {
   noteBlocked(options, journal);
   const limits = cluster.limits?.().map(({ kind: _, ...limit }) => limit) ?? [];
   const ioSites = cluster.ioSites?.();
+  const stalls = cluster.stalls?.()?.map((it) => ({ ...it, atNs: clock.inRun(it.atNs) }));
   journal.note({
     note: "finished",
     messages,
     ...logs,
     ...(limits.length > 0 && { limits }),
     ...(ioSites && { ioSites }),
+    ...(stalls && { stalls }),
     ...(watch ? { hash: watch.hash() } : {}),
   });
   return journal.history();

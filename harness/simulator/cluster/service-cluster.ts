@@ -8,6 +8,7 @@ import { ClientFaults } from "../../cluster/proxy/client-faults.ts";
 import { onceNodeOf, portsOf, roleOf, startInOrder } from "../../cluster/server/roles.ts";
 import { HarnessError } from "../../core/errors.ts";
 import { type IoSite, IoSites } from "../../core/faults/io-sites.ts";
+import type { Stall } from "../../core/history/stalls.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { DEFAULT_POLICY } from "../../core/plans/stepper-policy.ts";
 import { deriveSeed } from "../../core/random.ts";
@@ -207,7 +208,11 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
 
   limits(): readonly NotTested[] {
     const usesSqlite = [...this.members.values()].some(({ node }) => hasDatabases(node.machine));
-    return usesSqlite ? [SQLITE_LIMIT] : [];
+    return [...(usesSqlite ? [SQLITE_LIMIT] : []), ...(this.#options.code?.limits() ?? [])];
+  }
+
+  stalls(): readonly Stall[] | null {
+    return this.#options.code?.hasSites ? this.#options.code.stalls : null;
   }
 
   ioSites(): readonly IoSite[] | null {

@@ -13,6 +13,7 @@ import type { Role, Server } from "../../cluster/server/server.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { DEFAULT_POLICY, type StepperPolicy } from "../../core/plans/stepper-policy.ts";
 import { deriveSeed, random, type Seed } from "../../core/random.ts";
+import type { RunCode } from "../code/code.ts";
 import type { ServiceObserver } from "../engine/incarnation.ts";
 import { SimClock } from "../engine/sim-clock.ts";
 import type { World } from "../engine/world.ts";
@@ -53,6 +54,7 @@ export interface ServiceClusterOptions {
   /** The roles whose programs run under a stepper. Default: none. */
   readonly stepped?: ReadonlySet<Role>;
   readonly policy?: StepperPolicy | undefined;
+  readonly code?: RunCode | undefined;
   /** Whether clients connect through a proxy, which faults between clients and nodes need. */
   readonly hasClientProxy?: boolean;
   /** Whether a fault may corrupt the files of stepped nodes. */
@@ -86,7 +88,7 @@ export function nodeOf(
   { realSetup, reportDeparture, tcp, ...hooks }: NodeHooks,
 ): { readonly node: ServerNode; readonly endpoint: PlacedEndpoint } {
   const { bugs = [], engines, nodes, server, settings, stepped } = options;
-  const { diskLatencyMs, folder, observer, policy = DEFAULT_POLICY, seed } = options;
+  const { code, diskLatencyMs, folder, observer, policy = DEFAULT_POLICY, seed } = options;
   // Many binaries listen only on an IP address, which is also what a definition gets in containers.
   const hostOf = (node: NodeId) => (stepped?.size ? tcp.ipOf(node) : node);
   const addressAt = (node: NodeId) => addressOf(node, hostOf(node), portsOf(server, node));
@@ -109,7 +111,10 @@ export function nodeOf(
     };
     const own = { name, seed, policy, observer, tcp, dataFolder, diskMegabytes, logs, launch };
     const threading = random(seed, "threading").pick(policy.threadings);
-    return { node: new SteppedNode({ ...hooks, ...own, threading, reportDeparture }), endpoint };
+    return {
+      node: new SteppedNode({ ...hooks, ...own, code, threading, reportDeparture }),
+      endpoint,
+    };
   }
   const { mock } = role;
   const used = engines?.get(role);

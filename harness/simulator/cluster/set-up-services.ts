@@ -4,6 +4,7 @@ import { isClientFault } from "../../core/faults/fault-types.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { deriveSeed } from "../../core/random.ts";
 import { reportActivity } from "../activity.ts";
+import { RunCode } from "../code/code.ts";
 import { Assertions } from "../engine/assertions.ts";
 import type { ServiceObserver } from "../engine/incarnation.ts";
 import type { World } from "../engine/world.ts";
@@ -114,6 +115,10 @@ function clusterOf(
       plan.stepper?.roles.map((it) => server.roles?.[it] ?? server.onceRoles?.[it] ?? server),
     ),
     policy: plan.stepper?.policy,
+    code:
+      plan.stepper?.sites && plan.stepper.roles.length > 0
+        ? new RunCode(plan.stepper.sites)
+        : undefined,
     holdsPackets: plan.holdsPackets,
     hasClientProxy: plan.faults.some(isClientFault),
     hasCorruption: plan.faults.includes("corruption"),

@@ -1,4 +1,5 @@
 import type { Loss } from "../../cluster/cluster.ts";
+import type { Stall } from "../../core/history/stalls.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Seed } from "../../core/random.ts";
 import type { Cancel } from "../../core/time/clock.ts";
@@ -179,6 +180,7 @@ export interface ServiceObserver {
   /** Called just before the callback. @param timer its async resource. */
   onTimer?(node: string, type: "timeout" | "interval", ms: number, timer: object): void;
   onFile?(node: NodeId, call: FileCall): void;
+  onStall?(stall: Stall): void;
   onSynced?(node: NodeId): void;
   onPowerLost?(
     node: NodeId,

@@ -18,7 +18,7 @@ import { MaelstromNode, type MaelstromNodeOptions } from "./maelstrom-node.ts";
 export interface MaelstromClusterOptions
   extends Pick<
     MaelstromNodeOptions,
-    "command" | "initTimeoutMs" | "observer" | "policy" | "seed" | "simulation"
+    "code" | "command" | "initTimeoutMs" | "observer" | "policy" | "seed" | "simulation"
   > {
   readonly nodes: readonly NodeId[];
   readonly linkConditions: LinkConditions;

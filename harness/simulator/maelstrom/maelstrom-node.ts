@@ -17,6 +17,7 @@ import { LineSplitter } from "../../node/line-splitter.ts";
 import type { Message } from "../../node/message.ts";
 import { NOT_JSON, parseMessage } from "../../node/parse-message.ts";
 import { isIn } from "../cluster/shared-faults.ts";
+import type { RunCode } from "../code/code.ts";
 import { wordOf } from "../engine/event-hash.ts";
 import type { Ending, ServiceObserver } from "../engine/incarnation.ts";
 import type { SimClock } from "../engine/sim-clock.ts";
@@ -34,6 +35,7 @@ export interface MaelstromNodeOptions extends Init {
   readonly simulation: Simulation;
   readonly seed: Seed;
   readonly policy: StepperPolicy;
+  readonly code?: RunCode | undefined;
   readonly command: HostCommand;
   readonly initTimeoutMs: number;
   /** Its `onOutput` receives only stderr. */
@@ -80,6 +82,7 @@ export class MaelstromNode implements Inlet {
       name: id,
       seed,
       policy,
+      code: options.code,
       hasInput: true,
       dataFolder: "/faultline/data",
       diskMegabytes: undefined,

@@ -11,6 +11,7 @@ import type {
   SimSetupOptions,
   SimulatedCase,
 } from "../cluster/set-up-programs.ts";
+import { RunCode } from "../code/code.ts";
 import { World } from "../engine/world.ts";
 import { findProgram, type HostCommand, maelstromCommand } from "../stepper/placement.ts";
 import { MaelstromCluster } from "./maelstrom-cluster.ts";
@@ -40,6 +41,7 @@ export function setUpMaelstrom(
     messageObserver,
     nodes: plan.nodes,
     policy: plan.stepper?.policy ?? DEFAULT_POLICY,
+    code: plan.stepper?.sites && new RunCode(plan.stepper.sites),
     seed: deriveSeed(plan.noiseSeed, "cluster"),
     linkConditions: { latency, lossPpm, duplicatePpm, reorderPpm },
     introduction: workload?.introduction?.(plan),

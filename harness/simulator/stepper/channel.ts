@@ -10,6 +10,8 @@ const NOTHING = Buffer.alloc(0);
 /** One stepper's process, and the socket to it. All methods are synchronous, and work during a simulated event. */
 export class Channel {
   readonly pid: number;
+  /** Answers a question, for which the stepper waits in the middle of a turn. */
+  onQuestion = (_question: Report): Buffer => NOTHING;
   readonly #socket: SyncSocket;
   readonly #releaseCore: () => void;
   #unsent = Buffer.allocUnsafe(1 << 16);
@@ -74,6 +76,8 @@ export class Channel {
    */
   answer(timeoutMs: number): readonly Report[] | null {
     while (this.#reports.at(-1)?.type !== "idle" && !this.#socket.isEnded) {
+      if (this.#reports.at(-1)?.type === "question")
+        this.send({ command: "answer", data: this.onQuestion(this.#reports.pop() as Report) });
       const bytes = this.#socket.read(timeoutMs);
       if (bytes.length === 0 && !this.#socket.isEnded) return null;
       this.#parse(bytes);

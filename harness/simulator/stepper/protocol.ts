@@ -27,6 +27,9 @@ export const COMMAND = {
   breakAt: 41,
   datagramArrived: 50,
   datagramRefused: 51,
+  useSites: 60,
+  armSites: 61,
+  answer: 62,
 } as const;
 export type Command = keyof typeof COMMAND;
 
@@ -52,7 +55,11 @@ export const REPORTS = [
   "portClosed",
   "datagramSent",
   "datagramQueued",
+  "siteRan",
+  "question",
 ] as const;
+
+export const QUESTIONS = ["program", "library", "arrival", "agent"] as const;
 
 export const STREAMS = ["stdout", "stderr", "assertions"] as const;
 export type Stream = (typeof STREAMS)[number];

@@ -8,6 +8,7 @@ import { UsageError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { StepperPolicy, Threading } from "../../core/plans/stepper-policy.ts";
 import { deriveSeed, drawBelow, type Seed } from "../../core/random.ts";
+import type { RunCode } from "../code/code.ts";
 import type { Ending, Machine, ServiceObserver } from "../engine/incarnation.ts";
 import { SimClock } from "../engine/sim-clock.ts";
 import { LastOutput } from "../nodejs/last-output.ts";
@@ -17,6 +18,7 @@ import type { Call } from "./disk/events.ts";
 import type { LossEvidence } from "./disk/loss-evidence.ts";
 import type { SteppedDisk } from "./disk/stepped-disk.ts";
 import { LIMITS } from "./limits.ts";
+import { NodeCode } from "./node-code.ts";
 import {
   type HostCommand,
   hostPathOf,
@@ -47,6 +49,8 @@ export interface SteppedNodeOptions {
   readonly policy: StepperPolicy;
   /** Default: one processor, and no stalls. */
   readonly threading?: Threading;
+  /** Default: the run has neither coverage nor stalls at code sites. */
+  readonly code?: RunCode | undefined;
   readonly dataFolder: string;
   readonly diskMegabytes: number | undefined;
   readonly logs: readonly string[];
@@ -122,6 +126,7 @@ export class SteppedNode {
       hasInput,
       policy: this.#options.policy,
       threading: this.#options.threading,
+      code: this.#options.code && new NodeCode(this.#options.code, this.machine, launch.env),
       view: {
         ...placedFiles(launch),
         hosts: tcp?.hostsSeenBy(this.name) ?? new Map([[this.name, LONE_ADDRESS]]),

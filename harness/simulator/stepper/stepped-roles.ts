@@ -19,6 +19,7 @@ import type { Plan } from "../../core/plans/plan.ts";
 import { DEFAULT_POLICY } from "../../core/plans/stepper-policy.ts";
 import { isPackaged } from "../../software/software.ts";
 import type { Settings } from "../../system/system.ts";
+import { tableOfBinary } from "../code/code.ts";
 import { isOtherProgram } from "../nodejs/node-command.ts";
 import { findProgram, type HostCommand, namedFiles, placedText } from "./placement.ts";
 
@@ -72,15 +73,25 @@ export function hasSlowRuntime(system: SteppedSystem): boolean {
   });
 }
 
+export function namesCodeSites(system: SteppedSystem): boolean {
+  const paths = [...commandsOf(system).values()].flatMap(pathsOf);
+  return paths.some((path) => statSync(path).isFile() && !("why" in tableOfBinary(path)));
+}
+
+type Command = HostCommand & { readonly program?: string | undefined };
+
+function pathsOf(command: Command): readonly string[] {
+  const main = command.program === undefined ? null : findProgram(command, command.program);
+  return [...namedFiles(command).map(({ path }) => path), ...(main === null ? [] : [main])];
+}
+
 /** What a new run of these commands depends on. */
 export function stepperFacts(
-  commands: readonly (HostCommand & { readonly program?: string | undefined })[],
+  commands: readonly Command[],
 ): Omit<NonNullable<Plan["stepper"]>, "roles"> {
-  const programs = commands.flatMap((it) => {
-    const main = it.program === undefined ? null : findProgram(it, it.program);
-    const paths = [...namedFiles(it).map(({ path }) => path), ...(main === null ? [] : [main])];
-    return paths.map((path) => [nameOf(path, it), digestOf(path)]);
-  });
+  const programs = commands.flatMap((it) =>
+    pathsOf(it).map((path) => [nameOf(path, it), digestOf(path)]),
+  );
   return {
     programs: Object.fromEntries(programs),
     kernel: release(),

@@ -20,6 +20,7 @@ import { type Debuggee, debuggeeOf } from "./debuggee.ts";
 import { SteppedDisk } from "./disk/stepped-disk.ts";
 import { callsIn, configurationOf, dueUsOf, endingOf, hashOf, turnOf } from "./layouts.ts";
 import { LIMITS } from "./limits.ts";
+import type { NodeCode } from "./node-code.ts";
 import type { PlacedCommand } from "./placement.ts";
 import { limitProblem, outsideHostProblem, type Problem, problemOf } from "./problems.ts";
 import { type Frame, type Report, STREAMS, type Stream, strings, words } from "./protocol.ts";
@@ -39,6 +40,8 @@ export interface StepperOptions {
   readonly policy: StepperPolicy;
   /** Default: one processor, and no stalls. */
   readonly threading?: Threading | undefined;
+  /** Default: the programs get no breakpoints. */
+  readonly code?: NodeCode | undefined;
   /** Whether stdin gets the bytes of {@link Stepper.write}. Default: it is empty. */
   readonly hasInput?: boolean;
   /** The name in messages. Default: that of the node. */
@@ -101,6 +104,7 @@ export class Stepper {
       this.close();
       throw thrown;
     }
+    options.code?.attach(this.#channel, this.root);
     options.machine.observer.onStepper?.(this.#openDebuggee());
   }
 
@@ -247,6 +251,7 @@ export class Stepper {
     const life = this.#life as Life;
     this.#cancelTurn = null;
     life.connections?.postChanges();
+    this.#options.code?.stalls?.onTurn(this.stallsUntilUs);
     this.#clearTurn();
     this.#postTurn(0);
     let reports = suspendFor ? this.#channel.ask(PATIENCE_MS) : this.#ask();
@@ -282,6 +287,7 @@ export class Stepper {
       } else if (type === "exited") ending = endingOf(id);
       else if (type === "problem") onProblem(problemOf(report, this.#name, hostPathOf));
       else if (type === "disk") this.disk.onReport(report);
+      else if (type === "siteRan") this.#options.code?.onSiteRan(report);
       else if (type === "calls") machine.observer.onCalls?.(this.#name, callsIn(data));
       else if (life.connections) life.connections.onReport(report);
       else if (type === "connect") this.#refuseConnection(id);

@@ -1,5 +1,6 @@
 import { TraceLog } from "../../cluster/common/trace-log.ts";
 import type { Op } from "../../core/history/op.ts";
+import { stallText } from "../../core/history/stalls.ts";
 import { clientLane, type Inspection, type Trace } from "../../core/history/trace.ts";
 import { NEMESIS, type NodeId } from "../../core/ids.ts";
 import type { ProcessEvent, Segment, ServiceObserver, SocketCall } from "../engine/incarnation.ts";
@@ -86,6 +87,14 @@ export class ServiceTraceRecorder {
         onReceived: (segment) => this.#onReceived(segment),
         onLost: (segment, why) => this.#onLost(segment, why),
       }),
+      onStall: (it) =>
+        this.#log.add({
+          kind: "local",
+          lane: it.node,
+          of: "thread",
+          type: "stall",
+          detail: stallText(it),
+        }),
       onSynced: (lane) => this.#log.add({ kind: "synced", lane }),
       onPowerLost: (lane, lost, kept, changes = []) => {
         const lostEvents = this.#files?.eventsOf(lane, changes);

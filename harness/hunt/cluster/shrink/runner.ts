@@ -17,12 +17,14 @@ import { fingerprintOf } from "../../fingerprint.ts";
 import { commandToReplay } from "../../replay/command-to-replay.ts";
 import { traceWithSources } from "../../simulate.ts";
 import { caseFor, type Subject } from "../../subject.ts";
-import { failedGroupOf } from "./timeline.ts";
+import { failedGroupOf, firstMomentMs } from "./timeline.ts";
 
 /** A failed run on real nodes, whose folder is temporary. */
 export interface LiveFailure {
   /** The clients that saw the violation, if the plan has groups. */
   readonly group: ClientGroup | undefined;
+  /** The time of the first wrong result. Undefined if only the end of the run showed the failure. */
+  readonly atMs: number | undefined;
   readonly plan: Plan;
   readonly folder: RunFolder;
   readonly execution: Execution;
@@ -90,7 +92,8 @@ export class LiveRunner {
         if (outcome === "failed") {
           const [result] = Object.values(resultsNamed(verdict.checkers, this.fingerprint ?? ""));
           const group = failedGroupOf(result?.findings ?? [], history, plan);
-          return { outcome: { plan, folder, execution, group }, text, injected };
+          const atMs = firstMomentMs(result?.findings ?? [], history);
+          return { outcome: { plan, folder, execution, group, atMs }, text, injected };
         }
         run = { outcome, text, injected };
       }

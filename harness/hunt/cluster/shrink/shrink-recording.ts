@@ -1,4 +1,5 @@
 import { type FaultWindow, faultWindows } from "../../../core/faults/faults.ts";
+import { stallsIn } from "../../../core/history/notes.ts";
 import type { Plan } from "../../../core/plans/plan.ts";
 import { countOf } from "../../../core/text/numbers.ts";
 import { resultsNamed } from "../../../core/verdicts/named-failure.ts";
@@ -14,8 +15,9 @@ import {
   withLeaderTargets,
 } from "./schedule.ts";
 import { type Shrunk, shrink } from "./shrink.ts";
+import { shrinkStalls } from "./stalls.ts";
 import { failedGroupOf, firstMomentMs } from "./timeline.ts";
-import type { Candidate } from "./trials.ts";
+import type { Candidate, TrialOptions } from "./trials.ts";
 
 export interface ShrinkRequest extends LiveRunnerOptions {
   readonly budgetMs: number;
@@ -65,16 +67,7 @@ export async function shrinkRecording(
   budget.onabort = () => {};
   try {
     printStatus(`Shrinking for up to ${seconds(budgetMs)}, from ${from}.`);
-    const shrunk = await shrink({
-      timelines:
-        replayed.schedule === null && history
-          ? [timelineOfPhases(replayed, history, atMs)]
-          : [scheduled(withLeaderTargets(plan, recording)), scheduled(plan)],
-      atMs,
-      failedGroup: history
-        ? failedGroupOf(named?.findings ?? [], history, replayed)?.firstKey
-        : undefined,
-      usesKeys,
+    const trying: TrialOptions & { onSmallest(it: Candidate): void } = {
       isSimulated,
       async run(tried, stop) {
         const { injected, outcome, text } = await runner.run(tried, stop);
@@ -88,7 +81,23 @@ export async function shrinkRecording(
       maxRuns,
       onSmallest: (it) =>
         printStatus(`Smallest so far: ${sizeOf(it.plan, injectedIn(it).length)}; ${rateText(it)}.`),
-    });
+    };
+    const policy = replayed.stepper?.sites?.stalls;
+    const stalls = (history && stallsIn(history)) ?? [];
+    const shrunk = policy
+      ? await shrinkStalls({ ...trying, plan: replayed, policy, stalls, atMs })
+      : await shrink({
+          ...trying,
+          timelines:
+            replayed.schedule === null && history
+              ? [timelineOfPhases(replayed, history, atMs)]
+              : [scheduled(withLeaderTargets(plan, recording)), scheduled(plan)],
+          atMs,
+          failedGroup: history
+            ? failedGroupOf(named?.findings ?? [], history, replayed)?.firstKey
+            : undefined,
+          usesKeys,
+        });
     const end = interrupt.aborted ? "interrupt" : shrunk.end;
     const { failure, failures = 0, runs = 0 } = shrunk.smallest ?? {};
     const measured = isSimulated && { failureRate: { failures, runs } };
@@ -125,11 +134,19 @@ function sizeText(plan: Plan, usesKeys: boolean, injected?: number): string {
     isAsPlanned
       ? countOf(injected ?? planned, "fault")
       : `${countOf(injected, "fault")} (${planned} planned)`,
+    ...stallsText(plan),
     ...(plan.groups ? [countOf(plan.groups.length, "workload")] : []),
     ...(usesKeys && !plan.groups ? [countOf(plan.keyCount, "key")] : []),
     countOf(plan.concurrency, "client"),
     seconds(plan.timeLimitMs, 1),
   ].join(", ");
+}
+
+function stallsText({ stepper }: Plan): readonly string[] {
+  if (!stepper?.sites?.stalls) return [];
+  const { only, window } = stepper.sites.stalls;
+  if (window) return [countOf(window.count, "stall")];
+  return [`stalls at ${only ? countOf(only.length, "site") : "any site"}`];
 }
 
 export function rateText({ failures, runs }: Candidate): string {

@@ -47,7 +47,16 @@ export class Trials {
   /** Equal plans share their results. */
   of(plan: Plan): Candidate {
     const { phases, concurrency, groups, keyCount, schedule, timeLimitMs } = plan;
-    const key = JSON.stringify([schedule, timeLimitMs, concurrency, keyCount, phases, groups]);
+    const stalls = [plan.stepper?.sites, plan.noiseSeed];
+    const key = JSON.stringify([
+      schedule,
+      timeLimitMs,
+      concurrency,
+      keyCount,
+      phases,
+      groups,
+      ...stalls,
+    ]);
     const candidate = this.#candidates.get(key) ?? { plan, runs: 0, failures: 0, unknowns: 0 };
     this.#candidates.set(key, candidate);
     return candidate;

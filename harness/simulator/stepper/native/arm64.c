@@ -92,6 +92,9 @@ unsigned long program_counter(const struct thread *thread) { return thread->regi
 
 unsigned long stack_pointer(const struct thread *thread) { return thread->registers.sp; }
 
+// The trap comes before the instruction.
+void rewind_to_breakpoint(struct user_regs_struct *registers) { (void)registers; }
+
 // A step makes each exclusive store fail, so its retries would look like a spin.
 bool can_single_step(const struct thread *thread) {
   uint32_t code;

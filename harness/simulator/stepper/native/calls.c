@@ -71,6 +71,18 @@ static struct sock_filter *add_condition(struct sock_filter *next, const struct 
   return next;
 }
 
+// Stops where a private mapping of a file is executable. Any other call goes on with its number loaded.
+static struct sock_filter *add_code_condition(struct sock_filter *next) {
+  *next++ = UNLESS(SYS_mmap, 6);
+  *next++ = LOAD(args[INDEX_OF(mmap.flags)]);
+  *next++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JSET, MAP_SHARED | MAP_ANONYMOUS, 3, 0);
+  *next++ = LOAD(args[INDEX_OF(mmap.protection)]);
+  *next++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JSET, PROT_EXEC, 0, 1);
+  *next++ = RETURN(SECCOMP_RET_TRACE);
+  *next++ = LOAD(nr);
+  return next;
+}
+
 void install_filter(void) {
   struct sock_filter filter[2 * COUNT(rules) + 64], *next = filter;
   *next++ = LOAD(arch);
@@ -87,6 +99,7 @@ void install_filter(void) {
       *next++ = RETURN(SECCOMP_RET_TRACE);
       continue;
     }
+    if (rule->handler == on_mmap && has_code_sites) next = add_code_condition(next);
     next = add_condition(next, rule);
     *next++ = UNLESS(rule->call, 1);
     *next++ = RETURN(rule->class == IS_PASSED ? SECCOMP_RET_ALLOW : SECCOMP_RET_TRACE);

@@ -26,8 +26,9 @@ void on_cloned(struct thread *parent, pid_t id) {
   struct process *process = parent->process;
   if (!(flags & CLONE_THREAD)) {
     process = add_process(id);
+    inherit_code(process, parent->process);
     process->syscall_instruction = parent->process->syscall_instruction;
-    memcpy(process->segv_action, parent->process->segv_action, sizeof process->segv_action);
+    memcpy(process->trap_actions, parent->process->trap_actions, sizeof process->trap_actions);
   }
   struct thread *child = add_thread(process, id);
   child->may_have_signal = parent->may_have_signal;

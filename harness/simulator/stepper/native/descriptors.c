@@ -11,6 +11,7 @@ static enum file_kind kind_of(struct descriptor *descriptor, const struct stat *
   if (S_ISSOCK(status->st_mode)) descriptor->proxy = find_proxy(status->st_ino);
   if (descriptor->proxy) return PROXY;
   if (is_output(status, &descriptor->stream)) return OUTPUT_STREAM;
+  if (is_agent_file(status)) return AGENT_CHANNEL;
   // Files without an inode of their own, such as an eventfd, have no type.
   if (S_ISSOCK(status->st_mode) || S_ISFIFO(status->st_mode) || (status->st_mode & S_IFMT) == 0) return CAN_BLOCK;
   if (S_ISREG(status->st_mode) && is_own_device(status->st_dev)) return DISK_FILE;
@@ -40,6 +41,10 @@ struct descriptor *held_descriptor(struct thread *thread) {
   if (thread->attempt.held) return thread->attempt.held;
   struct descriptor *it = descriptor_of(thread->process, thread->args.descriptor);
   if (it) it->references++;
+  if (object_of(it, &tcp_type) || object_of(it, &udp_type)) {
+    thread->has_used_sockets = true;
+    note_goroutine_socket(thread);
+  }
   return thread->attempt.held = it;
 }
 

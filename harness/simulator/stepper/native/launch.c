@@ -99,6 +99,7 @@ void launch(const struct frame *frame) {
   }
   int streams[3], go[2];
   open_streams(streams);
+  create_agent_file();
   must(pipe2(go, O_CLOEXEC), "create a pipe");
   pid_t id = (pid_t)must(fork(), "start a process");
   if (id == 0) run_child(frame->data, words, words + frame->id + 1, streams, go[0]);
@@ -123,6 +124,7 @@ static long visit_auxiliary_vector(struct thread *thread) {
     ended_lists += entry[0] == 0;
   for (; peek(thread, at, entry, sizeof entry) && entry[0] != AT_NULL; at += sizeof entry) {
     if (entry[0] == AT_SYSINFO_EHDR) vdso_address = entry[1];
+    if (entry[0] == AT_ENTRY) note_code(thread, entry[1], false);
     long shown = entry[1] & ~hidden_features(entry[0]);
     if (shown != entry[1]) poke(thread, at + (long)sizeof(long), &shown, sizeof shown);
     if (entry[0] != AT_RANDOM) continue;

@@ -71,6 +71,12 @@ static void obey(const struct frame *frame) {
     case ACKNOWLEDGED:
       on_network_frame(frame);
       break;
+    case USE_SITES:
+      has_code_sites = true;
+      break;
+    case ARM_SITES:
+      arm_sites(frame);
+      break;
     case DATAGRAM_ARRIVED:
     case DATAGRAM_REFUSED:
       on_datagram_frame(frame);

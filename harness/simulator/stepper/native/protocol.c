@@ -55,3 +55,11 @@ void flush_reports(void) {
     consume_bytes(&outbox, size);
   }
 }
+
+struct frame ask(enum question question, const void *data, size_t size) {
+  report(QUESTION, question, data, size);
+  flush_reports();
+  struct frame answer = receive_frame();
+  CHECK(answer.type == ANSWER);
+  return answer;
+}

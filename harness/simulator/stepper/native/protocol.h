@@ -37,6 +37,10 @@ enum command {
   // For UDP.
   DATAGRAM_ARRIVED = 50,  // struct datagram, and then its bytes. The answer is DATAGRAM_QUEUED.
   DATAGRAM_REFUSED,       // struct datagram, as it was sent
+  // For code sites.
+  USE_SITES = 60,  // Before the first start.
+  ARM_SITES,       // id: the table; 32 bits for each site
+  ANSWER,          // To a QUESTION.
 };
 
 enum report {
@@ -65,6 +69,32 @@ enum report {
   PORT_CLOSED,      //
   DATAGRAM_SENT,    // id: whether the socket wants to hear of a refusal; struct datagram, and then its bytes
   DATAGRAM_QUEUED,  // id: 0, or ECONNREFUSED or ENOBUFS if it was dropped
+  // For code sites.
+  SITE_RAN,  // id: the table; 32 bits: the site
+  QUESTION,  // id: enum question. The turn waits for the ANSWER.
+};
+
+enum question {
+  // The path. The answer is empty, or struct code_header, the offset of each site, and a byte for each that says
+  // whether to report that it has run.
+  ABOUT_PROGRAM,
+  ABOUT_LIBRARY,
+  // struct arrival. The answer is 32 bits: the microseconds of a stall, 0, or STAYS_ARMED.
+  ABOUT_ARRIVAL,
+  // 32 bits each: the process, and whether the thread has never used a socket. Then the agent's request.
+  FROM_AGENT,
+};
+#define STAYS_ARMED (-1)
+
+struct code_header {
+  // Tables count from 1.
+  uint32_t table, count;
+  // As `GoParking` in harness/simulator/code/table.ts, or 0.
+  uint32_t enter, exit, in_preempt, frame_bytes, locks_offset;
+};
+
+struct arrival {
+  uint32_t table, site, is_goroutine, is_background;
 };
 
 enum stream { STANDARD_OUTPUT, STANDARD_ERROR, ASSERTIONS, STREAM_COUNT };
@@ -163,3 +193,5 @@ struct frame receive_frame(void);
 void *begin_report(enum report type, uint32_t id, size_t size);
 void report(enum report type, uint32_t id, const void *data, size_t size);
 void flush_reports(void);
+// The answer replaces the frame that is being obeyed.
+struct frame ask(enum question question, const void *data, size_t size);

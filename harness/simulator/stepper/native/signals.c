@@ -97,8 +97,9 @@ long on_kill(struct thread *thread) {
 
 long on_sigaction(struct thread *thread) {
   const __auto_type call = thread->args.sigaction;
-  if (call.signal == SIGSEGV && call.action)
-    peek(thread, call.action, thread->process->segv_action, sizeof thread->process->segv_action);
+  long *action = thread->process->trap_actions[call.signal == SIGTRAP];
+  if ((call.signal == SIGSEGV || call.signal == SIGTRAP) && call.action)
+    peek(thread, call.action, action, sizeof *thread->process->trap_actions);
   return PASS;
 }
 

@@ -37,7 +37,7 @@ static bool step(struct thread *thread, struct point *reached, int *status) {
   if (!can_single_step(thread)) return false;
   let_run(thread, PTRACE_SINGLESTEP, 0);
   int stop = await_stop(thread, false);
-  if (!is_signal_stop(stop, SIGTRAP)) {
+  if (!is_signal_stop(stop, SIGTRAP) || is_at_breakpoint(thread)) {
     *status = stop;
     return false;
   }

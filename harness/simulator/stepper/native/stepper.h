@@ -43,6 +43,12 @@
 #define WAITS (LONG_MIN + 1)    // The thread is blocked. The handler is called again when that may have changed.
 #define SETTLED (LONG_MIN + 2)  // The handler has set the registers itself.
 
+// A queue of bytes.
+struct bytes {
+  char *data;
+  size_t start, size, capacity;
+};
+
 struct process {
   struct process *next;
   pid_t id;
@@ -56,8 +62,12 @@ struct process {
   // The descriptors that calls have used, by their number.
   struct descriptor **descriptors;
   int descriptor_count;
-  // The `struct sigaction` of SIGSEGV, in the kernel's layout.
-  long segv_action[4];
+  // The `struct sigaction` of SIGSEGV and of SIGTRAP, in the kernel's layout.
+  long trap_actions[2][4];
+  // See sites.h.
+  struct region *regions;
+  int region_count, region_capacity;
+  struct parked *parked;
 };
 
 enum thread_state {
@@ -135,6 +145,8 @@ struct thread {
   int yields, short_sleeps, spins, busy_calls;
   int64_t blocked_at_ns, stalled_until_ns, next_write_stall_ns;
   int64_t cpu_ns;
+  bool has_used_sockets;
+  struct bytes agent_answer;
   // The word that the kernel clears when the thread exits.
   long exit_word;
   // What the watchdog has seen since the thread last did more than read a clock or yield.
@@ -162,11 +174,6 @@ void *grow(void *items, int *capacity, int count, size_t item_size);
 // Returns the start of a file as a string, which is empty if the file cannot be read. Valid until the next call.
 const char *read_text(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
-// A queue of bytes.
-struct bytes {
-  char *data;
-  size_t start, size, capacity;
-};
 char *append_bytes(struct bytes *queue, size_t size);
 void consume_bytes(struct bytes *queue, size_t size);
 
@@ -246,6 +253,15 @@ void set_result(struct thread *thread, long result);
 void set_interrupted(struct thread *thread, long result);
 unsigned long program_counter(const struct thread *thread);
 unsigned long stack_pointer(const struct thread *thread);
+#ifdef __aarch64__
+#define BREAKPOINT "\x00\x00\x20\xd4"
+#define BREAKPOINT_SIGNAL_CODE TRAP_BRKPT
+#else
+#define BREAKPOINT "\xcc"
+#define BREAKPOINT_SIGNAL_CODE SI_KERNEL
+#endif
+#define BREAKPOINT_BYTES ((long)sizeof BREAKPOINT - 1)
+void rewind_to_breakpoint(struct user_regs_struct *registers);
 // Whether the next instruction behaves the same in a single step.
 bool can_single_step(const struct thread *thread);
 // Whether the kernel itself relies on any of these bytes of its vDSO.
@@ -300,7 +316,9 @@ long perform(struct thread *thread);
 long perform_with(struct thread *thread, size_t index, long value);
 uint64_t signal_mask(const struct thread *thread);
 void set_signal_mask(const struct thread *thread, uint64_t mask);
-enum { DIED = -1, MAY_SPIN = -2, PREEMPTED = -3 };
+// Call this after a SIGSEGV or a SIGTRAP that the stepper has caused.
+void undo_forced_signal(struct thread *thread, int signal);
+enum { DIED = -1, MAY_SPIN = -2, PREEMPTED = -3, GOES_ON = -4 };
 // Returns the status of the thread's next stop, or DIED. After MAY_SPIN, the thread is still running.
 int await_stop(struct thread *thread, bool notices_spins);
 
@@ -348,6 +366,29 @@ void allow_clock_reads(void);
 bool try_stall(struct thread *thread);
 void note_wait(struct thread *thread, int64_t ns);
 
+// site-planting.c
+// Call this with an address in the code that an exec or an mmap has mapped.
+void note_code(struct thread *thread, unsigned long address, bool is_library);
+void inherit_code(struct process *child, const struct process *parent);
+void arm_sites(const struct frame *frame);
+
+// site-traps.c
+extern bool has_code_sites;
+// After a SIGTRAP: whether it comes from a breakpoint, and not from a single step.
+bool is_at_breakpoint(const struct thread *thread);
+// Returns GOES_ON, PREEMPTED, DIED, or the status of a stop that has yet to be handled.
+int on_trap(struct thread *thread, int status);
+
+// goroutines.c
+void note_goroutine_socket(const struct thread *thread);
+void forget_goroutines(struct process *process);
+
+// agent.c
+void create_agent_file(void);
+bool is_agent_file(const struct stat *status);
+long ask_for_agent(struct thread *thread, const struct buffers *buffers);
+long read_agent_answer(struct thread *thread, const struct buffers *buffers);
+
 // spins.c
 bool may_preempt(const struct thread *thread);
 // Stops the running thread. Returns PREEMPTED, DIED, or the status of a stop that has yet to be handled.
@@ -390,6 +431,7 @@ enum file_kind {
   CAN_BLOCK,  // A pipe, a Unix socket, an eventfd or the like.
   RANDOM_DEVICE,
   OUTPUT_STREAM,
+  AGENT_CHANNEL,
   PROXY,
 };
 struct descriptor {

@@ -170,6 +170,7 @@ void forget_dead(void) {
     *link = it->next;
     end_attempt(it);
     free(it->watches);
+    free(it->agent_answer.data);
     free(it);
   }
   for (struct process **link = &processes, *it; (it = *link);) {
@@ -180,6 +181,8 @@ void forget_dead(void) {
     *link = it->next;
     close(it->pidfd);
     free(it->descriptors);
+    free(it->regions);
+    forget_goroutines(it);
     free(it);
   }
 }

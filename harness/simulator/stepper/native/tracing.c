@@ -1,4 +1,5 @@
 // Runs a thread under ptrace, up to its next stop.
+#include <sys/mman.h>
 #include <sys/wait.h>
 
 #include "stepper.h"
@@ -144,21 +145,25 @@ static void on_executed(struct thread *thread) {
   thread->call = NO_CALL;
   if (process->lender && process->lender->state == PARKED) set_state(process->lender, RESUMABLE);
   process->lender = NULL;
-  memset(process->segv_action, 0, sizeof process->segv_action);
+  memset(process->trap_actions, 0, sizeof process->trap_actions);
   drop_timers(process, true);
+  forget_goroutines(process);
   wake_waiters(&any_release);
   if (run_to_syscall_stop(thread)) prepare_image(thread);
 }
 
-// A trap while SIGSEGV is blocked makes the kernel unblock it and drop its handler. A program that has blocked SIGBUS
-// has blocked all signals, as runtimes do in their handlers.
-static void undo_forced_signal(struct thread *thread) {
+// A trap while its signal is blocked makes the kernel unblock it and drop its handler. A program that has blocked
+// SIGBUS has blocked all signals, as runtimes do in their handlers.
+void undo_forced_signal(struct thread *thread, int signal) {
   uint64_t mask = signal_mask(thread);
   if (!(mask & SIGNAL_BIT(SIGBUS))) return;
-  set_signal_mask(thread, mask | SIGNAL_BIT(SIGSEGV));
-  long action = in_scratch(thread->process->segv_action, sizeof thread->process->segv_action);
+  set_signal_mask(thread, mask | SIGNAL_BIT(signal));
+  const long *action = thread->process->trap_actions[signal == SIGTRAP];
+  if (action[0] == (long)SIG_DFL) return;
+  long copy = in_scratch(action, sizeof *thread->process->trap_actions);
+  load_registers(thread);
   thread->attempt.is_performed = true;
-  perform_as(thread, SYS_rt_sigaction, (long[6]){SIGSEGV, action, 0, sizeof mask});
+  perform_as(thread, SYS_rt_sigaction, (long[6]){signal, copy, 0, sizeof mask});
   thread->attempt.is_performed = false;
   restore_registers(thread);
 }
@@ -173,20 +178,34 @@ static int on_signal(struct thread *thread, int signal) {
   load_registers(thread);
   enum instruction instruction = emulate_instruction(thread);
   if (instruction == NOT_TRAPPED) return signal;
-  undo_forced_signal(thread);
+  undo_forced_signal(thread, SIGSEGV);
   // Only some processors trap cpuid, so it must leave no trace in the run.
   return instruction == READS_COUNTER || thread->state == DEAD ? -1 : 0;
+}
+
+// The filter stops a private mapping of code only for its sites, so the stop must leave no trace in the run. Returns
+// false if the thread has died.
+static bool map_code(struct thread *thread) {
+  if (!run_to_syscall_stop(thread)) return false;
+  long address = read_result(thread);
+  if (address > 0) note_code(thread, address, true);
+  return true;
 }
 
 void await_call(struct thread *thread) {
   for (;;) {
     int status = await_stop(thread, may_preempt(thread)), signal = 0;
     if (status == MAY_SPIN) status = preempt_if_spinning(thread);
+    if (is_signal_stop(status, SIGTRAP)) status = on_trap(thread, status);
     if (status == DIED || status == PREEMPTED) return;
-    switch (event_of(status)) {
+    switch (status == GOES_ON ? PTRACE_EVENT_STOP : event_of(status)) {
       case PTRACE_EVENT_SECCOMP:
         load_registers(thread);
         read_call(thread);
+        if (thread->call == SYS_mmap && !(thread->args.mmap.flags & MAP_SHARED)) {
+          if (!map_code(thread)) return;
+          break;
+        }
         thread->spins = 0;
         set_state(thread, CALLING);
         return;

@@ -155,12 +155,14 @@ static long read_proxy(struct thread *thread, struct descriptor *descriptor, str
 long on_read(struct thread *thread) {
   static struct transfer transfer;
   struct descriptor *descriptor = held_descriptor(thread);
-  if (!descriptor || (descriptor->kind != PROXY && descriptor->kind != CAN_BLOCK && descriptor->kind != RANDOM_DEVICE))
+  if (!descriptor || descriptor->kind == NEVER_BLOCKS || descriptor->kind == DISK_FILE ||
+      descriptor->kind == OUTPUT_STREAM)
     return PASS;
   long result = describe(thread, &transfer);
   if (result < 0) return result;
   if (descriptor->kind == RANDOM_DEVICE) return read_random(thread, &transfer.buffers);
   if (descriptor->kind == CAN_BLOCK) return read_real(thread, descriptor, &transfer);
+  if (descriptor->kind == AGENT_CHANNEL) return read_agent_answer(thread, &transfer.buffers);
   return read_proxy(thread, descriptor, &transfer);
 }
 
@@ -221,6 +223,7 @@ long on_write(struct thread *thread) {
   if (result < 0) return result;
   if (descriptor->is_netlink) return write_netlink(thread, descriptor->file, &transfer.buffers);
   if (descriptor->kind == CAN_BLOCK) return write_real(thread, descriptor, &transfer);
+  if (descriptor->kind == AGENT_CHANNEL) return ask_for_agent(thread, &transfer.buffers);
   if (object_of(descriptor, &udp_type)) return send_udp(thread, &transfer.buffers, &transfer.header, transfer.flags);
   struct source source = {.buffers = &transfer.buffers, .size = transfer.buffers.size};
   if (descriptor->is_log && !thread->attempt.is_retry)

@@ -97,6 +97,8 @@ unsigned long program_counter(const struct thread *thread) { return thread->regi
 
 unsigned long stack_pointer(const struct thread *thread) { return thread->registers.rsp; }
 
+void rewind_to_breakpoint(struct user_regs_struct *registers) { registers->rip -= BREAKPOINT_BYTES; }
+
 // All but the trap would show the program the flag that causes the steps.
 bool can_single_step(const struct thread *thread) {
   enum { PUSHF = 0x9c, POPF = 0x9d, INT3 = 0xcc };
