@@ -1,6 +1,10 @@
 // A *stall* holds one thread or goroutine at a code site while the others go on.
 
 import { z } from "zod";
+import type { Operation } from "./history.ts";
+
+/** A stall that took all the time of an operation scores 1. */
+const OVERTAKEN_SCORE = 0.3;
 
 export const siteSchema = z.object({
   /** The digest of the program or library, and the site's index in its table. They hold only for one build. */
@@ -28,9 +32,24 @@ export function stallText({ file, lengthNs, line, remark, unit }: Stall): string
   return `a ${unit} stalled for ${ms} ms at ${file.replace(/.*\//, "")}:${line}${remark && `, ${remark}`}`;
 }
 
-/** The stalls that began before a failure, with those that ended closest to it first. */
-export function stallsBefore(stalls: readonly Stall[], failedNs: number): readonly Stall[] {
-  const distanceOf = ({ atNs, lengthNs }: Stall): number =>
-    Math.max(0, failedNs - atNs - lengthNs) - lengthNs;
-  return stalls.filter((it) => it.atNs <= failedNs).sort((a, b) => distanceOf(a) - distanceOf(b));
+/**
+ * The stalls that began before a failure, with its likeliest cause first: one that held up an operation of the
+ * counterexample, then one that such operations overtook, and then the latest.
+ */
+export function stallsBefore(
+  stalls: readonly Stall[],
+  failedNs: number,
+  operations: readonly Operation[],
+): readonly Stall[] {
+  const scoreOf = ({ atNs, lengthNs }: Stall): number => {
+    const endNs = atNs + lengthNs;
+    const shares = operations.map(({ completion, invoke }) => {
+      const [fromNs, toNs] = [invoke.time, completion?.time ?? Infinity];
+      if (fromNs <= atNs && endNs <= toNs) return lengthNs / (toNs - fromNs);
+      return atNs <= toNs && toNs <= endNs ? OVERTAKEN_SCORE : 0;
+    });
+    return shares.reduce((sum, it) => sum + it, 0) || Math.min(0, endNs - failedNs);
+  };
+  const scored = stalls.flatMap((it) => (it.atNs <= failedNs ? { it, score: scoreOf(it) } : []));
+  return scored.sort((a, b) => b.score - a.score).map(({ it }) => it);
 }

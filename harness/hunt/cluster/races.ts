@@ -86,7 +86,7 @@ export class Races {
   readonly #hunt: ClusterHunt;
   readonly #capabilities: Capabilities;
   readonly #usual: Plan;
-  #credit = 0;
+  #runs = 0;
 
   constructor(hunt: ClusterHunt, capabilities: Capabilities, usual: Plan) {
     this.#hunt = hunt;
@@ -102,15 +102,14 @@ export class Races {
     // Stalls would count against the user's limits on latency and outages.
     if (!this.hasSites || binary || availability || overload || thresholds) return false;
     const isNamed = !optionalFaults || Boolean(subject.definedFaults?.length);
-    const isDue = this.#credit > 2 / 3;
     const share = focus || faults.length === 0 ? "aimed" : isNamed ? "namedFaults" : "usual";
-    this.#credit += SHARES[share] - Number(isDue);
-    return isDue;
+    const dueAfter = (runs: number): number => Math.floor(runs * SHARES[share]);
+    return dueAfter(this.#runs) < dueAfter(++this.#runs);
   }
 
   plan(seed: number, choices: Choices): { plan: Plan; phases: readonly PlannedPhase[] } {
     const hunt = this.#hunt;
-    const event = choices.pickNamed("race event", this.#events(), () => 1);
+    const event = choices.pickNamed("race event", this.#events(), (it) => (it.step ? 1 : 1.5));
     const { aimedFaults: _, ...base } = this.#basePlan(seed, event, choices);
     const spread = (low: number, high: number): number => logUniform(choices.stream, low, high);
     const [leastKeys, mostKeys] = event.keys ?? FEW_KEYS;

@@ -18,7 +18,7 @@ export function stallSteps(
   finding: ReportFinding,
   wrongNs: number,
 ): readonly Step[] {
-  const all = stallsBefore(stallsIn(history) ?? [], wrongNs);
+  const all = stallsBefore(stallsIn(history) ?? [], wrongNs, finding.operations);
   const isGuess = all.length > MAX_STALLS;
   return all.slice(0, MAX_STALLS).map((stall) => {
     const remarks = isGuess

@@ -4,6 +4,7 @@ import type { Driver } from "../../../cluster/driver.ts";
 import { HarnessError, messageOf, UsageError } from "../../../core/errors.ts";
 import { faultWindows } from "../../../core/faults/faults.ts";
 import { makeFolder } from "../../../core/files/files.ts";
+import type { Stall } from "../../../core/history/stalls.ts";
 import type { ClientGroup } from "../../../core/plans/client-groups.ts";
 import type { Plan } from "../../../core/plans/plan.ts";
 import { resultsNamed } from "../../../core/verdicts/named-failure.ts";
@@ -17,7 +18,7 @@ import { fingerprintOf } from "../../fingerprint.ts";
 import { commandToReplay } from "../../replay/command-to-replay.ts";
 import { traceWithSources } from "../../simulate.ts";
 import { caseFor, type Subject } from "../../subject.ts";
-import { failedGroupOf, firstMomentMs } from "./timeline.ts";
+import { failedGroupOf, firstMomentMs, suspectStalls } from "./timeline.ts";
 
 /** A failed run on real nodes, whose folder is temporary. */
 export interface LiveFailure {
@@ -25,6 +26,8 @@ export interface LiveFailure {
   readonly group: ClientGroup | undefined;
   /** The time of the first wrong result. Undefined if only the end of the run showed the failure. */
   readonly atMs: number | undefined;
+  /** As {@link suspectStalls} orders them. */
+  readonly stalls: readonly Stall[];
   readonly plan: Plan;
   readonly folder: RunFolder;
   readonly execution: Execution;
@@ -90,10 +93,13 @@ export class LiveRunner {
         const { outcome, text } = this.#outcomeOf(verdict, plan);
         const injected = faultWindows(history).length;
         if (outcome === "failed") {
-          const [result] = Object.values(resultsNamed(verdict.checkers, this.fingerprint ?? ""));
+          const [result] = [this.fingerprint, fingerprintOf(verdict)].flatMap((name) =>
+            Object.values(resultsNamed(verdict.checkers, name ?? "")),
+          );
           const group = failedGroupOf(result?.findings ?? [], history, plan);
           const atMs = firstMomentMs(result?.findings ?? [], history);
-          return { outcome: { plan, folder, execution, group, atMs }, text, injected };
+          const stalls = suspectStalls(result?.findings ?? [], history);
+          return { outcome: { plan, folder, execution, group, atMs, stalls }, text, injected };
         }
         run = { outcome, text, injected };
       }

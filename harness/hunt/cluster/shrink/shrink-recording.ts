@@ -1,5 +1,4 @@
 import { type FaultWindow, faultWindows } from "../../../core/faults/faults.ts";
-import { stallsIn } from "../../../core/history/notes.ts";
 import type { Plan } from "../../../core/plans/plan.ts";
 import { countOf } from "../../../core/text/numbers.ts";
 import { resultsNamed } from "../../../core/verdicts/named-failure.ts";
@@ -16,7 +15,7 @@ import {
 } from "./schedule.ts";
 import { type Shrunk, shrink } from "./shrink.ts";
 import { shrinkStalls } from "./stalls.ts";
-import { failedGroupOf, firstMomentMs } from "./timeline.ts";
+import { failedGroupOf, firstMomentMs, suspectStalls } from "./timeline.ts";
 import type { Candidate, TrialOptions } from "./trials.ts";
 
 export interface ShrinkRequest extends LiveRunnerOptions {
@@ -83,7 +82,7 @@ export async function shrinkRecording(
         printStatus(`Smallest so far: ${sizeOf(it.plan, injectedIn(it).length)}; ${rateText(it)}.`),
     };
     const policy = replayed.stepper?.sites?.stalls;
-    const stalls = (history && stallsIn(history)) ?? [];
+    const stalls = history ? suspectStalls(named?.findings ?? [], history) : [];
     const shrunk = policy
       ? await shrinkStalls({ ...trying, plan: replayed, policy, stalls, atMs })
       : await shrink({
@@ -130,7 +129,9 @@ function sizeText(plan: Plan, usesKeys: boolean, injected?: number): string {
   const isAsPlanned = injected === undefined || injected === planned || plan.schedule === null;
   const episodes = plan.phases?.flatMap((it) => it.episodes);
   return [
-    ...(episodes && !plan.schedule ? [countOf(episodes.length, "episode")] : []),
+    ...(episodes && !plan.schedule && !plan.stepper?.sites?.stalls
+      ? [countOf(episodes.length, "episode")]
+      : []),
     isAsPlanned
       ? countOf(injected ?? planned, "fault")
       : `${countOf(injected, "fault")} (${planned} planned)`,

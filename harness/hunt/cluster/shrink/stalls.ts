@@ -1,23 +1,18 @@
 // Shrinks a run with stalls at code sites. Removing one stall changes all that follows, so this first finds the sites
 // whose stalls fail again and again, and then looks for a run that fails with one stall at each.
 
-import { stallsIn } from "../../../core/history/notes.ts";
-import { type Site, type Stall, stallsBefore } from "../../../core/history/stalls.ts";
+import type { Site } from "../../../core/history/stalls.ts";
 import { NS_PER_MS } from "../../../core/ids.ts";
 import type { StallPolicy } from "../../../core/plans/code-sites.ts";
 import { type Plan, withStalls } from "../../../core/plans/plan.ts";
 import { withOtherNoise } from "../../regression/similar-runs.ts";
+import type { LiveFailure } from "./runner.ts";
 import type { Shrunk } from "./shrink.ts";
 import { type Candidate, type TrialOptions, Trials } from "./trials.ts";
 
-/** The stalls of a failed run, and the time of its first wrong result if that is known. */
-interface Evidence {
-  readonly stalls: readonly Stall[];
-  readonly atMs: number | undefined;
-}
+type Evidence = Pick<LiveFailure, "atMs" | "plan" | "stalls">;
 
 interface StallShrinkOptions extends TrialOptions, Evidence {
-  readonly plan: Plan;
   readonly policy: StallPolicy;
   readonly onSmallest: (candidate: Candidate) => void;
 }
@@ -46,10 +41,7 @@ export async function shrinkStalls(options: StallShrinkOptions): Promise<Shrunk>
     onSmallest(it);
     return true;
   };
-  const latest = (): Evidence & { readonly plan: Plan } => {
-    const { failure } = smallest ?? {};
-    return failure ? { ...failure, stalls: stallsIn(failure.execution.history) ?? [] } : options;
-  };
+  const latest = (): Evidence => smallest?.failure ?? options;
   const needsStalls = !(await fails(withStalls(plan, null)));
   if (needsStalls) await narrowSites(options, latest, fails);
   if (plan.faults.length > 0) await fails(withoutFaults(latest().plan));
@@ -76,7 +68,7 @@ async function narrowSites(
   const shortestUs = Math.max(policy.shortestUs, Math.round(policy.longestUs / 4));
   const failsAt = (only: readonly Site[], runs: number) => {
     // A few sites must not use up the budget, or a rare one among them would never stall.
-    const gapUs = Math.max(policy.gapUs, policy.longestUs);
+    const gapUs = 2 * policy.gapUs;
     const aimed = { only, gapUs, shortestUs, armedPercent: 100, firstRunOdds: 1, skipOdds: 2 };
     return fails(withStalls(plan, { ...usual, ...aimed }), runs);
   };
@@ -91,11 +83,8 @@ async function narrowSites(
 }
 
 /** The most likely first. */
-function suspectsOf({
-  atMs = Number.MAX_SAFE_INTEGER / NS_PER_MS,
-  stalls,
-}: Evidence): readonly Site[] {
-  const sites = stallsBefore(stalls, atMs * NS_PER_MS).map(
+function suspectsOf({ stalls }: Evidence): readonly Site[] {
+  const sites = stalls.map(
     ({ digest, file, function: name, index }) =>
       [`${digest} ${index}`, { digest, index, file, function: name }] as const,
   );
@@ -112,25 +101,21 @@ function partsOf(sites: readonly Site[], round: number): readonly (readonly Site
   return [...parts, ...parts.map((part) => sites.filter((it) => !part.includes(it))).reverse()];
 }
 
-/** The first try keeps the time of the likeliest stall. Half of the others are earlier, which makes them cheaper. */
-async function narrowTime(
-  { atMs, plan, stalls }: Evidence & { readonly plan: Plan },
-  fails: Fails,
-) {
+/** The first try keeps the time of the likeliest stall. Most others are earlier, which makes them cheaper. */
+async function narrowTime({ atMs, plan, stalls }: Evidence, fails: Fails) {
   const policy = plan.stepper?.sites?.stalls;
   const failedMs = atMs ?? plan.timeLimitMs - plan.recoveryMs;
-  const before = stallsBefore(stalls, failedMs * NS_PER_MS);
   if (!policy?.only) return;
   const sites = policy.only.length;
   const tryWith = (fromMs: number, count: number, endMs: number, attempt: number) => {
     const noisy = endingAt(withOtherNoise(plan, attempt), endMs);
     return fails(withStalls(noisy, { ...policy, window: { fromMs, count } }));
   };
-  if (before.length <= sites && (await tryWith(0, Math.max(1, before.length), failedMs, 0))) return;
-  const startOf = (it?: Stall): number => Math.max(0, Math.floor((it?.atNs ?? 0) / NS_PER_MS) - 1);
-  const [likelyMs, firstMs] = [startOf(before[0]), startOf(stalls[0])];
+  if (stalls.length <= sites && (await tryWith(0, Math.max(1, stalls.length), failedMs, 0))) return;
+  const startsMs = stalls.map(({ atNs }) => Math.max(0, Math.floor(atNs / NS_PER_MS) - 1));
+  const [likelyMs, firstMs] = [startsMs[0] ?? 0, Math.min(...startsMs)];
   for (let attempt = 0; attempt < WINDOW_TRIES; attempt++) {
-    const isEarly = attempt % 2 === 1 && plan.faults.length === 0;
+    const isEarly = attempt % 8 !== 0 && plan.faults.length === 0;
     const fromMs = isEarly ? Math.min(likelyMs, firstMs + MARGIN_MS) : likelyMs;
     const count = sites + Number(attempt >= SINGLE_TRIES);
     // With other noise, a rare site runs a little earlier or later.

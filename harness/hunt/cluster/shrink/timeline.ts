@@ -1,6 +1,7 @@
 import { faultRecord } from "../../../core/faults/faults.ts";
 import type { History } from "../../../core/history/history.ts";
-import { notedLines } from "../../../core/history/notes.ts";
+import { notedLines, stallsIn } from "../../../core/history/notes.ts";
+import { type Stall, stallsBefore } from "../../../core/history/stalls.ts";
 import { NS_PER_MS } from "../../../core/ids.ts";
 import { groupOfProcess } from "../../../core/plans/client-groups.ts";
 import type { Plan } from "../../../core/plans/plan.ts";
@@ -37,6 +38,20 @@ export function firstMomentMs(findings: readonly Finding[], history: History): n
     return (ops.find((op) => faultRecord(op)?.phase === "start") ?? ops.at(-1))?.time ?? [];
   });
   return times.map((ns) => ns / NS_PER_MS).sort((a, b) => a - b)[0];
+}
+
+/** The stalls before the earliest finding, with the likeliest cause first. */
+export function suspectStalls(findings: readonly Finding[], history: History): readonly Stall[] {
+  const stalls = stallsIn(history);
+  if (!stalls?.length) return [];
+  const atMs = firstMomentMs(findings, history);
+  const lines = new Set(findings.find((it) => firstMomentMs([it], history) === atMs)?.ops);
+  const named = history.operations.filter(
+    ({ completion, invoke }) => lines.has(invoke.index) || lines.has(completion?.index ?? -1),
+  );
+  const endsNs = named.map(({ completion, invoke }) => (completion ?? invoke).time);
+  const failedNs = atMs === undefined ? history.endNs : Math.max(atMs * NS_PER_MS, ...endsNs);
+  return stallsBefore(stalls, failedNs, named);
 }
 
 /** The group of the first client that the findings name. */
