@@ -15,6 +15,7 @@ import type { NotTested } from "../core/verdicts/not-tested.ts";
 import { defaultVersionOf, isPackaged, versionNotInstalled } from "../software/software.ts";
 import type { Settings, System } from "../system/system.ts";
 import type { RoleEngine } from "./cluster/service-processes.ts";
+import { installedAgent } from "./code/code.ts";
 import { SERVER_ENGINES } from "./servers/registry.ts";
 import { type ContainerNeed, containerNeed } from "./stepper/container-need.ts";
 import { type HostCommand, maelstromCommand, namedFiles } from "./stepper/placement.ts";
@@ -23,6 +24,7 @@ import {
   hasSlowRuntime,
   namesCodeSites,
   plannedStepper,
+  runsJvm,
   type SteppedSystem,
   steppedRoles,
   stepperFacts,
@@ -103,8 +105,19 @@ export function startsSlowly({ name, nodes }: System, settings: Settings = {}): 
 }
 
 /** Whether a program that the commands name has code sites. Reading them takes a few seconds for each new build. */
-export function hasCodeSites({ name, nodes }: System, settings: Settings): boolean {
+export function hasCodeSites(system: System, settings: Settings): boolean {
+  const { name, nodes } = system;
+  if (plannedAgent(system, settings)) return true;
   return nodes.kind === "server" && namesCodeSites(steppedSystem(name, nodes, settings));
+}
+
+/** The version of the JVM agent that a new plan gets. Undefined if it is not installed, or not needed. */
+export function plannedAgent(system: System, settings: Settings): string | undefined {
+  return hasJvm(system, settings) ? installedAgent() : undefined;
+}
+
+export function hasJvm(system: System, settings: Settings = {}): boolean {
+  return steppedCommands(system, settings).some(runsJvm);
 }
 
 function steppedSystem(name: string, server: Server, settings: Settings): SteppedSystem {

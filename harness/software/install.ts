@@ -4,6 +4,7 @@ import { shellWord } from "../core/text/shell-word.ts";
 import { addToCache, findInCache } from "./cache.ts";
 import { condaPackageNamed } from "./conda.ts";
 import { installPackages } from "./debian.ts";
+import { javaKit } from "./java.ts";
 import { hostPlatform, type Platform } from "./platform.ts";
 import { isProgramHere, outputOf, runWithProgress } from "./programs.ts";
 import type { CachedPackage, Installation, Progress, Runtime, Software, Tool } from "./source.ts";
@@ -41,6 +42,17 @@ export async function installVersion(
     });
   const runtime = findInstallation(software, version)?.runtime;
   if (isForHost && runtime?.find() === null) await installRuntime(runtime, progress);
+}
+
+/** The folder of a JDK of this version or a later one, which is installed if necessary. @throws HarnessError */
+export async function jdkHomeOf(version: number, progress: Progress): Promise<string> {
+  const kit = javaKit(version);
+  if (kit.find() === null) await installRuntime(kit, progress);
+  const bin = kit.find();
+  if (bin !== null) return dirname(bin);
+  throw new HarnessError(`Cannot install JDK ${version}`, {
+    hint: "Install a JDK, and add it to your PATH.",
+  });
 }
 
 export function installCommand(name: string, version = "VERSION"): string {

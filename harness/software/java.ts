@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { findInCache } from "./cache.ts";
 import { condaPackageNamed } from "./conda.ts";
-import { rememberedOutputOf } from "./programs.ts";
+import { outputOf, rememberedOutputOf } from "./programs.ts";
 import type { Runtime, Software } from "./source.ts";
 
 /** The default of Debian 12, and so of the base image. */
@@ -30,14 +30,36 @@ export function javaRuntime({
       before === Infinity && from <= USUAL
         ? ["default-jre-headless", debianPackage]
         : [debianPackage],
-    find() {
-      const cached = findInCache(condaPackageNamed(condaPackage.name), condaPackage.version);
-      const names = existsSync(SYSTEM_FOLDER) ? readdirSync(SYSTEM_FOLDER) : [];
-      const homes = [
-        ...(cached ? [cached.folder] : []),
-        ...names.map((it) => join(SYSTEM_FOLDER, it)),
-      ];
-      return ["", ...homes.map((it) => join(it, "bin"))].find(fits) ?? null;
-    },
+    find: () => candidates(condaPackage).find(fits) ?? null,
   };
+}
+
+/** A JDK with its compiler and its C headers. `find` returns the real `bin` folder, also for the one in PATH. */
+export function javaKit(from: number): Runtime {
+  const condaPackage = { name: "openjdk", version: String(from) };
+  const realFolderOf = (bin: string): string | null => {
+    const printed = outputOf([join(bin, "java"), "-XshowSettings:properties", "-version"]) ?? "";
+    const home = /java\.home = (.+)/.exec(printed)?.[1] ?? "";
+    const isRecent = Number(/java\.specification\.version = (.+)/.exec(printed)?.[1]) >= from;
+    const isKit = ["bin/javac", "include/jvmti.h"].every((it) => existsSync(join(home, it)));
+    return isRecent && isKit ? join(home, "bin") : null;
+  };
+  return {
+    program: "javac",
+    condaPackage,
+    debianPackages: ["default-jdk-headless", `openjdk-${from}-jdk-headless`],
+    find: () =>
+      candidates(condaPackage).reduce<string | null>(
+        (found, it) => found ?? realFolderOf(it),
+        null,
+      ),
+  };
+}
+
+/** The folders that may have a `java`. The first is empty, and stands for PATH. */
+function candidates({ name, version }: Runtime["condaPackage"]): readonly string[] {
+  const cached = findInCache(condaPackageNamed(name), version);
+  const names = existsSync(SYSTEM_FOLDER) ? readdirSync(SYSTEM_FOLDER) : [];
+  const homes = [...(cached ? [cached.folder] : []), ...names.map((it) => join(SYSTEM_FOLDER, it))];
+  return ["", ...homes.map((it) => join(it, "bin"))];
 }

@@ -5,7 +5,13 @@
 export { cacheFolderOf, homeWithVersions } from "./cache.ts";
 export { debianVersionOf, installPackages, pinnedPackages } from "./debian.ts";
 export { imageAt, tagOf } from "./image.ts";
-export { installCommand, installVersion, lacksConda, versionNotInstalled } from "./install.ts";
+export {
+  installCommand,
+  installVersion,
+  jdkHomeOf,
+  lacksConda,
+  versionNotInstalled,
+} from "./install.ts";
 export { hostPlatform, type Platform, platformOf } from "./platform.ts";
 export { isProgramHere, outputOf, versionPrintedBy } from "./programs.ts";
 export type { Installation, Progress, Software } from "./source.ts";

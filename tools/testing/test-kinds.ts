@@ -9,6 +9,7 @@ import {
   whyNoKubernetes,
 } from "../../harness/drivers/kubernetes/testing/programs.ts";
 import { whyNoDisks } from "../../harness/history/testing/small-disk.ts";
+import { installedAgent } from "../../harness/simulator/code/jvm/installation.ts";
 import { cacheFolderOf, isProgramHere } from "../../harness/software/software.ts";
 
 /** A prerequisite of some tests, beyond Node.js and the npm packages. */
@@ -105,6 +106,14 @@ export const TEST_KINDS: Readonly<Record<string, TestKind>> = {
   maven: {
     needs: "Java, and Maven to download a server",
     programs: { java: "default-jre-headless", mvn: "maven" },
+  },
+  jvm: {
+    needs: "a JDK, and the JVM agent",
+    programs: { javac: "default-jdk-headless", mvn: "maven" },
+    whyNot: () =>
+      installedAgent() && isProgramHere("javac")
+        ? null
+        : "no javac, or no JVM agent: install it with `npx faultline doctor zookeeper --fix`",
   },
   go: { needs: "Go, to build the tutorial's store", programs: { go: "golang-go" } },
   compilers: {

@@ -6,7 +6,7 @@ import type { Plan } from "../../core/plans/plan.ts";
 import { DEFAULT_POLICY } from "../../core/plans/stepper-policy.ts";
 import { logUniform } from "../../core/random.ts";
 import { drawStep, isPossible, type StepTemplate } from "../../nemesis/episodes/draw.ts";
-import { hasCodeSites } from "../../simulator/engines.ts";
+import { hasCodeSites, plannedAgent } from "../../simulator/engines.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import type { Choices } from "./choices.ts";
 import type { ClusterHunt } from "./cluster-request.ts";
@@ -193,12 +193,17 @@ export class Races {
 /** Gives a simulated plan of binaries what it needs for coverage, and for these stalls. */
 export function withSites(
   plan: Plan,
-  { coverage, focus }: ClusterHunt,
+  { coverage, focus, subject }: ClusterHunt,
   stalls?: StallPolicy,
 ): Plan {
   const { stepper } = plan;
   if (stepper === undefined || (!coverage && !stalls)) return plan;
-  const sites: CodeSites = { ...(focus && { focus }), ...(stalls && { stalls }) };
+  const agent = plannedAgent(subject.system, plan.settings);
+  const sites: CodeSites = {
+    ...(agent && { agent }),
+    ...(focus && { focus }),
+    ...(stalls && { stalls }),
+  };
   if (!stalls) return { ...plan, stepper: { ...stepper, sites } };
   const { network, ...others } = stepper.policy ?? DEFAULT_POLICY;
   const policy = {

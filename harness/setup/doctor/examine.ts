@@ -15,6 +15,7 @@ import { examineDocker } from "./docker.ts";
 import { localFaults } from "./faults.ts";
 import type { Finding } from "./finding.ts";
 import { installServers, withDaemonBuilds } from "./install-servers.ts";
+import { examineJvmAgent } from "./jvm-agent.ts";
 import { examineMachine } from "./machine.ts";
 import { defaultServers, examineServers, serversInVersions } from "./servers.ts";
 import { examineStepper } from "./stepper.ts";
@@ -67,6 +68,7 @@ export async function examine(
     ...(wanted.some((it) => traitsOf(it).server !== null)
       ? [await examineStepper(fix, request)]
       : []),
+    ...(await examineJvmAgent(wanted, fix, request)),
     ...examineClientPackages(clients),
     localFaults(),
     ...(await examineDocker()),

@@ -1,6 +1,8 @@
 // The entry of code sites: the places in an unmodified program at which the simulator sees coverage and stalls threads.
 
 export { tableOfBinary } from "./binaries/binaries.ts";
+export { ASM, agentBinds, installAgent, installedAgent } from "./jvm/installation.ts";
+export { JvmAgent, withoutAgent } from "./jvm/jvm-agent.ts";
 export {
   type CodeListener,
   type CoverageSink,

@@ -50,7 +50,7 @@ export function compiled({ flags, includes = [], name, purpose, sources }: Compi
 }
 
 /** A user in a container often has no home folder. */
-function canCreate(file: string): boolean {
+export function canCreate(file: string): boolean {
   try {
     mkdirSync(dirname(file), { recursive: true });
     accessSync(dirname(file), constants.W_OK);

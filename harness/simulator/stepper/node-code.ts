@@ -1,49 +1,61 @@
 import { assert } from "../../core/assert.ts";
 import {
+  agentBinds,
   type CodeListener,
   type CodeTable,
   coverageOf,
   focusOn,
+  JvmAgent,
   KIND,
   type RunCode,
   type Stalls,
   tableOfBinary,
+  withoutAgent,
 } from "../code/code.ts";
 import type { Machine } from "../engine/incarnation.ts";
 import { outside } from "../nodejs/sim-process.ts";
 import type { Channel } from "./channel.ts";
+import type { HostCommand } from "./placement.ts";
 import { QUESTIONS, type Report, words } from "./protocol.ts";
+import { runsJvm } from "./stepped-roles.ts";
 
 const NOTHING = Buffer.alloc(0);
 const DECISIONS = { pass: 0, again: -1 } as const;
 /** The tools of a start script and the machine's libraries have no line tables, and nothing is lost by that. */
 const SYSTEM_FILE = /^(\/usr)?\/(s?bin|lib\w*)\//;
 
-/** Ties the breakpoints of one stepper to the code sites of its run. */
+/** Ties the breakpoints and the JVM agent of one stepper to the code sites of its run. */
 export class NodeCode {
   readonly stalls: Stalls | null;
+  /** What the node needs in its view. */
+  readonly binds: readonly (readonly [string, string])[];
   readonly #run: RunCode;
   readonly #listener: CodeListener;
   readonly #mayPark: boolean;
+  readonly #runsJvm: boolean;
+  #agent: JvmAgent | null = null;
   /** The stepper counts these from 1. */
   readonly #tables: { readonly table: CodeTable; readonly covered: Uint8Array | null }[] = [];
 
-  constructor(run: RunCode, machine: Machine, env: Readonly<Record<string, string>>) {
+  constructor(run: RunCode, machine: Machine, command: HostCommand) {
     const listener = run.listenerOf(machine);
     this.#run = run;
     this.#listener = listener;
     this.stalls = listener.stalls;
     // In that mode, Go can move a goroutine's stack at the end of a system call.
-    this.#mayPark = !env.GODEBUG?.includes("gcstoptheworld");
+    this.#mayPark = !command.env.GODEBUG?.includes("gcstoptheworld");
+    this.#runsJvm = runsJvm(command);
+    this.binds = this.#runsJvm && run.plan.agent ? agentBinds() : [];
   }
 
   /** @param root where this process finds the node's root folder. */
   attach(channel: Channel, root: string): void {
     channel.post({ command: "useSites" });
+    if (this.binds.length > 0) this.#agent = outside(() => new JvmAgent(this.#listener, root));
     channel.onQuestion = ({ data, id }) => {
       const question = QUESTIONS[id];
       if (question === "arrival") return this.#onArrival(data);
-      if (question === "agent") return NOTHING;
+      if (question === "agent") return outside(() => this.#onAgent(data));
       return outside(() => this.#onFile(channel, root, data.toString(), question === "library"));
     };
   }
@@ -53,7 +65,19 @@ export class NodeCode {
     if (covered) covered[data.readUInt32LE()] = 1;
   }
 
+  close(): void {
+    this.#agent?.close();
+    this.#agent = null;
+  }
+
+  #onAgent(data: Buffer): Buffer {
+    const from = { process: data.readUInt32LE(0), isBackground: data.readUInt32LE(4) !== 0 };
+    return this.#agent?.answer(data.subarray(8), from) ?? NOTHING;
+  }
+
   #onFile(channel: Channel, root: string, path: string, isLibrary: boolean): Buffer {
+    if (!this.#agent && path.endsWith("/bin/java"))
+      this.#listener.onNoSites(withoutAgent(this.#runsJvm));
     const table = tableOfBinary(root + path);
     if ("why" in table) {
       const isExpected = isLibrary

@@ -126,7 +126,7 @@ export class SteppedNode {
       hasInput,
       policy: this.#options.policy,
       threading: this.#options.threading,
-      code: this.#options.code && new NodeCode(this.#options.code, this.machine, launch.env),
+      code: this.#options.code && new NodeCode(this.#options.code, this.machine, launch),
       view: {
         ...placedFiles(launch),
         hosts: tcp?.hostsSeenBy(this.name) ?? new Map([[this.name, LONE_ADDRESS]]),

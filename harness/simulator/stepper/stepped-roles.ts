@@ -32,7 +32,8 @@ export const MODEL_VERSION = 2;
 /** A folder with more files than this is no build's output. */
 const MAX_DIGESTED_FILES = 5_000;
 const MAX_SCRIPT_BYTES = 50_000;
-const SLOW_RUNTIME = /\b(java|erl|erts)\b/;
+const JVM = /\bjava\b|\$\{?JAVA|\.jar\b|-Xm[sx]\d/;
+const ERLANG = /\b(erl|erts)\b/;
 
 export interface SteppedSystem {
   readonly name: string;
@@ -62,15 +63,25 @@ export function plannedStepper(system: SteppedSystem): Plan["stepper"] {
 
 /** Whether a role runs on the JVM or on Erlang's VM, as far as its command and its start scripts show. */
 export function hasSlowRuntime(system: SteppedSystem): boolean {
-  return [...commandsOf(system).values()].some((it) => {
-    const scripts = namedFiles(it)
-      .map(({ path }) => ({ path, status: statSync(path) }))
-      .filter(({ status }) => status.isFile() && status.size < MAX_SCRIPT_BYTES)
-      .map(({ path }) => readFileSync(path, "latin1"))
-      .filter((text) => text.startsWith("#!"));
-    const texts = [...it.command, it.program ?? "", ...scripts];
-    return it.installation?.runtime !== undefined || texts.some((text) => SLOW_RUNTIME.test(text));
-  });
+  return [...commandsOf(system).values()].some((it) => runsJvm(it) || mentions(it, ERLANG));
+}
+
+/** As far as the command and its start scripts show. */
+export function runsJvm(command: Command): boolean {
+  return (
+    command.installation?.runtime !== undefined ||
+    "JAVA_HOME" in command.env ||
+    mentions(command, JVM)
+  );
+}
+
+function mentions(command: Command, pattern: RegExp): boolean {
+  const scripts = namedFiles(command)
+    .map(({ path }) => ({ path, status: statSync(path) }))
+    .filter(({ status }) => status.isFile() && status.size < MAX_SCRIPT_BYTES)
+    .map(({ path }) => readFileSync(path, "latin1"))
+    .filter((text) => text.startsWith("#!"));
+  return [...command.command, command.program ?? "", ...scripts].some((it) => pattern.test(it));
 }
 
 export function namesCodeSites(system: SteppedSystem): boolean {

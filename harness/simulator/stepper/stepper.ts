@@ -176,6 +176,7 @@ export class Stepper {
   /** Removes the machine with its processes and files. */
   close(): void {
     this.#channel.close();
+    this.#options.code?.close();
   }
 
   get #name(): string {
@@ -191,7 +192,8 @@ export class Stepper {
     const firstSendBytes = this.#options.tcp?.firstSendBytes ?? policy.kernel.maxSendBytes;
     this.#channel.post(configurationOf({ ...settings, firstSendBytes, policy: policy.kernel }));
     this.#channel.post({ command: "loadVdso", data: vdso });
-    for (const frame of viewFrames(view, processors)) this.#channel.post(frame);
+    const binds = new Map([...view.binds, ...(this.#options.code?.binds ?? [])]);
+    for (const frame of viewFrames({ ...view, binds }, processors)) this.#channel.post(frame);
     this.#channel.post({ command: "enterRoot", data: strings(view.dataFolder) });
     const [first] = this.#ask();
     if (first?.type === "idle") return;

@@ -1,5 +1,6 @@
 import { requestedVersionOf } from "../../../cluster/server/roles.ts";
 import type { Role } from "../../../cluster/server/server.ts";
+import { ASM } from "../../../simulator/code/code.ts";
 import { findInstallation, homeWithVersions } from "../../../software/software.ts";
 import type { Settings } from "../../../system/system.ts";
 import { findBase } from "../images/base-image.ts";
@@ -35,7 +36,9 @@ export async function ensureSimulationImage(
   const distinct = new Map(software.map((it) => [`${it.packages} ${it.installation?.folder}`, it]));
   for (const { installation, packages } of distinct.values())
     image = await ensurePackagedImage({ ...options, base: image }, packages, installation);
-  const installations = software.flatMap((it) => it.installation ?? []);
+  const installations = [...software.map((it) => it.installation), findInstallation(ASM)].flatMap(
+    (it) => it ?? [],
+  );
   const versions = installations.filter((it) => !it.setup).map((it) => it.folder);
   return { image, versions, home: homeWithVersions(compiler, installations, platform) };
 }
