@@ -12,7 +12,6 @@ import {
   tableOfBinary,
   withoutAgent,
 } from "../code/code.ts";
-import type { Machine } from "../engine/incarnation.ts";
 import { outside } from "../nodejs/sim-process.ts";
 import type { Channel } from "./channel.ts";
 import type { HostCommand } from "./placement.ts";
@@ -37,7 +36,7 @@ export class NodeCode {
   /** The stepper counts these from 1. */
   readonly #tables: { readonly table: CodeTable; readonly covered: Uint8Array | null }[] = [];
 
-  constructor(run: RunCode, machine: Machine, command: HostCommand) {
+  constructor(run: RunCode, machine: Parameters<RunCode["listenerOf"]>[0], command: HostCommand) {
     const listener = run.listenerOf(machine);
     this.#run = run;
     this.#listener = listener;

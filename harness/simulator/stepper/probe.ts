@@ -1,10 +1,12 @@
 import { PERFECT_LINKS } from "../../cluster/cluster.ts";
 import { DEFAULT_POLICY, type Threading } from "../../core/plans/stepper-policy.ts";
+import type { RunCode } from "../code/code.ts";
 import type { Ending, ServiceObserver } from "../engine/incarnation.ts";
 import { EPOCH_MS } from "../engine/sim-clock.ts";
 import { World } from "../engine/world.ts";
 import { Tcp } from "../tcp/tcp.ts";
 import { LIMITS } from "./limits.ts";
+import { NodeCode } from "./node-code.ts";
 import { type HostCommand, hostPathOf, placedCommand, placedFiles } from "./placement.ts";
 import type { Problem } from "./problems.ts";
 import { Stepper } from "./stepper.ts";
@@ -28,6 +30,7 @@ export function runAlone(
   observer: ServiceObserver = {},
   threading?: Threading,
   policy = DEFAULT_POLICY,
+  code?: RunCode,
 ): LoneRun {
   const world = new World();
   const hosts = new Map([[HOST, []]]);
@@ -40,6 +43,9 @@ export function runAlone(
     tcp,
     threading,
     policy,
+    code:
+      code &&
+      new NodeCode(code, { node: HOST, seed, observer, nowUs: () => world.nowUs }, given),
     machine: {
       node: HOST,
       seed,
