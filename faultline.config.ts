@@ -10,6 +10,7 @@ const SERVERS = [
   "galera",
   "zookeeper",
   "rabbitmq",
+  "memcached",
 ];
 /** Debian's MariaDB, NATS and ZooKeeper have published bugs that lose data. To accept those would hide any other loss. */
 const HUNTED = [
@@ -85,6 +86,7 @@ export default defineConfig({
       hunts: [
         { system: HUNTED, driver: "docker", budget: 300, options: { knownFailures } },
         { system: "etcd", driver: "sim", budget: 300, options: { knownFailures } },
+        { system: "memcached", driver: "sim", budget: 60 },
         { system: "raft-kv", driver: "docker", budget: 150 },
         { system: "two-phase-commit", driver: "docker", budget: 150 },
         { system: ABD, driver: "docker", budget: 150 },

@@ -22,6 +22,7 @@ import { etcd } from "./servers/etcd/system.ts";
 import { galera } from "./servers/galera/system.ts";
 import { kafka } from "./servers/kafka/system.ts";
 import { mariadb } from "./servers/mariadb/system.ts";
+import { memcached } from "./servers/memcached/system.ts";
 import { mongodb } from "./servers/mongodb/system.ts";
 import { mysql } from "./servers/mysql/system.ts";
 import { nats } from "./servers/nats/system.ts";
@@ -76,6 +77,7 @@ export const CATALOGUE: Readonly<Record<string, readonly System[]>> = {
     galera,
     zookeeper,
     rabbitmq,
+    memcached,
     mongodb,
     consul,
     valkeyCluster,

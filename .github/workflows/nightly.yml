@@ -113,7 +113,7 @@ jobs:
             results/suites/nightly/hunts
           key: nightly-start-${{ github.run_id }}
       - run: .ci/prepare-runner
-      - run: npx faultline doctor etcd redis nats postgresql patroni mariadb galera zookeeper rabbitmq --fix
+      - run: npx faultline doctor etcd redis nats postgresql patroni mariadb galera zookeeper rabbitmq memcached --fix
       # The merge job reports the result. This step fails only on bad arguments or an interrupt.
       # As root, each local server gets its own network namespace, which partitions need.
       - run: |

@@ -9,6 +9,7 @@ export { etcd } from "../../systems-under-test/servers/etcd/system.ts";
 export { galera } from "../../systems-under-test/servers/galera/system.ts";
 export { kafka } from "../../systems-under-test/servers/kafka/system.ts";
 export { mariadb } from "../../systems-under-test/servers/mariadb/system.ts";
+export { memcached } from "../../systems-under-test/servers/memcached/system.ts";
 export { mongodb } from "../../systems-under-test/servers/mongodb/system.ts";
 export { mysql } from "../../systems-under-test/servers/mysql/system.ts";
 export { nats } from "../../systems-under-test/servers/nats/system.ts";

@@ -89,6 +89,7 @@ export const TEST_KINDS: Readonly<Record<string, TestKind>> = {
       "/usr/lib/postgresql": "postgresql",
       patroni: "patroni python3-etcd",
       "/usr/lib/rabbitmq/bin/rabbitmq-server": "rabbitmq-server",
+      memcached: "memcached",
       mariadbd: "mariadb-server",
       "/usr/share/java/zookeeper.jar": "zookeeper",
     },
