@@ -17,6 +17,8 @@ const FAILURES = {
 const sets = {};
 let adds = 0;
 exports.open = () => {
+  // A relative path starts in the working directory of the command, wherever the client runs.
+  require("node:fs").accessSync("faultline.config.ts");
   setInterval(() => {}, 100);
   return {
     async add(key, element) {

@@ -5,7 +5,10 @@ import { SERVER_VARIABLE, serverNodeSpecSchema } from "../drivers/local/server/s
 
 // The process that the local driver starts for each node of a third-party server.
 const spec = serverNodeSpecSchema.parse(JSON.parse(process.env[SERVER_VARIABLE] ?? "null"));
-wrapServerNode(spec, await findDefinition());
+const dataFolder = process.cwd();
+// A configuration and its client run here, and their relative paths must mean the same as on other drivers.
+if (spec.config !== null) process.chdir(spec.workingDirectory);
+wrapServerNode({ spec, dataFolder, definition: await findDefinition() });
 
 async function findDefinition(): Promise<Definition> {
   const { config, socket, system: name } = spec;

@@ -113,6 +113,7 @@ export function serverNodes(
     return {
       config: system.config === undefined ? null : resolve(system.config),
       socket,
+      workingDirectory: process.cwd(),
       system: system.name,
       settings: { ...settings },
       nodes: nodes.map((name, at) =>

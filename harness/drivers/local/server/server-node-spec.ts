@@ -14,6 +14,8 @@ export const serverNodeSpecSchema = z.object({
   config: z.string().nullable(),
   /** The socket on which the controller serves the definition, or null if the node process can load it. */
   socket: z.string().nullable(),
+  /** The controller's working directory. */
+  workingDirectory: z.string(),
   system: z.string(),
   nodes: z.array(listenerSchema).readonly(),
   settings: z.record(z.string(), z.string()),

@@ -41,6 +41,7 @@ let logs: ServerLaunch["logs"] = [];
 interface Wrapped {
   readonly spec: ServerNodeSpec;
   readonly definition: Definition;
+  readonly dataFolder: string;
 }
 
 /**
@@ -48,8 +49,8 @@ interface Wrapped {
  * protocol. The server shares this process group, so both are killed and paused together. This process exits when the
  * server does.
  */
-export function wrapServerNode(spec: ServerNodeSpec, definition: Definition): void {
-  eachLine(process.stdin, (line) => void onMessage(JSON.parse(line), { spec, definition }));
+export function wrapServerNode(wrapped: Wrapped): void {
+  eachLine(process.stdin, (line) => void onMessage(JSON.parse(line), wrapped));
   process.stdin.once("end", () => process.exit(0));
   // The server receives the same signal, and this process exits after the server does.
   process.on("SIGTERM", () => {});
@@ -58,7 +59,7 @@ export function wrapServerNode(spec: ServerNodeSpec, definition: Definition): vo
     process.on(event, (thrown) => {
       const text = uncaughtText(thrown);
       process.stderr.write(`${text}\n`);
-      writeClientError(dirname(process.cwd()), text);
+      writeClientError(dirname(wrapped.dataFolder), text);
     });
 }
 
@@ -95,12 +96,15 @@ async function answer(message: Message, { definition }: Wrapped): Promise<Messag
   return definition.answer(message);
 }
 
-async function begin(name: string, { definition, spec }: Wrapped): Promise<string | null> {
+async function begin(
+  name: string,
+  { dataFolder, definition, spec }: Wrapped,
+): Promise<string | null> {
   const settings = NODE.isUpgraded ? upgraded(spec.settings) : spec.settings;
   const nodes = spec.nodes.map((it) => addressOf(it.name, it.host, it.ports));
   const own = nodes.find((node) => node.name === name) ?? fail(`there is no node ${name}`);
   if (spec.socket !== null && own.host !== LOOPBACK) acceptTunnel(dirname(spec.socket), own);
-  const node: PlacedNode = { ...own, nodes, settings, bugs: NODE.bugs, dataFolder: process.cwd() };
+  const node: PlacedNode = { ...own, nodes, settings, bugs: NODE.bugs, dataFolder };
   const launch = await definition.begin(node).catch((thrown) => fail(messageOf(thrown)));
   logs = launch.logs;
   writeNodeCommand(dirname(node.dataFolder), { command: launch.command });
