@@ -48,6 +48,12 @@ jobs:
       - run: CGO_ENABLED=0 go build -o bin/ ./server ./client
         working-directory: examples/go-store
       - run: npx faultline run store --config examples/go-store/finished.config.ts --on sim --faults kill --seed 1 --check-determinism
+      # With cgo, the programs are linked to the runner's glibc, which is newer than that of the default image.
+      - run: docker pull node:22-trixie-slim && CGO_ENABLED=1 go build -o bin/ ./server ./client
+        working-directory: examples/go-store
+      - run: npx faultline run store --config examples/go-store/finished.config.ts --on sim --faults kill --seed 1
+        env:
+          FAULTLINE_BASE_IMAGE: node:22-trixie-slim
       - run: test -z "$(find results ! -user "$USER")$(docker ps --all --quiet --filter label=faultline.run)"
   # Builds the agents in C and the stepper, and injects faults with them, on the processor of Docker on a Mac.
   arm64:
@@ -59,6 +65,10 @@ jobs:
         with:
           node-version: "22"
           cache: npm
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache-dependency-path: examples/go-store/go.sum
       - run: npm ci && npm test
       - run: npx faultline run raft-kv --on docker --faults partition,kill,pause,clock,packet --fault-interval 8 --time-limit 40
       - run: npx faultline run etcd --on docker --faults partition,kill,power-loss --fault-interval 8 --time-limit 40
@@ -66,6 +76,8 @@ jobs:
       - run: CGO_ENABLED=0 go build -o bin/ ./server ./client
         working-directory: examples/go-store
       - run: npx faultline run store --config examples/go-store/finished.config.ts --on sim --faults kill --seed 1 --check-determinism
+      # Ubuntu restricts user namespaces without root, and the tests would be skipped.
+      - run: chmod o+x "$HOME" && sudo --preserve-env env "PATH=$PATH" npx vitest run harness/simulator/stepper
   # This job was written on Linux, and has never been run.
   macos:
     runs-on: macos-15

@@ -1,12 +1,13 @@
+import { glibcHint } from "../../cluster/common/glibc-hint.ts";
+
 /** The version of a class file is its Java release plus this number. */
 const CLASS_VERSION_OFFSET = 44;
 
 /** What to change if a node's output at its first start shows that its container does not suit it. */
 export function startHint(output: string): string | null {
   if (/no space left on device/i.test(output)) return "Its disk is full, so raise diskMegabytes.";
-  const glibc = /GLIBC_([\d.]+)' not found/.exec(output)?.[1];
-  if (glibc)
-    return `The program needs glibc ${glibc}, which its image lacks. Build it in a container of Debian 12, such as rust:1-bookworm or golang:bookworm, or set FAULTLINE_BASE_IMAGE to a newer Debian with Node.js.`;
+  const forGlibc = glibcHint(output);
+  if (forGlibc !== null) return forGlibc;
   const java = Number(/\(class file version (\d+)/.exec(output)?.[1]) - CLASS_VERSION_OFFSET;
   if (java > 0)
     return `The program needs Java ${java}. Set condaPackage: "openjdk=${java}" in its definition, and run \`faultline doctor NAME --fix\`.`;

@@ -16,6 +16,10 @@ it.each([
   ["No such image: a:b", "faultline doctor --fix"],
   ["write /x: no space left on device", "docker system prune"],
   ["Bind for 127.0.0.1:1 failed: port is already allocated", "Try again"],
+  [
+    "Mounts denied: \nThe path /usr/local/lib/node_modules is not shared from the host",
+    "in your project",
+  ],
   ["something else", "faultline heal"],
 ])("turns the refusal '%s' into an error with a hint", async (printed, hint) => {
   const refusal = Object.assign(new Error(printed), { statusCode: 404 });

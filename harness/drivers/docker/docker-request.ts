@@ -47,9 +47,15 @@ function requestError(what: string, cause: unknown): HarnessError {
   });
 }
 
+const UNSHARED = /bind source path does not exist|mounts denied|statfs .*no such file/i;
+/** Homebrew's folder is a Git repository, so a simulation mounts all of it. */
+const GLOBAL_PACKAGES = /\/lib\/node_modules\b|\/opt\/homebrew\b/;
+
 function hintFor(reason: string): string {
   if (/no such image/i.test(reason)) return "Build the images with `faultline doctor --fix`.";
-  if (/bind source path does not exist|mounts denied|statfs .*no such file/i.test(reason))
+  if (UNSHARED.test(reason) && GLOBAL_PACKAGES.test(reason))
+    return "The daemon cannot see globally installed npm packages. Install Faultline in your project and run it with `npx faultline`, or share this folder with the daemon's virtual machine.";
+  if (UNSHARED.test(reason))
     return "The daemon cannot see this folder. Share it with the daemon's virtual machine, copy it to the same path on the daemon's host, or give the role an `image`.";
   if (/no space left/i.test(reason))
     return "The Docker host's disk is full. Free space with `faultline heal --images` and `docker system prune`.";
