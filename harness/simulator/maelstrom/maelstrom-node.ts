@@ -1,4 +1,5 @@
-import type { ProcessState, Verification } from "../../cluster/cluster.ts";
+import { PERFECT_LINKS, type ProcessState, type Verification } from "../../cluster/cluster.ts";
+import { glibcHint } from "../../cluster/common/glibc-hint.ts";
 import type { IncidentLog } from "../../cluster/common/incident-log.ts";
 import { DOWN_ALREADY, NOT_DOWN, NOT_RUNNING } from "../../cluster/common/process-faults.ts";
 import { NodeStartError, SerialQueue } from "../../cluster/common/serial-queue.ts";
@@ -11,7 +12,7 @@ import {
 import { startHint } from "../../cluster/maelstrom/start-hint.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { StepperPolicy } from "../../core/plans/stepper-policy.ts";
-import type { Seed } from "../../core/random.ts";
+import { deriveSeed, type Seed } from "../../core/random.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
 import { LineSplitter } from "../../node/line-splitter.ts";
 import type { Message } from "../../node/message.ts";
@@ -23,6 +24,7 @@ import type { SimClock } from "../engine/sim-clock.ts";
 import type { Simulation } from "../nodejs/sim-process.ts";
 import type { HostCommand } from "../stepper/placement.ts";
 import { SteppedNode } from "../stepper/stepped-node.ts";
+import { Tcp } from "../tcp/tcp.ts";
 
 /** How long a node has to exit after SIGTERM, by default. The local driver allows the same. */
 const GRACE_MS = 2_000;
@@ -80,6 +82,15 @@ export class MaelstromNode implements Inlet {
       name: id,
       seed,
       policy,
+      // A network with one host: the node's own processes reach each other, and no other node.
+      tcp: new Tcp({
+        world: simulation.world,
+        seed: deriveSeed(seed, "loopback", id),
+        policy: policy.network,
+        conditions: PERFECT_LINKS,
+        hosts: new Map([[id, []]]),
+        observer: {},
+      }),
       hasInput: true,
       dataFolder: "/faultline/data",
       diskMegabytes: undefined,
@@ -207,12 +218,12 @@ export class MaelstromNode implements Inlet {
     const linesAfterwards = isInsideLine || linesInTime > 0 ? 0 : await this.flushOutput();
     this.#killNow();
     const { hasBadLine } = life;
-    throw new NodeStartError(
-      `${id} did not start: ${problem}.\n${this.process.output.describe()}`,
-      {
-        hint: startHint({ hasBadLine, hasEnded, isInsideLine, linesAfterwards, linesInTime }),
-      },
-    );
+    const output = this.process.output.describe();
+    throw new NodeStartError(`${id} did not start: ${problem}.\n${output}`, {
+      hint:
+        glibcHint(output) ??
+        startHint({ hasBadLine, hasEnded, isInsideLine, linesAfterwards, linesInTime }),
+    });
   }
 
   #newLife(): Life {

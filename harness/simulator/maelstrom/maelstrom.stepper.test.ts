@@ -22,6 +22,11 @@ for line in sys.stdin:
     if body["type"] == "init":
         me, nodes = body["node_id"], body["node_ids"]
         print(me, "is up", file=sys.stderr)
+        if mistake == "loopback":
+            import socket
+            listener = socket.create_server(("127.0.0.1", 7000))
+            socket.create_connection(("localhost", 7000)).sendall(me.encode())
+            assert listener.accept()[0].recv(9) == me.encode()
         send(source, {"type": "init_ok", "in_reply_to": body["msg_id"]})
     elif "in_reply_to" in body:
         if body["in_reply_to"] in waiting:
@@ -60,6 +65,11 @@ function run(mistake, options = {}, seed = 1) {
   const { plan, subject } = planned(mistake, options, seed);
   return simulate(plan, { subject, nodesPath: join(logs, mistake) });
 }
+
+test("each node has its own loopback TCP", async () => {
+  const { verdict } = await run("loopback");
+  expect(verdict.valid, verdict.reason).toBe(true);
+});
 
 test("the check of determinism names the node, thread and call at which two runs differ", async () => {
   const { plan, subject } = planned("reads", { nodeCount: 1, timeLimit: 1 });
