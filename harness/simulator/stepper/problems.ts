@@ -7,6 +7,7 @@ import { outside, Refusal } from "../nodejs/sim-process.ts";
 import { PROBLEMS, type Report } from "./protocol.ts";
 
 const ON_DOCKER = "Run this system with --on docker.";
+const FOR_IO_URING = "Run this system with --on local, because Docker 25 and later block io_uring.";
 const NAMESPACE_HINT = `The simulator runs each binary in a user namespace, on Linux 5.12 or later. \`npx faultline doctor\` says what this machine lacks. ${ON_DOCKER}`;
 
 /** Something that a stepper could not do for a program. */
@@ -41,9 +42,10 @@ export function problemOf(
   switch (kind) {
     case "absent": {
       const message = `${subject} used ${what} ${place}, which a simulated machine lacks`;
+      const advice = what.includes("io_uring") ? FOR_IO_URING : ON_DOCKER;
       return {
         kind: "refusal",
-        error: new Refusal("optional", message, `If the program needs it: ${ON_DOCKER}`),
+        error: new Refusal("optional", message, `If the program needs it: ${advice}`),
       };
     }
     case "unsupported": {
