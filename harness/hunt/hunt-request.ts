@@ -1,4 +1,5 @@
 import { availableParallelism } from "node:os";
+import { plannedStartTime } from "../core/plans/start-time.ts";
 import { DEFAULT_BUDGET_S, type HUNT_FLAGS, type HUNT_OPTIONS } from "../options/hunt-options.ts";
 import { mapOptions, type ValuesOf } from "../options/option.ts";
 import type { Given } from "../options/parse-options.ts";
@@ -71,6 +72,7 @@ export function huntFlagsOf(values: HuntValues, subject: Subject): HuntFlags {
     ...ofRuns
   } = values;
   const given: Given = ofRuns;
+  const start = plannedStartTime(values.startTime ?? subject.system.startTime, new Date());
   const budgetS = budget ?? (seeds === null ? DEFAULT_BUDGET_S : null);
   return {
     everyBug,
@@ -83,7 +85,7 @@ export function huntFlagsOf(values: HuntValues, subject: Subject): HuntFlags {
     subject,
     seedCount: seeds,
     seedTimeoutMs: seedTimeout && seedTimeout * 1_000,
-    run: runFlagsOf({ system: subject.system.name, ...ofRuns, on: "sim" }),
+    run: runFlagsOf({ system: subject.system.name, ...ofRuns, ...start, on: "sim" }),
     fixed: mapOptions(VARIED, (_, name) => given[name]),
     firstSeed: values.seed ?? 1,
     runTimeMs: runTime === undefined ? null : Math.round(runTime * 1_000),

@@ -5,6 +5,7 @@ import { currentBugNames } from "../compat/old-names.ts";
 import { logPatternSchema } from "../core/history/log-lines.ts";
 import { MOST } from "../core/plans/limits.ts";
 import { DEFAULT_TRANSACTION_SHAPE, KEY_DISTRIBUTIONS } from "../core/plans/plan.ts";
+import { EXPECTED_START_TIME, startTimeSchema } from "../core/plans/start-time.ts";
 import { durationMs, THRESHOLD_NAMES, type ThresholdName } from "../core/plans/thresholds.ts";
 import { TOPOLOGY_NAMES } from "../core/plans/topology.ts";
 import { amountIn } from "../core/values/units.ts";
@@ -68,6 +69,12 @@ const availability: Kind<number | `${number}%` | "total", number> = {
   schema: z.union([z.literal("total").transform(() => 1), inUnit("fraction", number(0, 1)).schema]),
 };
 
+const startTime: Kind<Date | string, string> = {
+  expected: EXPECTED_START_TIME,
+  schema: startTimeSchema,
+  type: "string",
+};
+
 /** What is tested. For `run` and `hunt`; a suite has its axes instead. */
 export const SUBJECT = {
   ...inGroup("Workload", {
@@ -110,6 +117,13 @@ export const SUBJECT = {
       flag: "set",
       default: {},
     }),
+    startTime: option(
+      startTime,
+      "the date at which simulated clocks start: now, or a date such as 2030-06-01",
+      {
+        defaultText: "the system's startTime, or 2026-01-01",
+      },
+    ),
   }),
   ...inGroup("Output", {
     out: option(text("a path"), "folder to write run folders to", { default: "results" }),

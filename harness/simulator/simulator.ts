@@ -5,6 +5,7 @@ import type { Capabilities } from "../cluster/cluster.ts";
 import { rolesOf } from "../cluster/server/roles.ts";
 import { UsageError } from "../core/errors.ts";
 import { assertPackages } from "../core/optional-packages.ts";
+import { startMsOf } from "../core/plans/start-time.ts";
 import type { Settings, System } from "../system/system.ts";
 import { SERVICE_CAPABILITIES } from "./cluster/service-faults.ts";
 import {
@@ -59,7 +60,7 @@ export async function loadSimulator({ name, nodes }: System): Promise<SetUp> {
     await assertPackages(origin?.system ?? name, clientPackages);
   const { setUpServices } = await import("./cluster/set-up-services.ts");
   return ({ plan }, { lookAtServices } = {}) => {
-    const world = new World();
+    const world = new World(startMsOf(plan));
     return { ...setUpServices(world, plan, nodes, lookAtServices?.(world) ?? {}), world };
   };
 }

@@ -6,6 +6,7 @@ import { logPatternsSchema } from "../core/history/log-lines.ts";
 import { MOST } from "../core/plans/limits.ts";
 import { LOAD_SHAPES } from "../core/plans/load.ts";
 import { OVERLOAD_DEFAULTS, type Overload } from "../core/plans/overload.ts";
+import { startTimeSchema } from "../core/plans/start-time.ts";
 import { meant } from "../core/unknown-name.ts";
 import { settingsSchema } from "./declared-settings.ts";
 import { NODE_FIELDS, type ParsedRole, roleSchema } from "./role-schema.ts";
@@ -100,6 +101,7 @@ const fieldsSchema = strictOptions({
     .optional(),
   repairsOnRequest: z.boolean().optional(),
   callTimeout: secondsSchema.optional(),
+  startTime: startTimeSchema.optional(),
   overload: overloadSchema.optional(),
   failOnLog: logPatternsSchema.optional(),
   ignoreLog: logPatternsSchema.optional(),

@@ -266,6 +266,8 @@ export interface SystemDefinition<
   readonly repairsOnRequest?: boolean;
   /** The time that a client waits for a response, after which the outcome is unknown. Default: 1. */
   readonly callTimeout?: Duration;
+  /** The date at which the simulator's clocks start: `"now"`, or a date such as `"2030-06-01"`. Default: January 1, 2026, UTC. */
+  readonly startTime?: Date | string;
   /** Log lines that make a run invalid, in addition to panics and failed assertions. */
   readonly failOnLog?: RegExp | string | readonly (RegExp | string)[];
   /** Log lines that never make a run invalid, such as a known panic. */

@@ -85,6 +85,7 @@ export function systemOf(definition: ParsedDefinition): System & { readonly node
     ...(experimental && { experimental }),
     ...(callTimeout && { callTimeoutMs: Math.ceil(1_000 * callTimeout) }),
     ...(needsOperator && { needsOperator }),
+    ...(definition.startTime && { startTime: definition.startTime }),
     ...(definition.repairsOnRequest && { repairsOnRequest: true }),
     ...(recoveryTimeout && { recoveryTimeoutMs: recoveryTimeout }),
     ...(toleratedOutage && { toleratedOutageMs: Math.ceil(1_000 * toleratedOutage) }),

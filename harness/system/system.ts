@@ -197,6 +197,8 @@ export interface System {
   readonly rejoinMs?: number;
   /** Whether the system may stay down until an operator helps. The simulator then reports that as UNKNOWN. */
   readonly needsOperator?: boolean;
+  /** When simulated clocks start: `now`, or a time in ISO 8601. */
+  readonly startTime?: string;
   /** Whether a replica may lack writes until an operator starts a repair. */
   readonly repairsOnRequest?: boolean;
   /** Whether `readReplica` works with these settings. Default: true. */

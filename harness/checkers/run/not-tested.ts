@@ -28,6 +28,8 @@ export function notTestedIn(
     noticed.some(({ fault }) => fault !== undefined);
   const all = [
     ...earlyStop(history, plan),
+    // A limit may be the cause of the entries below, and a summary shows only the first few.
+    ...programLimits(history),
     ...(hasFaults ? [] : [NO_FAULTS]),
     ...fewSuccesses(history, hasFaults),
     ...noticed,
@@ -35,7 +37,6 @@ export function notTestedIn(
     ...[...unsupportedKinds(history)].map(unsupported),
     ...plan.leftOutFaults.map(unavailable),
     ...limits,
-    ...programLimits(history),
     ...caughtRefusals(history),
   ];
   if (plan.schedule === null) return all;

@@ -8,6 +8,7 @@ import { MOCK_FAULTS } from "../history/notes.ts";
 import { CONSISTENCY_MODELS, TRANSACTION_MODELS } from "../verdicts/consistency.ts";
 import { loadSchema } from "./load.ts";
 import { overloadSchema } from "./overload.ts";
+import { isStartDate } from "./start-time.ts";
 import { stepperPolicySchema } from "./stepper-policy.ts";
 import { thresholdsSchema } from "./thresholds.ts";
 import { TOPOLOGY_NAMES } from "./topology.ts";
@@ -238,6 +239,11 @@ export const planSchema = z
      * of a service without it is from an earlier release, and keeps that release's restarts and probes too.
      */
     gracePeriodMs: z.number().int().positive().exactOptional(),
+    /** Simulator only: the time at which wall clocks start, in ISO 8601. Default: January 1, 2026, UTC. */
+    startTime: z
+      .string()
+      .refine(isStartDate, "expected a time such as 2030-06-01T12:00:00Z")
+      .exactOptional(),
     /** The maximum wait between healing and the final operations. */
     recoveryMs: z.number().int().nonnegative(),
     /** Simulator only: replaces the system's `recoveryTimeout`. Shrinking uses it to try candidates quickly. */

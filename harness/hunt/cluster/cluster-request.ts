@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import { UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { plannedStartTime } from "../../core/plans/start-time.ts";
 import { assertStartable } from "../../drivers/planning.ts";
 import { argumentsOf, faultlineCommand } from "../../options/command-line.ts";
 import {
@@ -59,7 +60,9 @@ export async function clusterHuntOf(
   if (jobs > 1 && isHere)
     printStatus(`Using one job, not ${jobs}: several need a system from faultline.config.ts.`);
   const ofRuns = Object.entries(values).filter(([name]) => name in RUN_FLAGS);
-  const run = runFlagsOf({ ...Object.fromEntries(ofRuns), on }, system);
+  // All runs of a hunt have one date.
+  const start = on === "sim" && plannedStartTime(values.startTime ?? system.startTime, new Date());
+  const run = runFlagsOf({ ...Object.fromEntries(ofRuns), ...start, on }, system);
   const changed = argumentsOf(
     HUNT_FLAGS,
     { ...values, json: undefined, redis: undefined },

@@ -1,5 +1,6 @@
 import type { Capabilities } from "../../cluster/cluster.ts";
 import { type Plan, SIMULATED_GRACE_PERIOD } from "../../core/plans/plan.ts";
+import { plannedStartTime } from "../../core/plans/start-time.ts";
 import { expectedVersions, planVersionsOf, withVersions } from "../../drivers/planning.ts";
 import { plannedEngines } from "../../simulator/engines.ts";
 import type { System } from "../../system/system.ts";
@@ -71,6 +72,7 @@ export function replayable(
       ...plan,
       driver,
       ...(driver === "sim" && SIMULATED_GRACE_PERIOD),
+      ...(driver === "sim" && plannedStartTime(system?.startTime, new Date(recorded.startedAt))),
       livenessMs: driver === "sim" ? plan.livenessMs : 0,
       faults: plan.faults.filter(isAble),
       leftOutFaults: unable,

@@ -10,6 +10,7 @@ import { FAULT_NAMES } from "../../core/faults/faults.ts";
 import { findNamed } from "../../core/find-named.ts";
 import { MOST } from "../../core/plans/limits.ts";
 import { faultableNodes, type Plan, SIMULATED_GRACE_PERIOD } from "../../core/plans/plan.ts";
+import { plannedStartTime } from "../../core/plans/start-time.ts";
 import { durationMs } from "../../core/plans/thresholds.ts";
 import { unknownName } from "../../core/unknown-name.ts";
 import {
@@ -72,6 +73,7 @@ export function planOf(
   if (chosen.template) assertRunsTemplate(system, chosen, flags.on);
   const workload = chosen.name;
   const knownFailures = [...new Set([...(system.knownFailures ?? []), ...flags.knownFailures])];
+  const start = startTimeOf(flags, system, startedAt);
   return {
     schema: 1,
     system: system.name,
@@ -81,6 +83,7 @@ export function planOf(
     settings,
     ...versions,
     ...simulated,
+    ...start,
     ...(flags.on === "sim" && traitsOf(system).isOpaque && SIMULATED_GRACE_PERIOD),
     strictRecovery: true,
     workload,
@@ -103,10 +106,7 @@ export function planOf(
     nodes,
     ...(roles && { roles }),
     ...plannedMockFaults(traitsOf(system).server),
-    latency: { kind: flags.latency === 0 ? "none" : flags.latencyDist, meanMs: flags.latency },
-    lossPpm: ppmOf(flags.loss),
-    duplicatePpm: ppmOf(flags.duplicate),
-    reorderPpm: ppmOf(flags.reorder),
+    ...linkConditionsOf(flags),
     ...faults,
     nemesisIntervalMs: Math.round(flags.faultInterval * 1_000),
     ...faultTimingOf(flags, system, {
@@ -126,7 +126,7 @@ export function planOf(
     ...(flags.allowUndecided && { allowUndecided: true }),
     seed,
     startedAt: startedAt.toISOString(),
-    reproduce: faultlineCommand(runArguments(flags, seed, system)),
+    reproduce: faultlineCommand(runArguments({ ...flags, ...start }, seed, system)),
     versions: { faultline: packageVersion(), node: process.version },
   };
 }
@@ -139,6 +139,21 @@ function versionsOf(
 ) {
   assertVersionApplies(system, settings, on, engines);
   return planVersionsOf(system, expectedVersions(system, settings, on, engines));
+}
+
+function startTimeOf(
+  { on, startTime }: RunFlags,
+  system: System,
+  now: Date,
+): Pick<Plan, "startTime"> {
+  if (on === "sim") return plannedStartTime(startTime ?? system.startTime, now);
+  if (startTime === undefined) return {};
+  throw new UsageError(
+    `--start-time does not apply to --on ${on}, whose nodes have the real date`,
+    {
+      hint: "Remove the flag, or pass --on sim.",
+    },
+  );
 }
 
 function logPatternsOf(flags: RunFlags, system: System): Pick<Plan, "failOnLog" | "ignoreLog"> {
@@ -262,6 +277,17 @@ function checkedBugs(names: readonly string[], system: System): readonly string[
   const known = system.bugs.map((bug) => bug.name);
   for (const name of names) if (!known.includes(name)) throw unknownName("bug", name, known);
   return names;
+}
+
+function linkConditionsOf(
+  flags: RunFlags,
+): Pick<Plan, "duplicatePpm" | "latency" | "lossPpm" | "reorderPpm"> {
+  return {
+    latency: { kind: flags.latency === 0 ? "none" : flags.latencyDist, meanMs: flags.latency },
+    lossPpm: ppmOf(flags.loss),
+    duplicatePpm: ppmOf(flags.duplicate),
+    reorderPpm: ppmOf(flags.reorder),
+  };
 }
 
 function ppmOf(percent: number): number {

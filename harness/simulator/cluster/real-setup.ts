@@ -19,6 +19,7 @@ import { mapRoles, trackingEndpoints } from "../../cluster/server/tracked-endpoi
 import { UsageError } from "../../core/errors.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { startMsOf } from "../../core/plans/start-time.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { World } from "../engine/world.ts";
 import { enginesOf } from "../engines.ts";
@@ -65,6 +66,7 @@ export async function realSetupOf(managed: Server, plan: Plan): Promise<RealSetu
     server.folder,
     plan.settings,
     plan.engines,
+    plan.startTime,
     servers,
     launches,
     words.map(changedAt),
@@ -110,7 +112,7 @@ async function whyNotSimulated({
   roles,
   server: plain,
 }: Candidates): Promise<string | null> {
-  const world = new World();
+  const world = new World(startMsOf(plan));
   const endpoints = new Map();
   const server = trackingEndpoints(plain, endpoints);
   const { bugs, settings } = plan;
@@ -173,7 +175,7 @@ async function runForReal(
       const { command, files } = simulatedLaunchOf({ plan, server }, node);
       const options = { ...used.options, command, files };
       const runner = await used.engine.load();
-      servers.set(node, await runner.serveForSetup(options, join(folder, node)));
+      servers.set(node, await runner.serveForSetup(options, join(folder, node), startMsOf(plan)));
     }
     const addresses = plan.nodes.map((node) => {
       const ports = portsOf(server, node);

@@ -25,6 +25,7 @@ import { SteppedClients } from "../stepper/client-programs.ts";
 import { SteppedNode } from "../stepper/stepped-node.ts";
 import { Tcp } from "../tcp/tcp.ts";
 import { IoEvents } from "../traffic/io-events.ts";
+import { CertificateDates } from "./certificate-dates.ts";
 import { ENDINGS, restart, SERVICE_FAULTS, type ServiceTarget } from "./service-faults.ts";
 import { ServiceMember } from "./service-member.ts";
 import {
@@ -49,6 +50,7 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
   readonly driver = "sim";
   readonly isStepped: boolean;
   readonly clientPrograms: SteppedClients;
+  readonly certificateDates: CertificateDates;
   /** The nodes, and the processes of the roles that run once. */
   readonly hosts: readonly NodeId[];
   protected readonly control = this.sessions.open();
@@ -74,6 +76,7 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
     const { holdsPackets, linkConditions: conditions, nodes, observer, server, world } = options;
     super(nodes, world.clock);
     this.#options = options;
+    this.certificateDates = new CertificateDates(world.startMs);
     this.isStepped = Boolean(options.stepped?.size);
     this.#loop = new EventLoop(world, options.refusesAddons);
     this.hosts = [...nodes, ...Object.keys(server.onceRoles ?? {}).map(onceNodeOf)];
@@ -207,7 +210,7 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
 
   limits(): readonly NotTested[] {
     const usesSqlite = [...this.members.values()].some(({ node }) => hasDatabases(node.machine));
-    return usesSqlite ? [SQLITE_LIMIT] : [];
+    return [...this.certificateDates.limits, ...(usesSqlite ? [SQLITE_LIMIT] : [])];
   }
 
   ioSites(): readonly IoSite[] | null {

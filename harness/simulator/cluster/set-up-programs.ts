@@ -2,6 +2,7 @@ import type { Breach, ClusterSetup, StagedRun, Watch } from "../../cluster/drive
 import type { MessageObserver } from "../../cluster/message-observer.ts";
 import { UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { startMsOf } from "../../core/plans/start-time.ts";
 import { deriveSeed } from "../../core/random.ts";
 import type { Invariants, Program, System } from "../../system/system.ts";
 import type { ServiceObserver } from "../engine/incarnation.ts";
@@ -54,7 +55,7 @@ export function setUpSim(
     bugs,
     settings,
   } = plan;
-  const world = new World();
+  const world = new World(startMsOf(plan));
   const { watch, onHandled } = watchInvariants(
     world,
     ignoresInvariants ? null : (program.invariants?.() ?? null),

@@ -1,5 +1,7 @@
+import { glibcHint } from "../../cluster/common/glibc-hint.ts";
 import type { ClusterSetup, Watch } from "../../cluster/driver.ts";
 import type { Server } from "../../cluster/server/server.ts";
+import { FaultlineError } from "../../core/errors.ts";
 import { isClientFault } from "../../core/faults/fault-types.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { deriveSeed } from "../../core/random.ts";
@@ -10,6 +12,7 @@ import type { World } from "../engine/world.ts";
 import { enginesOf } from "../engines.ts";
 import { outside } from "../nodejs/sim-process.ts";
 import { ServiceTraceRecorder } from "../traffic/service-trace-recorder.ts";
+import type { CertificateDates } from "./certificate-dates.ts";
 import { EmittingFeed } from "./emitting-feed.ts";
 import { realSetupOf } from "./real-setup.ts";
 import { ServiceCluster } from "./service-cluster.ts";
@@ -35,6 +38,8 @@ export function setUpServices(
     },
   });
   const cluster = clusterOf(world, plan, server, all);
+  const { certificateDates } = cluster;
+  logs.onLine((_, line) => certificateDates.read(line));
   const stops: (() => void)[] = [];
   let realSetup: RealSetup | null = null;
   return {
@@ -65,6 +70,8 @@ export function setUpServices(
         realSetup = await realSetupOf(server, plan);
         reportActivity("starting the nodes");
         return await cluster.play(work, { realSetup });
+      } catch (thrown) {
+        throw withBetterHint(thrown, certificateDates);
       } finally {
         for (const stop of stops) stop();
       }
@@ -89,6 +96,7 @@ export function setUpServices(
               isStarting = false;
               reportActivity("running the workload");
             }
+            if (op.error !== undefined) certificateDates.read(JSON.stringify(op.error));
             sink(op);
           }),
       };
@@ -123,6 +131,16 @@ function clusterOf(
     linkConditions: { latency, lossPpm, duplicatePpm, reorderPpm },
     diskLatencyMs: plan.diskLatencyMs,
   });
+}
+
+/** The error of a node, a hook or a client program that did not start quotes its output, which may show the cause. */
+function withBetterHint(thrown: unknown, certificateDates: CertificateDates): unknown {
+  if (!(thrown instanceof FaultlineError)) return thrown;
+  certificateDates.read(thrown.message);
+  const hint = glibcHint(thrown.message) ?? certificateDates.hint;
+  return hint === null
+    ? thrown
+    : Object.assign(thrown, { hint: `${hint} ${thrown.hint ?? ""}`.trim() });
 }
 
 /** Makes `all` call `added` too. An event that nothing observes has no method, and so costs nothing. */

@@ -1,8 +1,6 @@
 import type { NodeClock } from "../../node/program.ts";
 import type { World } from "./world.ts";
 
-/** The start of simulated time: January 1, 2026, UTC. */
-export const EPOCH_MS = 1_767_225_600_000;
 const US_PER_MS = 1_000;
 const ONE_MILLION = 1_000_000;
 
@@ -36,7 +34,9 @@ export class SimClock implements NodeClock {
   realtime(): number {
     const driftUs = this.#world.nowUs - this.#driftSinceUs;
     const gainedMs = Math.floor((driftUs * this.#driftPpm) / (US_PER_MS * ONE_MILLION));
-    return EPOCH_MS + Math.floor(this.#world.nowUs / US_PER_MS) + this.#offsetMs + gainedMs;
+    return (
+      this.#world.startMs + Math.floor(this.#world.nowUs / US_PER_MS) + this.#offsetMs + gainedMs
+    );
   }
 
   /** Resets the monotonic clock for a new incarnation. The wall clock keeps its skew. */

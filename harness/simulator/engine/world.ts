@@ -1,4 +1,5 @@
 import { assert, internalError } from "../../core/assert.ts";
+import { DEFAULT_START_MS } from "../../core/plans/start-time.ts";
 import type { Cancel, Clock } from "../../core/time/clock.ts";
 import { EventHash, wordOf } from "./event-hash.ts";
 import { EventQueue, type QueuedEvent } from "./event-queue.ts";
@@ -35,6 +36,8 @@ export type EventListener = (nowUs: number, label: EventLabel) => void;
  * microseconds and jumps from one event to the next, so idle time costs nothing.
  */
 export class World {
+  /** The Unix time at which the simulation starts. */
+  readonly startMs: number;
   readonly #queue = new EventQueue<Event>();
   readonly #hash = new EventHash();
   readonly #listeners: EventListener[] = [];
@@ -49,6 +52,10 @@ export class World {
     now: () => this.#nowUs * NS_PER_US,
     schedule: (atNs, run) => this.at(Math.ceil(atNs / NS_PER_US), WAKE, run),
   };
+
+  constructor(startMs: number = DEFAULT_START_MS) {
+    this.startMs = startMs;
+  }
 
   get nowUs(): number {
     return this.#nowUs;

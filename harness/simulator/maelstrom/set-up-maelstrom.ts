@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { INIT_TIMEOUT_MS } from "../../cluster/maelstrom/init.ts";
 import { programNotExecutable, programNotFound } from "../../cluster/maelstrom/program-errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { startMsOf } from "../../core/plans/start-time.ts";
 import { DEFAULT_POLICY } from "../../core/plans/stepper-policy.ts";
 import { deriveSeed } from "../../core/random.ts";
 import { EmittingFeed } from "../cluster/emitting-feed.ts";
@@ -27,7 +28,7 @@ export function setUpMaelstrom(
   const command = maelstromCommand(binary);
   assertRunnable(command, binary.path);
   const { duplicatePpm, initTimeoutMs = INIT_TIMEOUT_MS, latency, lossPpm, reorderPpm } = plan;
-  const world = new World();
+  const world = new World(startMsOf(plan));
   const simulation = new StepperLoop(world);
   const own = lookAtServices?.(world) ?? {};
   const logs = new EmittingFeed();

@@ -159,7 +159,6 @@ export const ESCAPE_PATCHES: readonly Patch[] = [
   ),
   ...refused(dgram.Socket.prototype, "dgram.Socket", ["bind", "connect", "send"], HINTS.protocol),
   ...refused(tls.Server.prototype, "tls.Server", ["listen"], HINTS.protocol),
-  ...refused(tls.TLSSocket.prototype, "tls.TLSSocket", ["connect", "_start"], HINTS.protocol),
   ...[dns, dns.promises].flatMap(({ Resolver }) =>
     refused(
       Resolver.prototype,

@@ -1,3 +1,8 @@
+import http2 from "node:http2";
+import https from "node:https";
+import net from "node:net";
+import { PassThrough } from "node:stream";
+import tls from "node:tls";
 // One test for each way in which real time, real randomness or shared state is known to leak into a simulation.
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
@@ -153,8 +158,23 @@ test("OpenSSL's randomness is refused", async () => {
     'import crypto from "node:crypto"; crypto.generateKeyPairSync("ed25519");',
   );
   await expect(keys).rejects.toThrow("n1 used crypto.generateKeyPairSync at");
-  const tls = runPrograms('import https from "node:https"; https.get("https://n1:8080");');
-  await expect(tls).rejects.toThrow("n1 used TLS, to n1:8080");
+  const secure = runPrograms('import https from "node:https"; https.get("https://n1:8080");');
+  await expect(secure).rejects.toThrow("n1 used TLS, to n1:8080");
+});
+
+test.each([
+  ["tls.connect", () => tls.connect(8080, "n1")],
+  ["TLS over a socket", () => tls.connect({ socket: new net.Socket() })],
+  ["TLSSocket", () => new tls.TLSSocket(new PassThrough()).connect(8080, "n1")],
+  ["https", () => https.get("https://n1:8080")],
+  ["fetch", () => fetch("https://n1:8080")],
+  ["http2", () => http2.connect("https://n1:8080")],
+])("the error for a client that uses %s names clientProgram", async (_, connect) => {
+  const run = runPrograms({
+    files: { "main.mjs": "setInterval(() => {}, 1000);" },
+    drive: async () => connect(),
+  });
+  await expect(run).rejects.toMatchObject({ hint: expect.stringContaining("clientProgram") });
 });
 
 test("other clocks and facts about the machine are simulated", async () => {

@@ -39,7 +39,7 @@ export interface EngineRunner {
   /** Provides the server of one node for one run. Called outside the simulation, so it may do real I/O. */
   open(options: EngineOptions, host: ServerHost): Promise<SimulatedServer>;
   /** Serves on a real loopback port in real time, for a program that the simulator cannot run. `close` saves the data in `folder`. */
-  serveForSetup(options: EngineOptions, folder: string): Promise<SetupServer>;
+  serveForSetup(options: EngineOptions, folder: string, startMs: number): Promise<SetupServer>;
 }
 
 export interface SetupServer {

@@ -1,7 +1,6 @@
 import { PERFECT_LINKS } from "../../cluster/cluster.ts";
 import { DEFAULT_POLICY, type Threading } from "../../core/plans/stepper-policy.ts";
 import type { Ending, ServiceObserver } from "../engine/incarnation.ts";
-import { EPOCH_MS } from "../engine/sim-clock.ts";
 import { World } from "../engine/world.ts";
 import { Tcp } from "../tcp/tcp.ts";
 import { LIMITS } from "./limits.ts";
@@ -46,7 +45,7 @@ export function runAlone(
       dataFolder: DATA_FOLDER,
       observer,
       nowUs: () => world.nowUs,
-      wallClockMs: () => EPOCH_MS + Math.floor(world.nowUs / 1_000),
+      wallClockMs: () => world.startMs + Math.floor(world.nowUs / 1_000),
     },
     view: {
       ...placedFiles(given),

@@ -2,6 +2,7 @@
 // process therefore gets a client that is written in TypeScript.
 import http2 from "node:http2";
 import net from "node:net";
+import { refuseTls } from "../mock-tls.ts";
 import { type Patch, patchFunction } from "../patches.ts";
 import { ClientSession } from "./client-session.ts";
 import type { Settings } from "./frames.ts";
@@ -23,11 +24,7 @@ export function connect(url: URL, options: Options = {}): ClientSession {
 export const HTTP2_PATCHES: readonly Patch[] = [
   patchFunction(http2, "connect", (process, [authority, options, listener = options]) => {
     const url = typeof authority === "string" ? new URL(authority) : authority;
-    if (url.protocol !== "http:")
-      process.refuse(
-        "http2.connect with TLS",
-        "Connect to an http: URL, or run this system with --on local.",
-      );
+    if (url.protocol !== "http:") refuseTls(process, "http2.connect with TLS");
     const session = connect(url, typeof options === "function" ? {} : options);
     return typeof listener === "function" ? session.once("connect", listener) : session;
   }),

@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { pipeline } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { HarnessError } from "../../../core/errors.ts";
-import { EPOCH_MS } from "../../engine/sim-clock.ts";
 import { isRunning, ServerHost } from "../lockstep/server-host.ts";
 import type { EngineOptions, SetupServer } from "../server.ts";
 import { writeConfiguration } from "./configuration.ts";
@@ -15,9 +14,13 @@ const TIMER_MS = 100;
 const US_PER_MS = 1_000;
 
 /** Serves a real program. The server's clock stands at the start of simulated time, so that expiry times are right for every run. */
-export async function serveForSetup(options: EngineOptions, folder: string): Promise<SetupServer> {
+export async function serveForSetup(
+  options: EngineOptions,
+  folder: string,
+  startMs: number,
+): Promise<SetupServer> {
   const host = new ServerHost("redis");
-  host.setTime(EPOCH_MS * US_PER_MS);
+  host.setTime(startMs * US_PER_MS);
   const unixsocket = join(host.folder, "socket");
   const data = join(host.folder, "data");
   mkdirSync(data);
@@ -36,8 +39,8 @@ export async function serveForSetup(options: EngineOptions, folder: string): Pro
       relay.close();
       if (isRunning(pid)) process.kill(pid, "SIGTERM");
       // The server saves and exits at its next timer, which needs time to pass. Keys must not expire meanwhile.
-      for (let ms = EPOCH_MS; isRunning(pid); ms += TIMER_MS) {
-        host.setTime(EPOCH_MS * US_PER_MS, ms * US_PER_MS);
+      for (let ms = startMs; isRunning(pid); ms += TIMER_MS) {
+        host.setTime(startMs * US_PER_MS, ms * US_PER_MS);
         await sleep(POLL_MS);
       }
       cpSync(data, folder, { recursive: true });

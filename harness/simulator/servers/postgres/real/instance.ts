@@ -12,7 +12,7 @@ import { DataFolder } from "./data-folder.ts";
 import { Turns } from "./turns.ts";
 
 /** Before any simulated time, so that the initial data is never from the future. */
-export const SETUP_TIME_US = 1_000 * Date.UTC(2025, 11, 31);
+const SETUP_TIME_US = 1_000 * Date.UTC(2025, 11, 31);
 
 const SOCKET = ".s.PGSQL.5432";
 /** Small segments of the write-ahead log make a reset cheap. */

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import pg from "pg";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { DEFAULT_START_MS } from "../../../../core/plans/start-time.ts";
 import { engineNamed, runWithPostgres } from "../testing/run-with-postgres.ts";
 
 const TABLE = `await a.query("create table t (id int primary key, n int); insert into t values (1, 0), (2, 0)");`;
@@ -231,7 +232,11 @@ test("every run starts from what a program outside the simulator wrote, which re
   const setUp = async () => {
     const initialData = mkdtempSync(join(tmpdir(), "faultline-initial-"));
     onTestFinished(() => rmSync(initialData, { recursive: true }));
-    const server = await (await engine.load()).serveForSetup(options, initialData);
+    const server = await (await engine.load()).serveForSetup(
+      options,
+      initialData,
+      DEFAULT_START_MS,
+    );
     const client = new pg.Client({ host: "127.0.0.1", port: server.port, user: "postgres" });
     await client.connect();
     await client.query("select pg_sleep(0.01)");

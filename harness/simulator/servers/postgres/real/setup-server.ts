@@ -2,23 +2,29 @@ import { once } from "node:events";
 import { cpSync } from "node:fs";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import type { EngineOptions, SetupServer } from "../../server.ts";
-import { Instance, SETUP_TIME_US } from "./instance.ts";
+import { Instance } from "./instance.ts";
 import { Scheduler, type Timing } from "./scheduler.ts";
 
 const US_PER_MS = 1_000;
+/** The setup's timestamps must be in the past of a run. */
+const LEAD_MS = 86_400_000;
 const STEP_US = 100;
 const POLL_MS = 50;
 /** The start of a ReadyForQuery message, which has one more byte. */
 const READY = Buffer.from("Z\0\0\0\x05");
 
 /** Serves a program that runs in real time, such as `psql`. `close` shuts down cleanly and copies the data to `folder`. */
-export async function serveForSetup(options: EngineOptions, folder: string): Promise<SetupServer> {
+export async function serveForSetup(
+  options: EngineOptions,
+  folder: string,
+  startMs: number,
+): Promise<SetupServer> {
   const instance = Instance.acquire(options);
   const waiting = new Set<Socket>();
   instance.host.setSeed(0);
   const scheduler = new Scheduler(
     instance,
-    steppedTiming(() => waiting.size > 0),
+    steppedTiming((startMs - LEAD_MS) * US_PER_MS, () => waiting.size > 0),
     () => {},
   );
   const listener = createServer({ noDelay: true }, (socket) => {
@@ -58,11 +64,11 @@ export async function serveForSetup(options: EngineOptions, folder: string): Pro
  * A clock that advances with each commit, and follows real time only while a client waits. The same program then leaves
  * the same timestamps every time, which a replay in another process needs.
  */
-function steppedTiming(isClientWaiting: () => boolean): Timing {
+function steppedTiming(startUs: number, isClientWaiting: () => boolean): Timing {
   let nowUs = 0;
   return {
     nowUs: () => nowUs,
-    wallClockUs: () => SETUP_TIME_US + nowUs,
+    wallClockUs: () => startUs + nowUs,
     wakeUs: () => STEP_US,
     syncUs: () => STEP_US,
     after(delayUs, what, run) {
