@@ -20,6 +20,15 @@ const kernelSchema = z.object({
   /** Code takes no virtual time, but each stop and each read of a clock does. Otherwise a loop would keep the clock still. */
   stopNs: duration(1_000),
   clockReadNs: duration(100),
+  /**
+   * The reads of a loop that only reads a clock take longer and longer, so that a calibration ends. Reads of up to the
+   * first duration are always possible. Longer ones use a credit, which is larger until the node gets its first input.
+   * A node earns one part in `loopShare` of its time as credit.
+   */
+  freeLoopStepNs: duration(4_096),
+  startingLoopNs: duration(70_000_000),
+  maxLoopNs: duration(5_000_000),
+  loopShare: count(64),
   /** Of a thread that could go on, at each call. */
   preemptionOdds: count(8),
   /** A thread yields after at most this many reads of a clock. */
@@ -158,6 +167,16 @@ const powerLossSchema = z.object({
   pageEndOdds: count(2),
 });
 
+const bootSchema = z.object({
+  /** How long a machine has been up when its node first starts, and when it starts after a power loss. */
+  leastFirstUptimeMs: duration(1_000_000),
+  firstUptimeSpreadMs: duration(864_000_000),
+  leastUptimeMs: duration(5_000),
+  uptimeSpreadMs: duration(55_000),
+  /** That the processes get the ids of the start before the power loss. */
+  sameProcessIdsOdds: count(2),
+});
+
 export const stepperPolicySchema = z
   .object({
     kernel: kernelSchema.readonly().prefault({}),
@@ -172,6 +191,7 @@ export const stepperPolicySchema = z
     /** The time until a process runs. Its own start then takes as long as its calls and waits do. */
     fastestStartUs: duration(1_000),
     startSpreadUs: duration(20_000),
+    boot: bootSchema.readonly().prefault({}),
     network: networkSchema.readonly().prefault({}),
     powerLoss: powerLossSchema.readonly().prefault({}),
   })

@@ -8,6 +8,7 @@ import {
   faultRecords,
 } from "../../core/faults/faults.ts";
 import { LOSS_CLAUSE, lostDataLines } from "../../core/faults/lost-data.ts";
+import { machineEffectsText } from "../../core/faults/machine-effects.ts";
 import { momentText } from "../../core/faults/schedule.ts";
 import { causeIn, outputIn } from "../../core/history/crash-cause.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
@@ -143,7 +144,10 @@ function faultSteps(data: RunData, faults: Faults, untilUs: number) {
         (it) =>
           it.op.time >= fromNs && it.record.fault === fault && it.record.outcome === "installed",
       ) ?? {};
-    const healed = toNs === null ? "" : `, ${end} ${durationText(toNs - fromNs)}`;
+    const effects = machineEffectsText(record?.evidence);
+    const ended =
+      toNs === null ? effects && ", came back" : `, ${end} ${durationText(toNs - fromNs)}`;
+    const healed = ended + effects;
     const text = `${start}${forcedKill(record)}${toNs === fromNs && isMomentary(fault) ? "" : healed}`;
     const isLocal =
       VERBS.has(fault) || isMomentary(fault) || /^(crash-point|failed |disk-|clock)/.test(fault);

@@ -36,6 +36,7 @@ import {
   SERVICE_FAULTS,
   type ServiceTarget,
 } from "./service-faults.ts";
+import { isIn, SHARED_SIM_FAULTS } from "./shared-faults.ts";
 
 interface SteppedTarget extends ServiceTarget {
   readonly node: SteppedNode;
@@ -46,6 +47,17 @@ type TamperingFault = InjectionOf<"disk-error" | "disk-slow">;
 export const STEPPED_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
   ...SERVICE_FAULTS,
   ...clientFaultHandlers(),
+  pause: {
+    ...SHARED_SIM_FAULTS.pause,
+    inject({ node }) {
+      const interruptions = node.pause();
+      const { evidence, holds } = isIn(node, "paused");
+      return {
+        holds,
+        evidence: { ...evidence, ...(Array.isArray(interruptions) && { interruptions }) },
+      };
+    },
+  },
   "power-loss": onSteppedNode("power-loss", { inject: (target) => losePower(target) }),
   "crash-point": onSteppedNode("crash-point", { inject: crashAt }),
   "disk-error": onSteppedNode("disk-error", { inject: tamper, heal: healDiskError }),

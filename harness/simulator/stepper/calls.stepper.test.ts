@@ -12,6 +12,7 @@ describe.each([
   ["processes"],
   ["signals", "-static"],
   ["files"],
+  ["machine"],
 ])("%s", (name, ...flags) => {
   const project = compileScenarios(name, ...flags);
   const real = (...args) => execFileSync(`${project}/program`, args, { encoding: "utf8" });

@@ -1,6 +1,7 @@
 // Writes and reads the structures of native/protocol.h that configure a stepper and frame its turns.
 
 import { constants } from "node:os";
+import type { Boot } from "../../core/faults/machine-effects.ts";
 import type { StepperPolicy } from "../../core/plans/stepper-policy.ts";
 import type { Ending } from "../engine/incarnation.ts";
 import { watchdogSeconds } from "../engine/watchdog.ts";
@@ -8,8 +9,8 @@ import { LIMITS } from "./limits.ts";
 import { type Frame, type Report, wordOfIp, words } from "./protocol.ts";
 
 const NS_PER_US = 1_000;
-/** How long the machine has been up when the run starts. */
-const UPTIME_NS = 1e12;
+/** The stepper's own clock when the run starts. Programs see their uptime instead. */
+const START_NS = 1e12;
 const HOST_NAME_BYTES = 64;
 
 interface Configuration {
@@ -45,11 +46,21 @@ export function turnOf(
   stalls: "nowhere" | "at new files" | "anywhere",
 ): Buffer {
   const data = Buffer.allocUnsafe(24);
-  data.writeBigInt64LE(BigInt(UPTIME_NS + nowUs * NS_PER_US));
-  data.writeBigInt64LE(BigInt(wallOffsetMs) * 1_000_000n - BigInt(UPTIME_NS), 8);
+  data.writeBigInt64LE(BigInt(START_NS + nowUs * NS_PER_US));
+  data.writeBigInt64LE(BigInt(wallOffsetMs) * 1_000_000n - BigInt(START_NS), 8);
   data.writeInt32LE(Number(stalls !== "nowhere"), 16);
   data.writeInt32LE(Number(stalls === "anywhere"), 20);
   return data;
+}
+
+export function bootOf(nowUs: number, { repeatsProcessIds, uptimeMs }: Boot): Frame {
+  const fields = [START_NS + nowUs * NS_PER_US, uptimeMs * 1e6, repeatsProcessIds];
+  return { command: "boot", data: Buffer.from(BigInt64Array.from(fields, BigInt).buffer) };
+}
+
+/** Describes an `interrupted` report. */
+export function interruptionOf({ data, id }: Report): string {
+  return id === 0 ? `EINTR from ${data}` : `a short ${data}`;
 }
 
 /** Of all calls up to an `idle` report. */
@@ -61,7 +72,7 @@ export function hashOf({ data }: Report): number {
 export function dueUsOf({ data }: Report): number {
   const nextNs = Number(data.readBigInt64LE());
   if (nextNs < 0) return Number.POSITIVE_INFINITY;
-  return Math.min(Math.ceil((nextNs - UPTIME_NS) / NS_PER_US), 2 ** 52);
+  return Math.min(Math.ceil((nextNs - START_NS) / NS_PER_US), 2 ** 52);
 }
 
 /** @param status as `waitpid` reports it. */

@@ -16,7 +16,7 @@ export function machineFiles(
 ): Readonly<Record<string, string>> {
   const processors = Array.from({ length: processorCount }, (_, at) => at);
   const range = processorCount === 1 ? "0" : `0-${processorCount - 1}`;
-  const [name = ""] = hosts.keys();
+  const [[name, address] = ["", ""]] = hosts;
   const files = {
     "/etc/hosts": ["127.0.0.1 localhost", ...[...hosts].map(([host, ip]) => `${ip} ${host}`)],
     "/etc/hostname": [name],
@@ -32,13 +32,22 @@ export function machineFiles(
       online: [range],
       possible: [range],
       present: [range],
-      ...Object.fromEntries(processors.map((at) => [`cpu${at}/online`, ["1"]])),
+      ...Object.assign({}, ...processors.map((at) => coreFiles(at, range))),
     }),
-    // The stepper opens these in place of the files in /proc.
-    ...prefixed("/faultline/proc", { ...procFiles(name, processors), ...mountFiles(dataFolder) }),
+    ...interfaceFiles(address),
+    "/sys/kernel/mm/transparent_hugepage/enabled": ["always madvise [never]"],
+    "/sys/kernel/mm/transparent_hugepage/defrag": ["always defer defer+madvise madvise [never]"],
+    // The stepper opens these in place of the files in /proc. native/proc-files.c adds the lines that change.
+    ...prefixed("/faultline/proc", {
+      ...procFiles(name, processors),
+      ...prefixed("sys", SETTINGS),
+      ...prefixed("net", NETWORK_FILES),
+      ...prefixed("self", PROCESS_FILES),
+      ...mountFiles(dataFolder),
+    }),
   };
   return Object.fromEntries(
-    Object.entries(files).map(([path, lines]) => [path, `${lines.join("\n")}\n`]),
+    Object.entries(files).map(([path, lines]) => [path, [...lines, ""].join("\n")]),
   );
 }
 
@@ -63,27 +72,134 @@ function procFiles(name: string, processors: readonly number[]): Files {
     stat: [
       `cpu  ${IDLE_TICKS}`,
       ...processors.map((at) => `cpu${at} ${IDLE_TICKS}`),
-      ...["ctxt 0", "btime 1767224600", "processes 1", "procs_running 1", "procs_blocked 0"],
+      ...["ctxt 0", "processes 1", "procs_running 1", "procs_blocked 0"],
     ],
-    uptime: ["1000.00 1000.00"],
+    uptime: [],
     loadavg: ["0.00 0.00 0.00 1/1 1"],
     version: ["Linux version (simulated)"],
-    "sys/fs/file-max": ["1048576"],
-    "sys/kernel/hostname": [name],
-    "sys/kernel/pid_max": ["4194304"],
-    "sys/kernel/threads-max": [`${LIMITS.threads}`],
-    "sys/net/core/somaxconn": ["4096"],
-    "sys/net/ipv4/ip_local_port_range": ["32768\t60999"],
-    "sys/vm/max_map_count": ["262144"],
-    "sys/vm/overcommit_memory": ["1"],
-    "sys/vm/swappiness": ["0"],
-    "self/cgroup": ["0::/"],
-    "self/statm": ["65536 16384 0 0 0 16384 0"],
-    "self/limits": [
-      "Limit                     Soft Limit           Hard Limit           Units",
-      "Max open files            16384                16384                files",
+    cmdline: ["root=/dev/sda ro"],
+    filesystems: ["nodev\tproc", "nodev\ttmpfs", "\text4"],
+    swaps: ["Filename\tType\tSize\tUsed\tPriority"],
+    diskstats: ["sda", "sda1"].map((disk, at) => `   8       ${at} ${disk}${" 0".repeat(17)}`),
+    vmstat: [
+      `nr_free_pages ${free / 4}`,
+      ...zeros("nr_dirty pgpgin pgpgout pswpin pswpout pgfault pgmajfault oom_kill", " "),
     ],
+    "sys/kernel/hostname": [name],
   };
+}
+
+function zeros(names: string, separator: string): readonly string[] {
+  return names.split(" ").map((name) => `${name}${separator}0`);
+}
+
+/** The two lines of a protocol in /proc/net/snmp. */
+function counters(protocol: string, names: string): readonly string[] {
+  return [names, names.replace(/\w+/g, "0")].map((it) => `${protocol}: ${it}`);
+}
+
+const SETTINGS: Files = {
+  "fs/aio-max-nr": ["1048576"],
+  "fs/aio-nr": ["0"],
+  "fs/file-max": ["1048576"],
+  "fs/file-nr": ["1024\t0\t1048576"],
+  "fs/nr_open": ["1048576"],
+  "kernel/osrelease": ["6.1.0"],
+  "kernel/ostype": ["Linux"],
+  "kernel/pid_max": ["4194304"],
+  "kernel/random/boot_id": [],
+  "kernel/random/entropy_avail": ["256"],
+  "kernel/random/poolsize": ["256"],
+  "kernel/random/uuid": [],
+  "kernel/threads-max": [`${LIMITS.threads}`],
+  "net/core/somaxconn": ["4096"],
+  "net/ipv4/ip_local_port_range": ["32768\t60999"],
+  "net/ipv4/tcp_syncookies": ["1"],
+  "vm/max_map_count": ["262144"],
+  "vm/overcommit_memory": ["1"],
+  "vm/swappiness": ["0"],
+  "vm/zone_reclaim_mode": ["0"],
+};
+
+const PROCESS_FILES: Files = {
+  ...{ limits: [], maps: [], smaps: [], stat: [], status: [] },
+  cgroup: ["0::/"],
+  io: zeros("rchar wchar syscr syscw read_bytes write_bytes cancelled_write_bytes", ": "),
+  oom_score_adj: ["0"],
+  statm: ["65536 16384 0 0 0 16384 0"],
+};
+
+const SOCKETS = [
+  "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode",
+];
+
+/** native/interfaces.c has the same interfaces and routes. */
+const NETWORK_FILES: Files = {
+  ...{ tcp: SOCKETS, tcp6: SOCKETS, udp: SOCKETS, udp6: SOCKETS },
+  unix: ["Num       RefCount Protocol Flags    Type St Inode Path"],
+  dev: [
+    "Inter-|   Receive                                                |  Transmit",
+    " face |bytes    packets errs drop fifo frame compressed multicast|bytes    packets errs drop fifo colls carrier compressed",
+    ...["    lo", "  eth0"].map((name) => `${name}:${" 0".repeat(16)}`),
+  ],
+  route: [
+    "Iface Destination Gateway Flags RefCnt Use Metric Mask MTU Window IRTT",
+    "eth0 00000000 FEFF000A 0003 0 0 0 00000000 0 0 0",
+    "eth0 0000000A 00000000 0001 0 0 0 0000FFFF 0 0 0",
+  ].map((line) => line.replaceAll(" ", "\t")),
+  netstat: [
+    ...counters("TcpExt", "ListenOverflows ListenDrops"),
+    ...counters("IpExt", "InOctets OutOctets"),
+  ],
+  snmp: [
+    ...counters("Ip", "InReceives InDiscards InDelivers OutRequests OutDiscards"),
+    ...counters("Tcp", "ActiveOpens PassiveOpens CurrEstab InSegs OutSegs RetransSegs InErrs"),
+    ...counters("Udp", "InDatagrams NoPorts InErrors OutDatagrams RcvbufErrors SndbufErrors"),
+  ],
+};
+
+function interfaceFiles(address: string): Files {
+  const bytes = address.split(".").map((it) => Number(it).toString(16).padStart(2, "0"));
+  return {
+    ...prefixed("/sys/class/net/lo", {
+      address: ["00:00:00:00:00:00"],
+      ifindex: ["1"],
+      mtu: ["65536"],
+      operstate: ["unknown"],
+    }),
+    ...prefixed("/sys/class/net/eth0", {
+      address: [`02:42:${bytes.join(":")}`],
+      ifindex: ["2"],
+      mtu: ["1500"],
+      operstate: ["up"],
+    }),
+  };
+}
+
+function coreFiles(core: number, allCores: string): Files {
+  const [list, mask] = [[`${core}`], [(2 ** core).toString(16)]];
+  const cache = (index: number, level: number, type: string, size: string): Files =>
+    prefixed(`cache/index${index}`, {
+      level: [`${level}`],
+      type: [type],
+      size: [size],
+      coherency_line_size: ["64"],
+      shared_cpu_list: list,
+      shared_cpu_map: mask,
+    });
+  return prefixed(`cpu${core}`, {
+    online: ["1"],
+    ...prefixed("topology", {
+      core_id: list,
+      physical_package_id: ["0"],
+      core_siblings_list: [allCores],
+      thread_siblings: mask,
+      thread_siblings_list: list,
+    }),
+    ...cache(0, 1, "Data", "32K"),
+    ...cache(1, 1, "Instruction", "32K"),
+    ...cache(2, 2, "Unified", "4096K"),
+  });
 }
 
 function mountFiles(dataFolder: string): Files {

@@ -49,6 +49,8 @@ export function placedCommand(given: HostCommand, dataFolder: string): PlacedCom
     LANG: "C.UTF-8",
     ...installation?.env,
     ...env,
+    // LeakSanitizer traces its own process at the exit, and a process can have only one tracer.
+    LSAN_OPTIONS: ["detect_leaks=0", env.LSAN_OPTIONS ?? []].flat().join(":"),
   };
   const file = first.startsWith(`${dataFolder}/`) ? first : programOf(given);
   assertNotForeign(file);

@@ -25,6 +25,8 @@ export const COMMAND = {
   fillDisk: 22,
   listThreads: 40,
   breakAt: 41,
+  boot: 45,
+  pause: 46,
   datagramArrived: 50,
   datagramRefused: 51,
 } as const;
@@ -44,6 +46,7 @@ export const REPORTS = [
   "keepAlive",
   "closed",
   "disk",
+  "interrupted",
   "thread",
   "stopped",
   "receiveBuffer",

@@ -5,6 +5,7 @@ import { sdkVariables } from "../../cluster/common/sdk-output.ts";
 import { blockHashesIn } from "../../cluster/server/data-files/corruption.ts";
 import { assert } from "../../core/assert.ts";
 import { UsageError } from "../../core/errors.ts";
+import type { Boot } from "../../core/faults/machine-effects.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { StepperPolicy, Threading } from "../../core/plans/stepper-policy.ts";
 import { deriveSeed, drawBelow, type Seed } from "../../core/random.ts";
@@ -170,11 +171,11 @@ export class SteppedNode {
   }
 
   /** Takes the unsynced changes from a node that is down, and all its files outside the data folder. */
-  losePower(seed: Seed, keepsJournal?: boolean): LossEvidence {
+  losePower(seed: Seed, keepsJournal?: boolean): LossEvidence & { readonly boot?: Boot } {
     outside(() => this.#scratch?.clear());
     const loss = this.disk.losePower(seed, keepsJournal);
     this.machine.observer.onPowerLost?.(this.name, loss.lostWrites, loss.keptWrites);
-    return loss;
+    return { ...loss, ...(this.#stepper && { boot: this.#stepper.reboot() }) };
   }
 
   markInitialData(): void {
@@ -194,10 +195,12 @@ export class SteppedNode {
     if (this.#stepper) this.#stepper.stallsUntilUs = atUs;
   }
 
-  pause(): void {
-    if (this.state !== "running") return;
-    this.#stepper?.setPaused(true);
+  /** Returns how the pause ends blocked calls. */
+  pause(): readonly string[] {
+    if (this.#stepper?.state !== "running") return [];
+    this.#stepper.setPaused(true);
     this.machine.observer.onProcess?.(this.name, { kind: "paused" });
+    return this.#stepper.interruptCalls();
   }
 
   resume(): void {

@@ -3,6 +3,7 @@ import { constants } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ProcessState } from "../../cluster/cluster.ts";
 import { HarnessError } from "../../core/errors.ts";
+import type { Boot } from "../../core/faults/machine-effects.ts";
 import {
   PLAIN_THREADING,
   type StepperPolicy,
@@ -13,12 +14,22 @@ import type { Ending, Machine } from "../engine/incarnation.ts";
 import { type EventLabel, eventLabel, type World } from "../engine/world.ts";
 import { outside, type Simulation } from "../nodejs/sim-process.ts";
 import type { SocketOwner, Tcp } from "../tcp/tcp.ts";
+import { chooseBoot } from "./boots.ts";
 import { stepperFiles } from "./build.ts";
 import { Channel } from "./channel.ts";
 import { Connections } from "./connections.ts";
 import { type Debuggee, debuggeeOf } from "./debuggee.ts";
 import { SteppedDisk } from "./disk/stepped-disk.ts";
-import { callsIn, configurationOf, dueUsOf, endingOf, hashOf, turnOf } from "./layouts.ts";
+import {
+  bootOf,
+  callsIn,
+  configurationOf,
+  dueUsOf,
+  endingOf,
+  hashOf,
+  interruptionOf,
+  turnOf,
+} from "./layouts.ts";
 import { LIMITS } from "./limits.ts";
 import type { PlacedCommand } from "./placement.ts";
 import { limitProblem, outsideHostProblem, type Problem, problemOf } from "./problems.ts";
@@ -76,6 +87,9 @@ export class Stepper {
   #dueUs = Number.POSITIVE_INFINITY;
   #cancelTurn: Cancel | null = null;
   #outputBytes = 0;
+  #bootCount = 0;
+  /** Null while the machine is up. */
+  #nextBoot: Boot | null = null;
 
   /** Works inside an event too. @throws UsageError or HarnessError if this machine cannot run a stepper. */
   constructor(options: StepperOptions) {
@@ -101,6 +115,7 @@ export class Stepper {
       this.close();
       throw thrown;
     }
+    this.reboot();
     options.machine.observer.onStepper?.(this.#openDebuggee());
   }
 
@@ -131,8 +146,17 @@ export class Stepper {
     this.#life = life;
     const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`);
     const data = strings(folder, ...command, ...variables);
+    if (this.#nextBoot) this.#channel.post(bootOf(world.nowUs, this.#nextBoot));
+    this.#nextBoot = null;
     this.#channel.post({ command: "start", id: command.length, data });
     this.#wakeAt(world.nowUs + delayUs);
+  }
+
+  /** Makes the next start the first one of a new boot. */
+  reboot(): Boot {
+    const { machine, policy } = this.#options;
+    this.#nextBoot = chooseBoot(policy.boot, machine.seed, this.#bootCount++);
+    return this.#nextBoot;
   }
 
   /** Adds to stdin. Null ends it. */
@@ -153,6 +177,19 @@ export class Stepper {
     this.#life.isPaused = isPaused;
     this.#clearTurn();
     this.#wakeAt(dueUs);
+  }
+
+  /** Ends the blocked calls that SIGSTOP ends on Linux, and describes their results. */
+  interruptCalls(): readonly string[] {
+    this.#post({ command: "pause" });
+    const reports = this.#ask();
+    // Earlier commands can have reports too.
+    if (this.#life)
+      this.#finishTurn(
+        this.#life,
+        reports.filter(({ type }) => type !== "interrupted"),
+      );
+    return [...new Set(reports.filter(({ type }) => type === "interrupted").map(interruptionOf))];
   }
 
   /** Ends all processes at once. */

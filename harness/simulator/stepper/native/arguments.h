@@ -53,6 +53,9 @@ union arguments {
   struct { struct path_at file; int_word flags; } open;
   struct { struct path_at file; long status; int_word flags; } stat;
   struct { struct path_at file; int_word flags; unsigned_word mask; long status; } statx;
+  struct { struct path_at file; long target; int_word size; } readlink;
+  struct { long file, name, value, size; int_word flags; } xattr;
+  struct { int_word descriptor; long path; unsigned_word events; } add_watch;
   struct { long file, status; } fstat;  // Also statfs and fstatfs.
   struct { long file, size; } truncate;  // Also ftruncate.
   struct { int_word descriptor, mode; long offset, size; } fallocate;
@@ -95,6 +98,8 @@ union arguments {
   struct { int_word kind, id; long info; int_word options; long usage; } waitid;
   struct { int_word thread; unsigned_word size; long mask; } affinity;
   struct { long processor, node; } getcpu;
+  struct { int_word process; unsigned_word resource; long wanted, old; } prlimit;
+  struct { unsigned_word resource; long limit; } rlimit;
 };
 // clang-format on
 _Static_assert(sizeof(union arguments) == 6 * sizeof(long), "a call has at most six arguments");

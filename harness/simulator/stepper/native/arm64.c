@@ -131,7 +131,7 @@ enum instruction emulate_instruction(struct thread *thread) {
   uint32_t target = code & ZERO_REGISTER, operation = code - target;
   bool is_counter = operation == MRS_CNTVCT || operation == MRS_CNTVCTSS;
   if (!is_counter && operation != MRS_CNTFRQ) return NOT_TRAPPED;
-  if (target != ZERO_REGISTER) it->regs[target] = is_counter ? NOW : NS_PER_S;
+  if (target != ZERO_REGISTER) it->regs[target] = is_counter ? UPTIME : NS_PER_S;
   it->pc += INSTRUCTION_BYTES;
   it->pstate &= ~BRANCH_TYPE;
   write_registers(thread, *it);

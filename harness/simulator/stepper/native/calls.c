@@ -77,6 +77,16 @@ void install_filter(void) {
   *next++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ, audit_architecture, 1, 0);
   *next++ = RETURN(SECCOMP_RET_KILL_PROCESS);
   *next++ = LOAD(nr);
+  if (replaces_rdrand) {
+    *next++ = UNLESS(SYS_mmap, 7);
+    *next++ = LOAD(args[INDEX_OF(mmap.flags)]);
+    *next++ = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JSET, MAP_ANONYMOUS, 4, 0);
+    *next++ = LOAD(args[INDEX_OF(mmap.protection)]);
+    *next++ = (struct sock_filter)BPF_STMT(BPF_ALU | BPF_AND, PROT_EXEC);
+    *next++ = UNLESS(PROT_EXEC, 1);
+    *next++ = RETURN(SECCOMP_RET_TRACE);
+    *next++ = LOAD(nr);
+  }
   for (const struct rule *rule = rules; rule < rules + COUNT(rules); rule++) {
     if (rule->handler == on_epoll_wait) {
       // Runtimes look at their epoll set all the time, and without a timeout that cannot block.

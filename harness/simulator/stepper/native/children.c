@@ -27,6 +27,9 @@ void on_cloned(struct thread *parent, pid_t id) {
   if (!(flags & CLONE_THREAD)) {
     process = add_process(id);
     process->syscall_instruction = parent->process->syscall_instruction;
+    process->ignores_stops = parent->process->ignores_stops;
+    process->start_uptime_ns = UPTIME;
+    memcpy(process->limits, parent->process->limits, sizeof process->limits);
     memcpy(process->segv_action, parent->process->segv_action, sizeof process->segv_action);
   }
   struct thread *child = add_thread(process, id);
@@ -73,6 +76,11 @@ long on_wait(struct thread *thread) {
   }
   long result = perform_as(thread, thread->call, args.all);
   if (is_waitid) peek(thread, args.waitid.info, &info, sizeof info);
+  int stop = result == 0 && info.si_pid == 0 ? take_stop(thread, options, &info) : 0;
+  if (stop && !is_waitid) {
+    result = info.si_pid;
+    if (args.wait4.status) poke(thread, args.wait4.status, &stop, sizeof stop);
+  }
   if (result == 0 && info.si_pid == 0 && !(options & WNOHANG)) {
     thread->attempt.awaited = &any_release;
     return block(thread, RESTARTS);

@@ -2,13 +2,13 @@
 #include <sys/resource.h>
 #include <sys/time.h>
 #include <sys/times.h>
+#include <sys/timex.h>
 #include <time.h>
 
 #include "stepper.h"
 
 // Far beyond any run, and small enough that sums of times do not overflow.
 #define MAX_SECONDS 3000000000L
-#define NS_PER_TICK (10 * NS_PER_MS)
 
 int64_t ns_of(int64_t seconds, int64_t ns) { return MIN(seconds, MAX_SECONDS) * NS_PER_S + MIN(ns, INT64_MAX / 4); }
 
@@ -36,7 +36,7 @@ bool is_cpu_clock(long clock) {
 }
 
 void set_clock_deadline(struct thread *thread, bool is_wall, int64_t ns) {
-  set_deadline(thread, is_wall ? ns - clock_page->wall_offset_ns : ns);
+  set_deadline(thread, ns - (is_wall ? clock_page->wall_offset_ns : clock_page->uptime_offset_ns));
   thread->attempt.is_wall_deadline = is_wall;
 }
 
@@ -52,7 +52,7 @@ long on_clock_gettime(struct thread *thread) {
   int clock = thread->args.get_time.id;
   if (clock > CLOCK_TAI) return -EINVAL;
   if (is_cpu_clock(clock)) return give_cpu_time(thread, clock);
-  return give_timespec(thread, thread->args.get_time.result, is_wall_clock(clock) ? WALL_NOW : NOW);
+  return give_timespec(thread, thread->args.get_time.result, is_wall_clock(clock) ? WALL_NOW : UPTIME);
 }
 
 long on_clock_getres(struct thread *thread) {
@@ -70,6 +70,28 @@ long on_gettimeofday(struct thread *thread) {
   return call.time ? give(thread, call.time, &now, sizeof now) : 0;
 }
 
+// adjtimex and clock_adjtime. The clock claims to be synchronized, even while a fault has set it wrong.
+long on_adjtimex(struct thread *thread) {
+  bool has_clock = thread->call == SYS_clock_adjtime;
+  long address = has_clock ? thread->args.get_time.result : thread->args.address;
+  struct timex it;
+  unsigned modes;
+  if (!peek(thread, address, &modes, sizeof modes)) return -EFAULT;
+  if (has_clock && thread->args.get_time.id != CLOCK_REALTIME) return -EOPNOTSUPP;
+  if (modes != 0 && modes != ADJ_OFFSET_SS_READ) return refuse(thread, ABSENT, EPERM, "adjtimex to change the clock");
+  memset(&it, 0, sizeof it);
+  it.modes = modes;
+  it.status = STA_PLL;
+  it.esterror = policy.turn_ns / NS_PER_US;
+  it.maxerror = (policy.turn_ns + policy.max_loop_ns) / NS_PER_US;
+  it.precision = 1;
+  // 500 parts per million, with 16 bits of fraction
+  it.tolerance = 500 << 16;
+  it.tick = NS_PER_TICK / NS_PER_US;
+  it.time = timeval_of(WALL_NOW);
+  return give(thread, address, &it, sizeof it);
+}
+
 long on_time(struct thread *thread) {
   time_t now = WALL_NOW / NS_PER_S;
   return thread->args.address && !poke(thread, thread->args.address, &now, sizeof now) ? -EFAULT : now;
@@ -78,7 +100,7 @@ long on_time(struct thread *thread) {
 long on_times(struct thread *thread) {
   struct tms times = {.tms_utime = thread->process->cpu_ns / NS_PER_TICK};
   return thread->args.address && !poke(thread, thread->args.address, &times, sizeof times) ? -EFAULT
-                                                                                           : NOW / NS_PER_TICK;
+                                                                                           : UPTIME / NS_PER_TICK;
 }
 
 long on_getrusage(struct thread *thread) {
@@ -104,8 +126,36 @@ static bool is_clock_read(long call) {
          call == SYS_getrusage;
 }
 
+static bool is_starting;
+
+void set_starting(bool is_now_starting) {
+  is_starting = is_now_starting;
+  if (is_starting) clock_page->loop.credit_ns = policy.starting_loop_ns;
+}
+
+void earn_loop_time(void) {
+  static int64_t last_ns;
+  int64_t credit_ns = MAX(clock_page->loop.credit_ns, 0) + (NOW - last_ns) / policy.loop_share;
+  clock_page->loop.credit_ns = MIN(credit_ns, is_starting ? policy.starting_loop_ns : policy.max_loop_ns);
+  last_ns = NOW;
+}
+
+void charge_clock_read(struct thread *thread) {
+  int64_t ns = loop_step_ns((struct clock_page *)clock_page, (int64_t)stack_pointer(thread));
+  NOW += ns;
+  // `resume` adds the time of an instruction.
+  if (thread->state != CALLING) return;
+  thread->cpu_ns += ns;
+  thread->process->cpu_ns += ns;
+}
+
 void note_decided(struct thread *thread, bool blocks) {
-  if (!is_clock_read(thread->call)) thread->clock_loop.is_watched = false;
+  if (!is_clock_read(thread->call)) {
+    thread->clock_loop.is_watched = false;
+    clock_page->loop.place = 0;
+  } else if (thread->call != SYS_sched_yield) {
+    charge_clock_read(thread);
+  }
   if (thread->call != SYS_sched_yield) thread->yields = 0;
   if (thread->call != SYS_futex && !is_sleep(thread->call)) thread->short_sleeps = 0;
   if (!blocks || is_idle_call(thread->call) || thread->attempt.deadline < NOW + policy.max_oversleep_ns) return;

@@ -42,15 +42,32 @@ void follow_disk(const char *path) {
   disk_device = status.st_dev;
 }
 
-// A full disk is as large as its files. A size of 0 would mean that there is no limit.
-static void fit_disk(void) {
-  struct statfs now;
+static void set_blocks(unsigned long blocks) {
   char options[48];
-  must(statfs(folder, &now), "inspect the data folder");
-  unsigned long blocks = is_full ? MAX(now.f_blocks - now.f_bfree, 1) : initial.f_blocks;
-  if (blocks == now.f_blocks) return;
   snprintf(options, sizeof options, "nr_blocks=%lu", blocks);
   must(mount(NULL, folder, NULL, MS_REMOUNT | MS_NOSUID | MS_NODEV, options), "change the size of the data folder");
+}
+
+void lend_page(void) {
+  struct statfs now;
+  must(statfs(folder, &now), "inspect the data folder");
+  set_blocks(now.f_blocks + 1);
+}
+
+// A full disk is as large as its files. A size of 0 would mean that there is no limit.
+bool fit_disk(bool is_urgent) {
+  static long empty_pages, used_at_count;
+  struct statfs now;
+  must(statfs(folder, &now), "inspect the data folder");
+  long used = (long)(now.f_blocks - now.f_bfree), size = (long)initial.f_blocks;
+  // Counting reads the mapped files, so it waits for a large change.
+  if (!is_full && (is_urgent || labs(used - used_at_count) > size / 8)) {
+    empty_pages = count_empty_pages(folder);
+    used_at_count = used;
+  }
+  long blocks = MAX(used, is_full ? 1 : size + empty_pages);
+  if (blocks != (long)now.f_blocks) set_blocks(blocks);
+  return blocks > used;
 }
 
 static void on_answer(struct thread *thread, const struct disk_answer *answer) {
@@ -66,7 +83,7 @@ void on_disk_frame(const struct frame *frame) {
   if (frame->type == ANSWER_DISK) on_answer(find_thread((pid_t)frame->id), (const struct disk_answer *)frame->data);
   if (frame->type != FILL_DISK) return;
   is_full = frame->id;
-  fit_disk();
+  fit_disk(true);
 }
 
 char *begin_event(const struct thread *thread, struct disk_event event, size_t size) {
@@ -93,7 +110,7 @@ static bool is_deleted(const char *path) {
 }
 
 long announce(struct thread *thread, enum disk_call call, const char *real_path, const char *other_real_path) {
-  if (is_full) fit_disk();
+  fit_disk(false);
   if (thread->attempt.disk.is_announced || is_deleted(real_path)) return -thread->attempt.disk.error;
   thread->attempt.disk.is_announced = true;
   thread->attempt.disk.is_held = is_holding;

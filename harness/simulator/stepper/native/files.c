@@ -1,6 +1,7 @@
 // Decides the calls that open files, or report their status.
 #include <fcntl.h>
 #include <linux/magic.h>
+#include <sys/inotify.h>
 #include <sys/statvfs.h>
 #include <sys/sysmacros.h>
 #include <sys/vfs.h>
@@ -10,13 +11,13 @@
 // The project and everything else that Faultline places.
 #define OWN_FOLDER "/faultline/"
 
-static bool starts_with(const char *text, const char *start) { return strncmp(text, start, strlen(start)) == 0; }
-
 // The stepper has the same root as the programs, but not the same /proc/self.
 static bool place(const struct thread *thread, int folder, const char *given, char path[PATH_MAX]) {
   int size;
   if (starts_with(given, "/proc/self/"))
     size = snprintf(path, PATH_MAX, "/proc/%d/%s", thread->process->id, given + 11);
+  else if (starts_with(given, "/proc/thread-self/"))
+    size = snprintf(path, PATH_MAX, "/proc/%d/%s", thread->id, given + 18);
   else if (starts_with(given, "/dev/fd/")) size = snprintf(path, PATH_MAX, "/proc/%d/fd/%s", thread->id, given + 8);
   else if (given[0] == '/') size = snprintf(path, PATH_MAX, "%s", given);
   else if (folder == AT_FDCWD) size = snprintf(path, PATH_MAX, "/proc/%d/cwd/%s", thread->id, given);
@@ -64,11 +65,59 @@ static long open_named_pipe(struct thread *thread) {
   return block(thread, RESTARTS);
 }
 
-// Lets the thread make its call on the substitute of a file in /proc, if there is one.
-static long perform_on(struct thread *thread, const char *given) {
-  char substitute[PATH_MAX];
-  if (!substitute_proc_path(thread, given, substitute)) return PASS;
-  return PERFORM_WITH(thread, file.path, in_scratch(substitute, strlen(substitute) + 1));
+// Only a results folder with the usual name is out of reach, because `--out` can name one with other files.
+static bool is_in_results(const struct thread *thread, int folder, const char *given) {
+  char start[PATH_MAX], path[PATH_MAX];
+  const char *name = strstr(given, "results"), *end = name ? name + strlen("results") : NULL;
+  if (!name || (name > given && name[-1] != '/') || (*end && *end != '/')) return false;
+  snprintf(start, sizeof start, "%.*s", (int)(end - given), given);
+  return place(thread, folder, start, path) && is_results_folder(path);
+}
+
+// Writes the path that the kernel must get instead of the given one, if there is such a path.
+static bool redirect(const struct thread *thread, int folder, const char *given, char other[PATH_MAX]) {
+  if (!is_in_results(thread, folder, given)) return substitute_proc_path(thread, folder, given, other);
+  strcpy(other, OWN_FOLDER "missing");
+  return true;
+}
+
+// Returns PASS if the call's path stays as it is.
+static long perform_redirected(struct thread *thread, const char *given) {
+  char other[PATH_MAX];
+  if (!redirect(thread, thread->args.file.folder, given, other)) return PASS;
+  return PERFORM_WITH(thread, file.path, in_scratch(other, strlen(other) + 1));
+}
+
+long on_access(struct thread *thread) {
+  char given[PATH_MAX];
+  return peek_string(thread, thread->args.file.path, given, sizeof given) ? perform_redirected(thread, given) : PASS;
+}
+
+// The link to a socket or a pipe has the number of its inode.
+long on_readlink(struct thread *thread) {
+  const __auto_type call = thread->args.readlink;
+  char target[64] = "";
+  struct stat status;
+  long result = on_access(thread);
+  if (result != PASS || call.size <= 0) return result;
+  long copy = in_scratch(target, sizeof target);
+  result = perform_as(thread, SYS_readlinkat, (long[6]){call.file.folder, call.file.path, copy, sizeof target - 1});
+  if (result < 0 || !peek(thread, copy, target, sizeof target)) return result;
+  bool has_inode = starts_with(target, "socket:[") || starts_with(target, "pipe:[");
+  if (!has_inode || real_status(thread, call.file, 0, &status) < 0) return PASS;
+  sprintf(strchr(target, '['), "[%lu]", virtual_inode(status.st_dev, status.st_ino));
+  long size = MIN((long)strlen(target), call.size);
+  return give(thread, call.target, target, size) ?: size;
+}
+
+// The host's files change in real time, so a watch on them gets no events.
+long on_add_watch(struct thread *thread) {
+  const __auto_type call = thread->args.add_watch;
+  struct stat status;
+  long result = real_status(thread, (struct path_at){AT_FDCWD, call.path},
+                            call.events & IN_DONT_FOLLOW ? AT_SYMLINK_NOFOLLOW : 0, &status);
+  if (result < 0 || is_own_device(status.st_dev)) return result ?: PASS;
+  return PERFORM_WITH(thread, add_watch.events, (call.events & ~IN_ALL_EVENTS) | IN_UNMOUNT);
 }
 
 long on_open(struct thread *thread) {
@@ -77,7 +126,8 @@ long on_open(struct thread *thread) {
   struct stat status;
   struct statfs system;
   if (!peek_string(thread, call.file.path, given, sizeof given)) return PASS;
-  if (starts_with(given, "/proc/") && !(call.flags & O_TRUNC)) return perform_on(thread, given);
+  long result = call.flags & O_TRUNC ? PASS : perform_redirected(thread, given);
+  if (result != PASS || (starts_with(given, "/proc/") && !(call.flags & O_TRUNC))) return result;
   if (!place(thread, call.file.folder, given, path)) return -ENAMETOOLONG;
   bool exists = stat(path, &status) == 0;
   if (exists && S_ISFIFO(status.st_mode)) {
@@ -89,33 +139,37 @@ long on_open(struct thread *thread) {
   return may_change ? open_to_change(thread, path, exists ? &status : NULL) : PASS;
 }
 
-// Returns 0 or an error. The arguments are those of fstatat.
-static long status_of(struct thread *thread, long flags, struct stat *status) {
-  char given[PATH_MAX] = "", substitute[PATH_MAX];
-  if (thread->args.file.path && !peek_string(thread, thread->args.file.path, given, sizeof given)) return -EFAULT;
-  long result;
-  if (given[0] == '/' && !starts_with(given, "/proc/") && !starts_with(given, "/dev/")) {
-    result = fstatat(AT_FDCWD, given, status, (int)flags & AT_SYMLINK_NOFOLLOW) < 0 ? -errno : 0;
-  } else {
-    struct {
-      struct stat status;
-      char path[PATH_MAX];
-    } it = {0};
-    strcpy(it.path, substitute_proc_path(thread, given, substitute) ? substitute : given);
-    long at = in_scratch(&it, sizeof it);
-    long args[6] = {thread->args.file.folder, at + (long)sizeof it.status, at,
-                    flags & (AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH)};
-    result = perform_as(thread, SYS_newfstatat, args);
-    memcpy(status, (char *)clock_page->scratch, sizeof *status);
-  }
-  if (result == 0) normalize_status(status, given[0] == '/' && !starts_with(given, OWN_FOLDER));
+// The stepper's own call would ignore the permissions of folders.
+long real_status(struct thread *thread, struct path_at file, long flags, struct stat *status) {
+  char given[PATH_MAX];
+  struct {
+    struct stat status;
+    char path[PATH_MAX];
+  } it = {0};
+  bool has_copy = !file.path || (peek_string(thread, file.path, given, sizeof given) &&
+                                 redirect(thread, file.folder, given, it.path));
+  if (!file.path && !(flags & AT_EMPTY_PATH)) return -EFAULT;
+  long at = in_scratch(&it, sizeof it);
+  long args[6] = {file.folder, has_copy ? at + (long)sizeof it.status : file.path, at,
+                  flags & (AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH)};
+  long result = perform_as(thread, SYS_newfstatat, args);
+  memcpy(status, (char *)clock_page->scratch, sizeof *status);
   return result;
+}
+
+static bool names_installed_file(const struct thread *thread) {
+  char given[PATH_MAX];
+  return peek_string(thread, thread->args.file.path, given, sizeof given) && given[0] == '/' &&
+         !starts_with(given, OWN_FOLDER) && !starts_with(given, "/proc/") && !starts_with(given, "/sys/") &&
+         !starts_with(given, "/etc/");
 }
 
 long on_stat(struct thread *thread) {
   struct stat status;
-  long result = status_of(thread, thread->args.stat.flags, &status);
-  return result < 0 ? result : give(thread, thread->args.stat.status, &status, sizeof status);
+  long result = real_status(thread, thread->args.file, thread->args.stat.flags, &status);
+  if (result < 0) return result;
+  normalize_status(&status, names_installed_file(thread));
+  return give(thread, thread->args.stat.status, &status, sizeof status);
 }
 
 long on_fstat(struct thread *thread) {
@@ -126,12 +180,16 @@ long on_fstat(struct thread *thread) {
   return give(thread, thread->args.fstat.status, &status, sizeof status);
 }
 
+static struct statx_timestamp timestamp_of(struct timespec time) {
+  return (struct statx_timestamp){.tv_sec = time.tv_sec, .tv_nsec = time.tv_nsec};
+}
+
 long on_statx(struct thread *thread) {
   struct stat it;
-  long result = status_of(thread, thread->args.statx.flags, &it);
+  long result = real_status(thread, thread->args.file, thread->args.statx.flags, &it);
   if (result < 0) return result;
-  struct statx_timestamp time = {.tv_sec = it.st_mtim.tv_sec, .tv_nsec = it.st_mtim.tv_nsec};
-  struct statx status = {.stx_mask = STATX_BASIC_STATS,
+  const struct inode *inode = normalize_status(&it, names_installed_file(thread));
+  struct statx status = {.stx_mask = STATX_BASIC_STATS | STATX_BTIME,
                          .stx_blksize = it.st_blksize,
                          .stx_nlink = it.st_nlink,
                          .stx_uid = it.st_uid,
@@ -140,9 +198,10 @@ long on_statx(struct thread *thread) {
                          .stx_ino = it.st_ino,
                          .stx_size = it.st_size,
                          .stx_blocks = it.st_blocks,
-                         .stx_atime = time,
-                         .stx_ctime = time,
-                         .stx_mtime = time,
+                         .stx_atime = timestamp_of(it.st_atim),
+                         .stx_btime = timestamp_of(inode->created),
+                         .stx_ctime = timestamp_of(it.st_ctim),
+                         .stx_mtime = timestamp_of(it.st_mtim),
                          .stx_rdev_major = major(it.st_rdev),
                          .stx_rdev_minor = minor(it.st_rdev),
                          .stx_dev_major = major(it.st_dev),
@@ -153,6 +212,7 @@ long on_statx(struct thread *thread) {
 // statfs and fstatfs. Only the node's own file systems have their real size.
 long on_statfs(struct thread *thread) {
   struct statfs it;
+  fit_disk(false);
   long result = perform(thread);
   if (result < 0 || !peek(thread, thread->args.fstat.status, &it, sizeof it)) return result;
   if (it.f_type != TMPFS_MAGIC || it.f_flags & ST_RDONLY) {

@@ -7,15 +7,10 @@
 #include "disk.h"
 
 // The time of the project's files and of the folders: January 1, 2025.
-#define OLD_NS (1735689600 * NS_PER_S)
+#define OLD_SECONDS 1735689600
 #define BLOCK_BYTES 4096
 
-struct inode {
-  dev_t device;
-  ino_t real, virtual;
-  // Zero until it is known.
-  int64_t modified_ns;
-};
+static void *tree;
 
 static int compare_inodes(const void *left, const void *right) {
   const struct inode *a = left, *b = right;
@@ -23,22 +18,38 @@ static int compare_inodes(const void *left, const void *right) {
   return (a->device > b->device) - (a->device < b->device);
 }
 
+struct inode *find_inode(dev_t device, ino_t real) {
+  struct inode **found = tfind(&(struct inode){.device = device, .real = real}, &tree, compare_inodes);
+  return found ? *found : NULL;
+}
+
 // Files are numbered in the order in which programs first meet them.
-static struct inode *inode_of(dev_t device, ino_t real) {
-  static void *tree;
+struct inode *inode_of(dev_t device, ino_t real) {
   static ino_t last = 1;
-  struct inode key = {.device = device, .real = real};
-  struct inode **found = tfind(&key, &tree, compare_inodes);
-  if (found) return *found;
-  struct inode *it = allocate(sizeof *it);
-  *it = (struct inode){device, real, ++last, 0};
+  struct inode *it = find_inode(device, real);
+  if (it) return it;
+  it = allocate(sizeof *it);
+  *it = (struct inode){device, real, .virtual = ++last};
   if (!tsearch(it, &tree, compare_inodes)) abort();
   return it;
 }
 
 ino_t virtual_inode(dev_t device, ino_t inode) { return inode_of(device, inode)->virtual; }
 
-void note_modified(dev_t device, ino_t inode) { inode_of(device, inode)->modified_ns = WALL_NOW; }
+static struct timespec wall_time(void) { return (struct timespec){WALL_NOW / NS_PER_S, WALL_NOW % NS_PER_S}; }
+
+// `first` applies if the file has no times yet.
+static struct inode *timed_inode(dev_t device, ino_t real, struct timespec first) {
+  struct inode *it = inode_of(device, real);
+  if (!it->has_times) it->created = it->accessed = it->modified = it->changed = first;
+  it->has_times = true;
+  return it;
+}
+
+void note_modified(dev_t device, ino_t inode) {
+  struct inode *it = timed_inode(device, inode, wall_time());
+  it->modified = it->changed = wall_time();
+}
 
 void note_path_modified(const char *path) {
   struct stat status;
@@ -53,9 +64,13 @@ void note_folder_modified(const char *path) {
 }
 
 static void set_times(const struct stat *status, const struct timespec times[2]) {
-  struct inode *inode = inode_of(status->st_dev, status->st_ino);
-  if (!times || times[1].tv_nsec == UTIME_NOW) inode->modified_ns = WALL_NOW;
-  else if (times[1].tv_nsec != UTIME_OMIT) inode->modified_ns = MAX(ns_of(times[1].tv_sec, times[1].tv_nsec), 1);
+  struct inode *inode = timed_inode(status->st_dev, status->st_ino, wall_time());
+  struct timespec *kept[] = {&inode->accessed, &inode->modified};
+  for (size_t at = 0; at < COUNT(kept); at++) {
+    if (times && times[at].tv_nsec == UTIME_OMIT) continue;
+    *kept[at] = !times || times[at].tv_nsec == UTIME_NOW ? wall_time() : times[at];
+    inode->changed = wall_time();
+  }
 }
 
 // utimensat, and its older forms
@@ -72,6 +87,7 @@ long on_set_times(struct thread *thread) {
   if (result < 0 || !resolve_path(thread, file, path)) return result;
   if (fstatat(AT_FDCWD, path, &status, is_modern ? thread->args.utimensat.flags & AT_SYMLINK_NOFOLLOW : 0) < 0)
     return result;
+  times[0] = status.st_atim;
   times[1] = status.st_mtim;
   if (given && is_modern) peek(thread, given, times, sizeof times);
   set_times(&status, given ? times : NULL);
@@ -79,7 +95,7 @@ long on_set_times(struct thread *thread) {
 }
 
 // All read-only files are on one device, because the host's mounts differ between machines.
-static dev_t virtual_device(dev_t device) {
+dev_t virtual_device(dev_t device) {
   static dev_t seen[16];
   if (!is_own_device(device)) return makedev(8, 0);
   size_t at = 0;
@@ -89,13 +105,12 @@ static dev_t virtual_device(dev_t device) {
 }
 
 // Installed programs keep their times, because runtimes compare those with the times in their caches of compiled code.
-void normalize_status(struct stat *status, bool is_installed) {
-  struct inode *inode = inode_of(status->st_dev, status->st_ino);
+const struct inode *normalize_status(struct stat *status, bool is_installed) {
   bool is_own = is_own_device(status->st_dev);
+  struct timespec first = {is_installed && !is_own && S_ISREG(status->st_mode) ? status->st_mtime : OLD_SECONDS, 0};
   // A power loss has brought such a file back, or it is one of the definition's.
-  if (inode->modified_ns == 0 && is_on_disk(status->st_dev) && S_ISREG(status->st_mode)) inode->modified_ns = WALL_NOW;
-  if (inode->modified_ns == 0)
-    inode->modified_ns = is_installed && !is_own && S_ISREG(status->st_mode) ? status->st_mtime * NS_PER_S : OLD_NS;
+  if (is_on_disk(status->st_dev) && S_ISREG(status->st_mode)) first = wall_time();
+  const struct inode *inode = timed_inode(status->st_dev, status->st_ino, first);
   if (S_ISDIR(status->st_mode)) status->st_size = BLOCK_BYTES;
   if (!is_own) status->st_nlink = MIN(status->st_nlink, 1);
   if (!is_own) status->st_blocks = (status->st_size + BLOCK_BYTES - 1) / BLOCK_BYTES * (BLOCK_BYTES / 512);
@@ -103,6 +118,8 @@ void normalize_status(struct stat *status, bool is_installed) {
   status->st_ino = inode->virtual;
   status->st_uid = status->st_gid = USER_ID;
   status->st_blksize = BLOCK_BYTES;
-  struct timespec time = {inode->modified_ns / NS_PER_S, inode->modified_ns % NS_PER_S};
-  status->st_atim = status->st_mtim = status->st_ctim = time;
+  status->st_atim = inode->accessed;
+  status->st_mtim = inode->modified;
+  status->st_ctim = inode->changed;
+  return inode;
 }

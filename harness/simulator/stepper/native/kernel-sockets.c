@@ -52,5 +52,5 @@ long accept_real(struct thread *thread) {
   use_socket_timeout(thread, descriptor, SO_RCVTIMEO);
   if (has_expired(thread)) return -EAGAIN;
   watch(thread, descriptor, POLLIN);
-  return block(thread, RESTARTS);
+  return block(thread, thread->attempt.deadline == NEVER ? RESTARTS : FAILS);
 }

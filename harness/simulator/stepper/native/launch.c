@@ -5,7 +5,6 @@
 #include <sys/mman.h>
 #include <sys/personality.h>
 #include <sys/prctl.h>
-#include <sys/resource.h>
 
 #include "stepper.h"
 
@@ -14,6 +13,8 @@
 #define VDSO_BYTES (PAGE_BYTES - sizeof(long))
 
 pid_t first_process;
+uint16_t boot_id[8];
+static pid_t last_launched;
 static long vdso[VDSO_BYTES / sizeof(long)];
 static size_t vdso_words;
 
@@ -43,24 +44,14 @@ void share_clock(void) {
   must(page == MAP_FAILED ? -1 : 0, "map the clock's file");
   clock_page = page;
   clock_page->read_ns = policy.clock_read_ns;
+  clock_page->loop.free_step_ns = policy.free_loop_step_ns;
   close(file);
 }
 
-// The limits that a program inherits depend on the user and on the size of the machine.
-static void set_limits(void) {
-  const struct {
-    int resource;
-    rlim_t soft, hard;
-  } limits[] = {
-      {RLIMIT_NOFILE, 16384, 16384},  {RLIMIT_STACK, 8 << 20, 64 << 20}, {RLIMIT_CORE, 0, 0},
-      {RLIMIT_MEMLOCK, 65536, 65536}, {RLIMIT_SIGPENDING, 4096, 4096},
-  };
-  for (size_t at = 0; at < COUNT(limits); at++) {
-    struct rlimit own;
-    getrlimit(limits[at].resource, &own);
-    struct rlimit limit = {MIN(limits[at].soft, own.rlim_max), MIN(limits[at].hard, own.rlim_max)};
-    setrlimit(limits[at].resource, &limit);
-  }
+void boot(const struct boot *settings) {
+  clock_page->uptime_offset_ns = settings->uptime_ns - settings->monotonic_ns;
+  for (size_t at = 0; at < COUNT(boot_id); at++) boot_id[at] = random_below(FOR_BOOTS, UINT16_MAX + 1);
+  if (settings->repeats_process_ids && last_launched) set_next_process_id(last_launched);
 }
 
 static _Noreturn void run_child(const char *folder, char **arguments, char **variables, const int streams[3], int go) {
@@ -74,7 +65,6 @@ static _Noreturn void run_child(const char *folder, char **arguments, char **var
   sigprocmask(SIG_SETMASK, &none, NULL);
   setsid();
   umask(022);
-  set_limits();
   personality(ADDR_NO_RANDOMIZE);
   prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
   environ = variables;
@@ -105,13 +95,14 @@ void launch(const struct frame *frame) {
   long options = PTRACE_O_TRACESECCOMP | PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK |
                  PTRACE_O_TRACEEXEC | PTRACE_O_TRACESYSGOOD | PTRACE_O_EXITKILL;
   must(ptrace(PTRACE_SEIZE, id, 0, options), "trace a process with ptrace");
+  struct thread *thread = add_thread(add_process(id), id);
+  set_first_limits(thread->process);
   must(write(go[1], "", 1), "release a process");
   for (int at = 0; at < 3; at++) close(streams[at]);
   close(go[0]);
   close(go[1]);
   free(words);
-  first_process = id;
-  struct thread *thread = add_thread(add_process(id), id);
+  first_process = last_launched = id;
   thread->is_running = true;
   await_call(thread);
 }
@@ -123,6 +114,7 @@ static long visit_auxiliary_vector(struct thread *thread) {
     ended_lists += entry[0] == 0;
   for (; peek(thread, at, entry, sizeof entry) && entry[0] != AT_NULL; at += sizeof entry) {
     if (entry[0] == AT_SYSINFO_EHDR) vdso_address = entry[1];
+    if (entry[0] == AT_ENTRY) replace_rdrand(thread, entry[1]);
     long shown = entry[1] & ~hidden_features(entry[0]);
     if (shown != entry[1]) poke(thread, at + (long)sizeof(long), &shown, sizeof shown);
     if (entry[0] != AT_RANDOM) continue;

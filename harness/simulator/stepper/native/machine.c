@@ -11,7 +11,7 @@ long on_sysinfo(struct thread *thread) {
   struct sysinfo info;
   // An initializer would leave the padding undefined.
   memset(&info, 0, sizeof info);
-  info.uptime = NOW / NS_PER_S;
+  info.uptime = UPTIME / NS_PER_S;
   info.totalram = bytes;
   info.freeram = bytes / 4 * 3;
   info.procs = count_threads();

@@ -13,6 +13,7 @@ static void report_idle(int64_t next_ns) {
 }
 
 static void obey(const struct frame *frame) {
+  if (frame->type == INPUT || frame->type == RECEIVED || frame->type == DATAGRAM_ARRIVED) set_starting(false);
   switch ((enum command)frame->type) {
     case CONFIGURE:
       memcpy(&configuration, frame->data, sizeof configuration);
@@ -40,7 +41,15 @@ static void obey(const struct frame *frame) {
       start_watchdog();
       report_idle(NEVER);
       break;
+    case BOOT:
+      boot((const struct boot *)frame->data);
+      break;
+    case PAUSE:
+      pause_node();
+      report_idle(NEVER);
+      break;
     case START:
+      set_starting(true);
       launch(frame);
       break;
     case RUN:

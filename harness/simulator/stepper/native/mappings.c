@@ -125,6 +125,7 @@ static void follow(ino_t inode, int file) {
 long on_mmap(struct thread *thread) {
   const struct descriptor *descriptor = descriptor_of(thread->process, thread->args.mmap.descriptor);
   if (!descriptor || descriptor->kind != DISK_FILE || !is_on_disk(descriptor->device)) return PASS;
+  inode_of(descriptor->device, descriptor->inode)->was_mapped = true;
   if ((fcntl(descriptor->file, F_GETFL) & O_ACCMODE) != O_RDWR || find_mapped(descriptor->inode)) return PASS;
   if (thread->args.mmap.protection & PROT_WRITE) follow(descriptor->inode, open_again(descriptor->file));
   else has_protected = true;

@@ -5,10 +5,10 @@
 
 // The controller creates these. Those of a process are in `self`.
 #define SUBSTITUTES "/faultline/proc/"
-#define GENERATED "/run/faultline/process"
+#define GENERATED "/run/faultline/proc"
 
 // These are the same in every run.
-static const char *const real_files[] = {"",     "exe",     "fd",   "cwd",  "root",     "maps",           "cmdline",
+static const char *const real_files[] = {"",     "exe",     "fd",   "cwd",  "root",     "cmdline",
                                          "comm", "environ", "auxv", "task", "children", "coredump_filter"};
 
 static bool is_named(const char *path, const char *name) {
@@ -21,45 +21,63 @@ static const char *after_name(const char *path) {
   return path + strspn(path, "/");
 }
 
-static void generate(const struct thread *thread, bool is_status) {
-  char name[32] = "";
-  int parent = 0, group = 0, session = 0;
-  sscanf(read_text("/proc/%d/stat", thread->id), "%*d (%31[^)]) %*c %d %d %d", name, &parent, &group, &session);
-  const struct process *process = thread->process;
-  unlink(GENERATED);
-  FILE *file = fopen(GENERATED, "we");
-  if (!file) return;
-  if (is_status) {
-    fprintf(file, "Name:\t%s\nState:\tS (sleeping)\nTgid:\t%d\nPid:\t%d\nPPid:\t%d\nTracerPid:\t0\n", name, process->id,
-            thread->id, parent);
-    fprintf(file, "Uid:\t1000\t1000\t1000\t1000\nGid:\t1000\t1000\t1000\t1000\nVmSize:\t262144 kB\nVmHWM:\t65536 kB\n");
-    fprintf(file, "VmRSS:\t65536 kB\nVmSwap:\t0 kB\nThreads:\t%d\n", process->thread_count);
-  } else {
-    fprintf(file, "%d (%s) S %d %d %d 0 -1 0 0 0 0 0 %ld 0 0 0 20 0 %d 0 1 268435456 16384", thread->id, name, parent,
-            group, session, process->cpu_ns / (10 * NS_PER_MS), process->thread_count);
-    for (int field = 25; field <= 52; field++) fputs(" 0", file);
-    fputs("\n", file);
+// Joins the path to its folder, and drops the parts "." and "..". Returns false if it cannot be in /proc.
+static bool make_absolute(const struct thread *thread, int folder, const char *given, char path[PATH_MAX]) {
+  char link[64];
+  long size = 0;
+  if (given[0] == 0) return false;
+  if (given[0] != '/') {
+    snprintf(link, sizeof link, folder == AT_FDCWD ? "/proc/%d/cwd" : "/proc/%d/fd/%d", thread->id, folder);
+    size = readlink(link, path, PATH_MAX);
+    size -= size == 1;
   }
-  fclose(file);
+  if (size < 0 || size + strlen(given) + 2 > PATH_MAX) return false;
+  for (const char *part = given + strspn(given, "/"); *part; part = after_name(part)) {
+    if (is_named(part, ".."))
+      while (size > 0 && path[--size] != '/') continue;
+    else if (!is_named(part, ".")) size += sprintf(path + size, "/%.*s", (int)strcspn(part, "/"), part);
+  }
+  path[size] = 0;
+  return starts_with(path, "/proc/") || starts_with(path, SUBSTITUTES);
 }
 
-bool substitute_proc_path(const struct thread *thread, const char *path, char substitute[PATH_MAX]) {
-  if (strncmp(path, "/proc/", 6) != 0) return false;
-  const char *rest = after_name(path + 1);
+// Each open gets a copy of the substitute, followed by the part that changes.
+static void generate(const struct thread *subject, char substitute[PATH_MAX]) {
+  char *text = NULL;
+  size_t size = 0;
+  FILE *memory = access(substitute, F_OK) == 0 ? open_memstream(&text, &size) : NULL;
+  if (!memory) return;
+  print_proc_file(memory, substitute + strlen(SUBSTITUTES), subject);
+  fclose(memory);
+  if (size > 0) {
+    unlink(GENERATED);
+    int file = open(GENERATED, O_WRONLY | O_CREAT | O_CLOEXEC, 0444);
+    dprintf(file, "%s%s", read_text("%s", substitute), text);
+    close(file);
+    strcpy(substitute, GENERATED);
+  }
+  free(text);
+}
+
+bool substitute_proc_path(const struct thread *thread, int folder, const char *given, char substitute[PATH_MAX]) {
+  char path[PATH_MAX];
+  if (!make_absolute(thread, folder, given, path)) return false;
+  const char *rest = path + strlen(starts_with(path, SUBSTITUTES) ? SUBSTITUTES : "/proc/");
   pid_t id = is_named(rest, "self")          ? thread->process->id
              : is_named(rest, "thread-self") ? thread->id
                                              : (pid_t)strtol(rest, NULL, 10);
-  if (id == 0) return *rest && snprintf(substitute, PATH_MAX, SUBSTITUTES "%s", rest) > 0;
-  rest = after_name(rest);
+  if (id != 0) rest = after_name(rest);
   if (is_named(rest, "task") && isdigit(*after_name(rest))) {
     id = (pid_t)strtol(after_name(rest), NULL, 10);
     rest = after_name(after_name(rest));
   }
-  for (size_t at = 0; at < COUNT(real_files); at++)
+  for (size_t at = 0; id != 0 && at < COUNT(real_files); at++)
     if (is_named(rest, real_files[at])) return false;
-  const struct thread *subject = find_thread(id);
-  bool is_status = strcmp(rest, "status") == 0, is_generated = subject && (is_status || strcmp(rest, "stat") == 0);
-  if (is_generated) generate(subject, is_status);
-  snprintf(substitute, PATH_MAX, is_generated ? GENERATED : SUBSTITUTES "self/%s", rest);
+  const struct thread *subject = id == 0 ? thread : find_thread(id);
+  // The first process is the stepper, and programs read the mounts of that process.
+  bool exists = subject || (id == 1 && (starts_with(rest, "mount") || is_named(rest, "cgroup")));
+  const char *owner = id == 0 || is_named(rest, "net") ? "" : exists ? "self/" : "missing/";
+  if (snprintf(substitute, PATH_MAX, SUBSTITUTES "%s%s", owner, rest) >= PATH_MAX) return false;
+  if (thread->call == SYS_openat) generate(subject, substitute);
   return true;
 }

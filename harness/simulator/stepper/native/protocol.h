@@ -34,6 +34,9 @@ enum command {
   // For looking inside.
   LIST_THREADS = 40,  // The answer ends with IDLE.
   BREAK_AT,           // id: the number of a report, from 1. STOPPED replaces that report.
+  // For the machine.
+  BOOT = 45,  // struct boot. Before the first START, and before the first one after a power loss.
+  PAUSE,      // The answer ends with IDLE.
   // For UDP.
   DATAGRAM_ARRIVED = 50,  // struct datagram, and then its bytes. The answer is DATAGRAM_QUEUED.
   DATAGRAM_REFUSED,       // struct datagram, as it was sent
@@ -54,6 +57,8 @@ enum report {
   KEEP_ALIVE,  // 32 bits each: idle seconds (0: off), interval seconds, probes, user timeout in ms
   CLOSED,      // 32 bits: whether with a reset
   DISK,        // id: the thread, or 0; struct disk_event
+  // For PAUSE.
+  INTERRUPTED,  // id: the number of bytes that the call has written; its name
   // For looking inside.
   THREAD,   // id: the thread; struct thread_record, and then its registers
   STOPPED,  // IDLE follows. From then on, any command but LIST_THREADS ends the stepper.
@@ -97,6 +102,10 @@ struct turn {
   int64_t monotonic_ns;
   int64_t wall_offset_ns;
   int32_t stalls_at_new_files, stalls_anywhere;
+};
+
+struct boot {
+  int64_t monotonic_ns, uptime_ns, repeats_process_ids;
 };
 
 struct idle {

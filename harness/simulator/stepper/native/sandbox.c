@@ -17,6 +17,7 @@
 static const char *root = "/sys";
 static dev_t own_devices[16];
 static size_t own_device_count;
+static int last_process_id_file;
 
 static void write_file(const char *path, const char *content, size_t size) {
   int file = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
@@ -58,6 +59,12 @@ void configure_host(void) {
   must(sethostname(configuration.host_name, strlen(configuration.host_name)), "set the host name");
 }
 
+void set_next_process_id(pid_t id) {
+  char text[16];
+  if (last_process_id_file >= 0)
+    must(pwrite(last_process_id_file, text, snprintf(text, sizeof text, "%d", id - 1), 0), "choose a process id");
+}
+
 static void make_parents(char *path) {
   for (char *slash = path; (slash = strchr(slash + 1, '/'));) {
     *slash = 0;
@@ -97,6 +104,10 @@ static void mount_memory(const char *path, unsigned megabytes) {
 static void enter_root(void) {
   must(chdir(root), "enter the new root");
   mkdir("proc", 0755);
+  // Only a complete /proc has this file, and only on a kernel that can restore processes.
+  must(mount("proc", "proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL), "mount /proc");
+  last_process_id_file = open("proc/sys/kernel/ns_last_pid", O_WRONLY | O_CLOEXEC);
+  must(umount2("proc", MNT_DETACH), "detach /proc");
   must(mount("proc", "proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, "subset=pid"), "mount /proc");
   must(syscall(SYS_pivot_root, ".", "."), "change the root");
   must(umount2(".", MNT_DETACH), "detach the old root");

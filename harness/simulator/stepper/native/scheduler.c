@@ -18,6 +18,7 @@ bool has_expired(const struct thread *thread) { return thread->attempt.deadline 
 
 long block(struct thread *thread, enum interruption interruption) {
   if (thread->state == DEAD) return SETTLED;
+  thread->attempt.interruption = interruption;
   if (interruption != UNINTERRUPTIBLE && is_signaled(thread)) return interrupt(thread, interruption);
   set_state(thread, BLOCKED);
   thread->blocked_at_ns = NOW;
@@ -118,6 +119,7 @@ static void run_thread(struct thread *thread, int64_t end_ns) {
     }
     goes_first = false;
     allow_clock_reads();
+    earn_loop_time();
     resume(thread);
     has_run_since_poll = true;
   } while (thread->state == CALLING && NOW <= end_ns && !one_in(FOR_PREEMPTIONS, policy.preemption_odds));

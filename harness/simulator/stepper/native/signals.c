@@ -42,7 +42,7 @@ void note_signals(void) {
   EACH_PROCESS(process) {
     uint64_t pending = process->is_dead ? 0 : sets_of(process->id).shared;
     if (pending == 0) continue;
-    if (pending & SIGNAL_BIT(SIGCONT)) process->is_stopped = false;
+    if (pending & SIGNAL_BIT(SIGCONT)) set_stopped(process, false);
     EACH_THREAD(it) {
       if (it->process != process) continue;
       alert(it);
@@ -74,6 +74,7 @@ long interrupt(struct thread *thread, enum interruption interruption) {
   // ppoll returns at once, and leaves the call's mask in place until the handler has run.
   if (attempt->has_mask) perform_as(thread, SYS_ppoll, (long[6]){first, 0, 0, in_scratch(&attempt->mask, size), size});
   else if (!attempt->is_performed || !attempt->is_restartable) perform_as(thread, SYS_getpid, (long[6]){first});
+  if (fails_after_stop(thread) && pending_signals(thread->id) & SIGNAL_BIT(SIGSTOP)) return -EINTR;
   set_interrupted(thread, interruption == RESTARTS ? -ERESTARTSYS : -ERESTARTNOHAND);
   return SETTLED;
 }
@@ -97,6 +98,11 @@ long on_kill(struct thread *thread) {
 
 long on_sigaction(struct thread *thread) {
   const __auto_type call = thread->args.sigaction;
+  struct {
+    long handler, flags;
+  } action;
+  if (call.signal == SIGCHLD && call.action && peek(thread, call.action, &action, sizeof action))
+    thread->process->ignores_stops = action.flags & SA_NOCLDSTOP;
   if (call.signal == SIGSEGV && call.action)
     peek(thread, call.action, thread->process->segv_action, sizeof thread->process->segv_action);
   return PASS;

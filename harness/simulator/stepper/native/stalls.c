@@ -1,8 +1,9 @@
 // Stalls threads at calls and clock reads, as a busy kernel may. Other threads then run inside windows of a few
 // microseconds, which exposes races. Stalls also let time pass while a thread loops without waiting.
-#include <fcntl.h>
+#include <poll.h>
+#include <sys/ioctl.h>
 
-#include "stepper.h"
+#include "sockets.h"
 
 static bool stalls_at_new_files, stalls_anywhere;
 static int64_t next_stall_ns;
@@ -27,10 +28,14 @@ static struct descriptor *data_file(struct thread *thread) {
   return file && file->kind == DISK_FILE && !file->is_log ? file : NULL;
 }
 
-// Null unless the call writes data to a file.
-static struct descriptor *written_file(struct thread *thread) {
-  long call = thread->call;
-  return call == SYS_write || call == SYS_writev || call == SYS_pwrite64 ? data_file(thread) : NULL;
+static bool is_write(long call) {
+  return call == SYS_write || call == SYS_writev || call == SYS_pwrite64 || call == SYS_pwritev ||
+         call == SYS_pwritev2 || call == SYS_sendto || call == SYS_sendmsg || call == SYS_sendfile;
+}
+
+static bool is_read(long call) {
+  return call == SYS_read || call == SYS_readv || call == SYS_pread64 || call == SYS_preadv || call == SYS_preadv2 ||
+         call == SYS_recvfrom || call == SYS_recvmsg;
 }
 
 // Returns the length of the stall.
@@ -44,7 +49,7 @@ static int64_t stall(struct thread *thread, int least_doublings) {
 }
 
 static bool try_file_stall(struct thread *thread) {
-  struct descriptor *file = written_file(thread);
+  struct descriptor *file = is_write(thread->call) ? data_file(thread) : NULL;
   bool is_new = file ? !file->was_written : thread->call == SYS_openat && thread->args.open.flags & O_CREAT;
   if (file) file->was_written = true;
   int64_t debt_ns = MAX(0, thread->next_write_stall_ns - NOW);
@@ -62,10 +67,26 @@ void note_wait(struct thread *thread, int64_t ns) {
   thread->busy_calls = (int)MAX(0, thread->busy_calls - ns / policy.wait_per_call_ns);
 }
 
+// A node that loads or sends its data in small pieces would otherwise look like a stuck one.
+static bool works_on_data(struct thread *thread) {
+  long call = thread->call;
+  bool is_about_file = call == SYS_fstat || call == SYS_newfstatat || call == SYS_statx || call == SYS_ftruncate ||
+                       call == SYS_fallocate || call == SYS_copy_file_range;
+  // Some programs close every possible descriptor.
+  if (!is_about_file && !is_read(call) && !is_write(call)) return call == SYS_close;
+  const struct descriptor *file = descriptor_of(thread->process, thread->args.descriptor);
+  if (!file || S_ISREG(file->mode) || is_about_file) return file && S_ISREG(file->mode) && !file->is_log;
+  const struct socket *socket = object_of(file, &tcp_type);
+  bool is_stream = socket || (file->kind == CAN_BLOCK && file->mode & S_IFMT);
+  // Asking the kernel takes time, and most threads are far from the limit.
+  if (!is_stream || thread->busy_calls < policy.max_busy_calls / 2) return false;
+  if (is_write(call)) return is_ready(file, POLLOUT) && !is_ready(file, POLLRDHUP);
+  int size = 0;
+  return socket ? socket->received.size > 0 : ioctl(file->file, FIONREAD, &size) == 0 && size > 0;
+}
+
 static bool try_busy_stall(struct thread *thread) {
-  // A recovery that reads its files in small pieces would otherwise look like a stuck node.
-  bool moves_data = thread->call == SYS_read ? data_file(thread) : written_file(thread);
-  if (moves_data || ++thread->busy_calls <= policy.max_busy_calls) return false;
+  if (works_on_data(thread) || ++thread->busy_calls <= policy.max_busy_calls) return false;
   thread->busy_calls -= policy.calls_per_busy_stall;
   thread->stalled_until_ns = NOW + policy.busy_stall_ns;
   thread->attempt.was_stalled = true;

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ptrace.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -19,6 +20,7 @@
 
 #include "arguments.h"
 #include "clock-page.h"
+#include "musl.h"
 #include "protocol.h"
 
 #define COUNT(array) (sizeof(array) / sizeof *(array))
@@ -27,8 +29,11 @@
 #define NEVER INT64_MAX
 #define NS_PER_MS 1000000L
 #define NS_PER_US 1000L
+#define NS_PER_TICK (10 * NS_PER_MS)
 #define NOW (clock_page->monotonic_ns)
 #define WALL_NOW (NOW + clock_page->wall_offset_ns)
+// The monotonic clock of the programs. NOW itself goes on across a reboot.
+#define UPTIME (NOW + clock_page->uptime_offset_ns)
 #define NO_CALL (-1)
 #define PAGE_BYTES 4096L
 #define USER_ID 1000
@@ -49,6 +54,10 @@ struct process {
   int pidfd;
   int thread_count;
   bool is_dead, is_stopped;
+  // Whether no wait has reported the last stop or its end, and whether SIGCHLD has SA_NOCLDSTOP.
+  bool has_unreported_change, ignores_stops;
+  int64_t start_uptime_ns;
+  struct rlimit limits[RLIM_NLIMITS];
   // Set while the process borrows the memory of a thread that called vfork.
   struct thread *lender;
   long syscall_instruction;
@@ -75,6 +84,9 @@ struct watch {
   short events;
 };
 
+// What the handler of a signal does to a blocked call.
+enum interruption { UNINTERRUPTIBLE, RESTARTS, FAILS };
+
 // What a thread keeps from the start of a call to its result.
 struct attempt {
   bool is_retry, is_woken, has_mask, was_stalled;
@@ -84,6 +96,7 @@ struct attempt {
   bool is_restartable;
   int64_t deadline;
   bool is_wall_deadline;
+  enum interruption interruption;
   // Any object, for `wake_waiters`.
   const void *awaited;
   // The signal mask of a call such as ppoll.
@@ -155,6 +168,7 @@ long must(long result, const char *what);
 // For a bug of the stepper. The run ends with an error, and without a verdict.
 _Noreturn void fail_check(const char *format, ...) __attribute__((format(printf, 1, 2)));
 #define CHECK(condition) ((condition) ? (void)0 : fail_check("%s, in %s", #condition, __func__))
+bool starts_with(const char *text, const char *start);
 // Returns zeroed memory.
 void *allocate(size_t size);
 // Makes room for `count` items. New ones are zeroed.
@@ -190,6 +204,7 @@ enum purpose {
   FOR_YIELDS,
   FOR_SYNCS,
   FOR_PORTS,
+  FOR_BOOTS,
   PURPOSE_COUNT,
 };
 void seed_streams(uint64_t seed);
@@ -256,8 +271,14 @@ long hidden_features(long type);
 void configure_processor(struct thread *thread);
 void configure_own_processor(void);
 // After a SIGSEGV: emulates the instruction, if it is one that we trap.
-enum instruction { NOT_TRAPPED, READS_COUNTER, DESCRIBES_PROCESSOR };
+enum instruction { NOT_TRAPPED, READS_COUNTER, READS_RANDOM, DESCRIBES_PROCESSOR };
 enum instruction emulate_instruction(struct thread *thread);
+
+// rdrand.c
+extern bool replaces_rdrand;
+// Call this for each new mapping of code.
+void replace_rdrand(const struct thread *thread, long address);
+bool emulate_rdrand(struct thread *thread);
 
 // threads.c
 extern struct thread *threads;
@@ -308,13 +329,20 @@ int await_stop(struct thread *thread, bool notices_spins);
 extern pid_t first_process;
 void load_vdso(const char *image, size_t size);
 void share_clock(void);
+extern uint16_t boot_id[8];
+void boot(const struct boot *settings);
 void launch(const struct frame *frame);
 void prepare_image(struct thread *thread);
+
+// limits.c
+void set_first_limits(struct process *process);
+void print_limits(FILE *file, const struct thread *thread);
 
 // sandbox.c
 // Returns in a new process, which is the first of new namespaces.
 void enter_namespaces(void);
 void configure_host(void);
+void set_next_process_id(pid_t id);
 void build_root(const struct frame *frame);
 // Whether the device is one of the node's writable file systems.
 bool is_own_device(dev_t device);
@@ -326,7 +354,6 @@ int64_t run_turn(const struct turn *turn);
 void set_deadline(struct thread *thread, int64_t monotonic_ns);
 void set_timeout(struct thread *thread, int64_t ns);
 bool has_expired(const struct thread *thread);
-enum interruption { UNINTERRUPTIBLE, RESTARTS, FAILS };
 // Blocks the thread until its deadline, a watched file, `awaited` or a signal wakes it. Return this from the handler.
 long block(struct thread *thread, enum interruption interruption);
 void watch(struct thread *thread, struct descriptor *descriptor, short events);
@@ -494,18 +521,45 @@ int describe_network(const struct nlmsghdr *request);
 long control_interface(struct thread *thread);
 
 // inodes.c
+struct inode {
+  dev_t device;
+  ino_t real, virtual;
+  bool has_times, was_mapped;
+  // As with the mount option noatime, a read changes none of these.
+  struct timespec created, accessed, modified, changed;
+  struct attribute *attributes;
+};
+// Null if no program has met the file.
+struct inode *find_inode(dev_t device, ino_t real);
+struct inode *inode_of(dev_t device, ino_t real);
+dev_t virtual_device(dev_t device);
 void note_modified(dev_t device, ino_t inode);
 ino_t virtual_inode(dev_t device, ino_t inode);
 // Replaces everything that differs between two runs or two copies of a project.
-void normalize_status(struct stat *status, bool is_installed);
+const struct inode *normalize_status(struct stat *status, bool is_installed);
 
 // files.c
 // Writes a path at which the stepper finds what the thread means. Returns false for a bad address.
 bool resolve_path(const struct thread *thread, struct path_at file, char path[PATH_MAX]);
+// Lets the thread call fstatat. Returns 0 or an error.
+long real_status(struct thread *thread, struct path_at file, long flags, struct stat *status);
+
+// folders.c
+// Whether Faultline writes its runs to this folder.
+bool is_results_folder(const char *path);
 
 // proc.c
-// If the path is in /proc and differs between runs, writes the path of its substitute.
-bool substitute_proc_path(const struct thread *thread, const char *path, char substitute[PATH_MAX]);
+// If the path leads to a file in /proc that differs between runs, writes the path of its substitute.
+bool substitute_proc_path(const struct thread *thread, int folder, const char *given, char substitute[PATH_MAX]);
+
+// proc-files.c
+// Adds the part of a file that changes, if it has one. The files of `subject` have names such as `self/stat`.
+void print_proc_file(FILE *file, const char *name, const struct thread *subject);
+
+// holes.c
+long count_empty_pages(const char *folder);
+// Returns whether the thread has only read a hole, and can go on without its SIGBUS.
+bool excuse_bus_error(struct thread *thread);
 
 // disk.c
 // `buffers` is null for a copy between files. `offset` is -1 for the position of the file.
@@ -514,6 +568,9 @@ long open_to_change(struct thread *thread, const char *path, const struct stat *
 
 // disk-reports.c
 void follow_disk(const char *path);
+// Updates the size of the data folder. Returns whether it has room.
+bool fit_disk(bool is_urgent);
+void lend_page(void);
 void on_disk_frame(const struct frame *frame);
 
 // mappings.c
@@ -529,6 +586,11 @@ bool is_wall_clock(long clock);
 bool is_cpu_clock(long clock);
 // Call this after each attempt of a call. It affects how long later sleeps and yields take.
 void note_decided(struct thread *thread, bool blocks);
+// For a read of a clock that stops the thread.
+void charge_clock_read(struct thread *thread);
+// Call this before a thread runs. A node is starting until its first input.
+void earn_loop_time(void);
+void set_starting(bool is_now_starting);
 // Sets the deadline of a call to a time on one of the clocks.
 void set_clock_deadline(struct thread *thread, bool is_wall, int64_t ns);
 
@@ -554,6 +616,14 @@ long interrupt(struct thread *thread, enum interruption interruption);
 // Takes the signal mask for the time of the call. Returns false for a bad address.
 bool use_mask(struct thread *thread, long address);
 uint64_t pending_signals(pid_t thread);
+
+// stops.c
+void set_stopped(struct process *process, bool is_stopped);
+bool fails_after_stop(const struct thread *thread);
+// Ends and reports the calls that a SIGSTOP for all processes would end.
+void pause_node(void);
+// Returns the wait status of a child that has stopped or continued, or 0.
+int take_stop(const struct thread *thread, int options, siginfo_t *info);
 
 // signal-files.c
 void update_signal_files(void);

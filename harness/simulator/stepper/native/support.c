@@ -29,6 +29,8 @@ long must(long result, const char *what) {
   return result;
 }
 
+bool starts_with(const char *text, const char *start) { return strncmp(text, start, strlen(start)) == 0; }
+
 void *allocate(size_t size) {
   void *memory = calloc(1, size);
   if (!memory) abort();

@@ -92,7 +92,7 @@ static void arm(struct timer *timer, int64_t value, int64_t interval, bool is_ab
   timer->expirations = 0;
   if (value == 0 || is_cpu_clock(timer->clock)) timer->deadline = NEVER;
   else if (timer->is_wall_deadline) timer->deadline = value - clock_page->wall_offset_ns;
-  else timer->deadline = is_absolute ? value : NOW + value;
+  else timer->deadline = is_absolute ? value - clock_page->uptime_offset_ns : NOW + value;
 }
 
 static int64_t time_left(const struct timer *timer) {
@@ -153,7 +153,7 @@ long on_timer_create(struct thread *thread) {
   if (!poke(thread, call.id, &id, sizeof id)) return -EFAULT;
   struct timer *timer = add_timer(POSIX_TIMER, thread->process, id, call.clock);
   timer->signal = event.sigev_notify == SIGEV_NONE ? 0 : event.sigev_signo;
-  timer->thread = event.sigev_notify == SIGEV_THREAD_ID ? event._sigev_un._tid : 0;
+  timer->thread = event.sigev_notify == SIGEV_THREAD_ID ? event.sigev_notify_thread_id : 0;
   timer->value = event.sigev_value;
   return 0;
 }

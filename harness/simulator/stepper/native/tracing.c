@@ -1,4 +1,5 @@
 // Runs a thread under ptrace, up to its next stop.
+#include <sys/mman.h>
 #include <sys/wait.h>
 
 #include "stepper.h"
@@ -102,7 +103,7 @@ static bool run_to_syscall_stop(struct thread *thread) {
     if (status == DIED) return false;
     if (WSTOPSIG(status) == SYSCALL_STOP) return true;
     // SIGSTOP cannot be blocked.
-    if (is_signal_stop(status, SIGSTOP)) thread->process->is_stopped = true;
+    if (is_signal_stop(status, SIGSTOP)) set_stopped(thread->process, true);
   }
 }
 
@@ -145,6 +146,8 @@ static void on_executed(struct thread *thread) {
   if (process->lender && process->lender->state == PARKED) set_state(process->lender, RESUMABLE);
   process->lender = NULL;
   memset(process->segv_action, 0, sizeof process->segv_action);
+  process->ignores_stops = false;
+  process->start_uptime_ns = process->start_uptime_ns ?: UPTIME;
   drop_timers(process, true);
   wake_waiters(&any_release);
   if (run_to_syscall_stop(thread)) prepare_image(thread);
@@ -166,16 +169,26 @@ static void undo_forced_signal(struct thread *thread) {
 // Returns the signal to deliver, or -1 if the thread's run ends here.
 static int on_signal(struct thread *thread, int signal) {
   if (signal == SIGSTOP) {
-    thread->process->is_stopped = true;
+    set_stopped(thread->process, true);
     return -1;
   }
+  if (signal == SIGBUS && excuse_bus_error(thread)) return -1;
   if (signal != SIGSEGV) return signal;
   load_registers(thread);
   enum instruction instruction = emulate_instruction(thread);
   if (instruction == NOT_TRAPPED) return signal;
   undo_forced_signal(thread);
+  if (instruction == READS_COUNTER) charge_clock_read(thread);
   // Only some processors trap cpuid, so it must leave no trace in the run.
-  return instruction == READS_COUNTER || thread->state == DEAD ? -1 : 0;
+  return instruction == READS_COUNTER ? -1 : 0;
+}
+
+// The filter stops a private mapping only for rdrand.c. That depends on the processor, so it leaves no trace in the
+// run.
+static bool map_code(struct thread *thread) {
+  if (thread->call != SYS_mmap || thread->args.mmap.flags & MAP_SHARED) return false;
+  if (run_to_syscall_stop(thread)) replace_rdrand(thread, read_result(thread));
+  return true;
 }
 
 void await_call(struct thread *thread) {
@@ -187,6 +200,7 @@ void await_call(struct thread *thread) {
       case PTRACE_EVENT_SECCOMP:
         load_registers(thread);
         read_call(thread);
+        if (map_code(thread)) break;
         thread->spins = 0;
         set_state(thread, CALLING);
         return;
@@ -204,6 +218,7 @@ void await_call(struct thread *thread) {
         signal = on_signal(thread, WSTOPSIG(status));
         if (signal < 0) return;
     }
+    if (thread->state == DEAD) return;
     let_run(thread, PTRACE_CONT, signal);
   }
 }

@@ -245,6 +245,7 @@ long on_sendfile(struct thread *thread) {
   long pointer = call.offset;
   struct source source = {.file = from->file, .offset = lseek(from->file, 0, SEEK_CUR)};
   if (pointer && !peek(thread, pointer, &source.offset, sizeof source.offset)) return -EFAULT;
+  if (source.offset < 0) return -EINVAL;
   source.size = MIN((size_t)call.size, (size_t)MAX(status.st_size - source.offset, 0));
   long result = write_emulated(thread, to, &source, 0);
   if (result <= 0) return result;

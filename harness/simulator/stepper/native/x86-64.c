@@ -8,6 +8,11 @@
 #include <linux/audit.h>
 #include <sched.h>
 
+// A test turns this off.
+#ifndef CAN_TRAP_CPUID
+#define CAN_TRAP_CPUID 1
+#endif
+
 const uint32_t audit_architecture = AUDIT_ARCH_X86_64;
 const long syscall_code = 0x050f;
 const int exit_word_argument = 3;
@@ -34,6 +39,8 @@ static void modernize(struct thread *thread) {
       {SYS_creat, SYS_openat, {AT_FDCWD, a, O_CREAT | O_WRONLY | O_TRUNC, b}},
       {SYS_stat, SYS_newfstatat, {AT_FDCWD, a, b, 0}},
       {SYS_lstat, SYS_newfstatat, {AT_FDCWD, a, b, AT_SYMLINK_NOFOLLOW}},
+      {SYS_access, SYS_faccessat, {AT_FDCWD, a, b}},
+      {SYS_readlink, SYS_readlinkat, {AT_FDCWD, a, b, c}},
       {SYS_accept, SYS_accept4, {a, b, c, 0}},
       {SYS_rename, SYS_renameat2, {AT_FDCWD, a, AT_FDCWD, b, 0}},
       {SYS_renameat, SYS_renameat2, {a, b, c, d, 0}},
@@ -117,12 +124,14 @@ long hidden_features(long type) {
 }
 
 // Not every processor can trap cpuid. An exec turns it off.
-void configure_processor(struct thread *thread) { perform_as(thread, SYS_arch_prctl, (long[6]){ARCH_SET_CPUID, 0}); }
+void configure_processor(struct thread *thread) {
+  perform_as(thread, SYS_arch_prctl, (long[6]){ARCH_SET_CPUID, replaces_rdrand});
+}
 
-static void trap_own_processor_id(bool is_trapped) { syscall(SYS_arch_prctl, ARCH_SET_CPUID, !is_trapped); }
+static bool trap_own_processor_id(bool is_trapped) { return syscall(SYS_arch_prctl, ARCH_SET_CPUID, !is_trapped) == 0; }
 
 // In a virtual machine, it is slow to switch between a thread that traps cpuid and one that does not.
-void configure_own_processor(void) { trap_own_processor_id(true); }
+void configure_own_processor(void) { replaces_rdrand = !CAN_TRAP_CPUID || !trap_own_processor_id(true); }
 
 // Hides the number of the core, and the instructions whose results we cannot decide.
 static void emulate_cpuid(struct user_regs_struct *it) {
@@ -153,14 +162,15 @@ static void emulate_cpuid(struct user_regs_struct *it) {
 enum instruction emulate_instruction(struct thread *thread) {
   struct user_regs_struct *it = &thread->registers;
   unsigned char code[3] = {0};
+  if (emulate_rdrand(thread)) return READS_RANDOM;
   if (!peek(thread, (long)it->rip, code, 2) || code[0] != 0x0f) return NOT_TRAPPED;
   bool is_cpuid = code[1] == 0xa2;
   bool is_rdtscp = code[1] == 0x01 && peek(thread, (long)it->rip, code, 3) && code[2] == 0xf9;
   if (is_cpuid) {
     emulate_cpuid(it);
   } else if (code[1] == 0x31 || is_rdtscp) {
-    it->rax = (uint32_t)NOW;
-    it->rdx = (uint64_t)NOW >> 32;
+    it->rax = (uint32_t)UPTIME;
+    it->rdx = (uint64_t)UPTIME >> 32;
     if (is_rdtscp) it->rcx = 0;
   } else {
     return NOT_TRAPPED;

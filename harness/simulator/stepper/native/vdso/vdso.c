@@ -5,7 +5,7 @@
 
 #include "../clock-page.h"
 
-#define PAGE ((volatile struct clock_page *)CLOCK_PAGE_ADDRESS)
+#define PAGE ((struct clock_page *)CLOCK_PAGE_ADDRESS)
 
 #ifdef __aarch64__
 #define EXPORTED(name) __kernel_##name
@@ -26,8 +26,8 @@ static inline long system_call(long number, long first, void *second) {
 
 // The thread yields after the read, so a stall there leaves it with an old time.
 static inline int64_t read_clock(int is_wall) {
-  PAGE->monotonic_ns += PAGE->read_ns;
-  int64_t ns = PAGE->monotonic_ns + (is_wall ? PAGE->wall_offset_ns : 0);
+  PAGE->monotonic_ns += PAGE->read_ns + loop_step_ns(PAGE, (int64_t)__builtin_dwarf_cfa());
+  int64_t ns = PAGE->monotonic_ns + (is_wall ? PAGE->wall_offset_ns : PAGE->uptime_offset_ns);
   if (--PAGE->reads_left < 0) system_call(SYS_sched_yield, 0, 0);
   return ns;
 }
