@@ -1,5 +1,6 @@
-// The files that describe a simulated machine. They are the same on every host.
+// The files that describe a simulated machine. They are the same on every host, apart from the kernel's version.
 
+import { release } from "node:os";
 import { LIMITS } from "./limits.ts";
 import { hostProcessor } from "./processors.ts";
 
@@ -104,7 +105,8 @@ const SETTINGS: Files = {
   "fs/file-max": ["1048576"],
   "fs/file-nr": ["1024\t0\t1048576"],
   "fs/nr_open": ["1048576"],
-  "kernel/osrelease": ["6.1.0"],
+  "fs/pipe-max-size": ["1048576"],
+  "kernel/osrelease": [release()],
   "kernel/ostype": ["Linux"],
   "kernel/pid_max": ["4194304"],
   "kernel/random/boot_id": [],

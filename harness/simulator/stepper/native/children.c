@@ -86,7 +86,7 @@ long on_wait(struct thread *thread) {
     return block(thread, RESTARTS);
   }
   // The real figures differ between runs.
-  if (result >= 0 && usage) poke(thread, usage, &(struct rusage){0}, sizeof(struct rusage));
+  if (result >= 0 && usage) poke(thread, usage, &(struct rusage){0}, RUSAGE_BYTES);
   if (result >= 0 && is_waitid && thread->args.waitid.info) poke(thread, thread->args.waitid.info, &info, sizeof info);
   return result;
 }

@@ -107,7 +107,7 @@ long on_getrusage(struct thread *thread) {
   int who = thread->args.get_time.id;
   int64_t ns = who == RUSAGE_THREAD ? thread->cpu_ns : who == RUSAGE_SELF ? thread->process->cpu_ns : 0;
   struct rusage usage = {.ru_utime = timeval_of(ns), .ru_maxrss = 65536};
-  return give(thread, thread->args.get_time.result, &usage, sizeof usage);
+  return give(thread, thread->args.get_time.result, &usage, RUSAGE_BYTES);
 }
 
 static bool is_sleep(long call) { return call == SYS_nanosleep || call == SYS_clock_nanosleep; }

@@ -16,7 +16,7 @@ long on_sysinfo(struct thread *thread) {
   info.freeram = bytes / 4 * 3;
   info.procs = count_threads();
   info.mem_unit = 1;
-  return give(thread, thread->args.address, &info, sizeof info);
+  return give(thread, thread->args.address, &info, SYSINFO_BYTES);
 }
 
 long on_sched_getaffinity(struct thread *thread) {

@@ -23,3 +23,7 @@
 #ifndef sigev_notify_thread_id
 #define sigev_notify_thread_id _sigev_un._tid
 #endif
+
+// musl's structures are longer than the kernel's, and would overflow the buffers of a program.
+#define RUSAGE_BYTES (offsetof(struct rusage, ru_nivcsw) + sizeof(long))
+#define SYSINFO_BYTES (offsetof(struct sysinfo, mem_unit) + sizeof(long))
