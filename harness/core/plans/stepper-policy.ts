@@ -134,6 +134,8 @@ const networkSchema = z.object({
   firstSendBytes: choices(bufferSchema).default([46_080, 87_040, 1_048_576]),
   /** Whether datagrams overtake each other without a fault too. */
   reordersDatagrams: choices(z.boolean()).default([false, true]),
+  /** A duplicate does most harm when it comes after later requests. */
+  latestDuplicateUs: duration(1_000_000),
   /** After a heal, each connection's held packets have their own delay, so a node hears from some peers well before others. */
   fastestReleaseUs: duration(1_000),
   releaseSpreadUs: duration(199_000),

@@ -1,5 +1,5 @@
 import type { Loss } from "../../cluster/cluster.ts";
-import { random, type Seed } from "../../core/random.ts";
+import { logUniform, random, type Seed } from "../../core/random.ts";
 import type { Segment, ServiceObserver } from "../engine/incarnation.ts";
 import type { World } from "../engine/world.ts";
 import type { Link, Links } from "./links.ts";
@@ -76,8 +76,11 @@ export class Udp {
       this.#lastDueUs.set(link, dueUs);
     }
     world.post(dueUs, link.label, this.#arrive, datagram);
-    if (secondUs !== null)
-      world.post(dueUs + secondUs - delayUs, link.label, this.#arrive, datagram);
+    if (secondUs === null) return;
+    const { fastestUs, latestDuplicateUs } = links.policy;
+    const stream = random(link.seed, "duplicate", link.count);
+    const lateUs = secondUs - delayUs + logUniform(stream, fastestUs, latestDuplicateUs);
+    world.post(dueUs + lateUs, link.label, this.#arrive, datagram);
   }
 
   accept(datagram: Datagram): void {
