@@ -3,7 +3,7 @@ import type { Evidence } from "../core/faults/evidence.ts";
 import type { Injection, InjectionOf, ProcessInjection } from "../core/faults/fault-types.ts";
 import type { FaultName } from "../core/faults/faults.ts";
 import type { IoSite } from "../core/faults/io-sites.ts";
-import type { Incident } from "../core/history/notes.ts";
+import type { Incident, SocketRemark } from "../core/history/notes.ts";
 import type { NodeId } from "../core/ids.ts";
 import type { NodeNote } from "../core/verdicts/blocking.ts";
 import type { NotTested } from "../core/verdicts/not-tested.ts";
@@ -63,6 +63,8 @@ export interface Cluster {
   clientProxy?(nodes: PlacedEndpoint["nodes"]): Promise<ClientRoutes> | undefined;
   /** The syncs and renames that the servers have made so far. Null or absent if they are not recorded. */
   ioSites?(): readonly IoSite[] | null;
+  /** On the driver's clock. Absent unless sockets are simulated. */
+  socketRemarks?(): readonly SocketRemark[];
   /** Message counts by outcome. Null if the driver cannot observe messages. */
   messageCounts(): MessageCounts | null;
 }

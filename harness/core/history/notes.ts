@@ -53,6 +53,10 @@ const incidentSchema = z.object({
 /** An unplanned failure of a node. */
 export type Incident = Readonly<z.infer<typeof incidentSchema>>;
 
+const socketRemarkSchema = z.object({ node: z.string(), atNs: z.number(), text: z.string() });
+/** Something that a simulated socket did without a fault, such as a short send. */
+export type SocketRemark = Readonly<z.infer<typeof socketRemarkSchema>>;
+
 const noteSchema = z.discriminatedUnion("note", [
   /** The start of the run in Unix milliseconds, used to align node logs with the history. */
   z.object({
@@ -225,6 +229,7 @@ const noteSchema = z.discriminatedUnion("note", [
       .nullable(),
     /** How much of the nodes' logs was checked. Present if the user gave patterns, or if a part was skipped. */
     logs: z.object({ lines: z.number(), skippedBytes: z.number() }).exactOptional(),
+    socketRemarks: z.array(socketRemarkSchema).readonly().exactOptional(),
     /** What the simulator could not show about the programs that ran. */
     limits: z
       .array(z.object({ message: z.string(), hint: z.string().exactOptional() }))

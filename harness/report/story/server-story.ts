@@ -103,7 +103,10 @@ export function serverStoryOf(
     isUnrecovered && !(checker === "nemesis" && ops.length > 0)
       ? logEnd(data, room, known, node)
       : logSteps(data.logLines ?? [], [fromNs, untilNs], room);
-  const told = withEventNumbers([...titles, ...known, ...logs].sort(byTime), data);
+  const told = withEventNumbers(
+    [...titles, ...known, ...logs, ...socketSteps(data, fromNs, untilNs)].sort(byTime),
+    data,
+  );
   const steps = [...withLeaders(told, data), ...stacks];
   return { steps, race: null, finding, spanNs: faults.length > 0 ? [fromNs, untilNs] : undefined };
 }
@@ -151,6 +154,13 @@ function withoutWitnesses(finding: ReportFinding): ReportFinding {
     members.some((it) => it.index === invoke.index),
   );
   return operations.length > 0 ? { ...finding, operations } : finding;
+}
+
+/** The last thing in this time that a simulated socket did, and that a program may not expect. */
+function socketSteps({ history }: RunData, fromNs: number, untilNs: number): readonly Step[] {
+  const { socketRemarks = [] } = harnessNotes(history).find((it) => it.note === "finished") ?? {};
+  const last = socketRemarks.findLast(({ atNs }) => fromNs <= atNs && atNs <= untilNs);
+  return last ? [stepAt(Math.max(0, last.atNs), last.node, last.text, "program")] : [];
 }
 
 function byTime(a: Step, b: Step): number {

@@ -77,12 +77,17 @@ export async function runPlan(given: RunOptions): Promise<History> {
     logs = logWatch?.close() ?? {};
   }
   noteBlocked(options, journal);
+  const remarks = (cluster.socketRemarks?.() ?? []).map((it) => ({
+    ...it,
+    atNs: clock.inRun(it.atNs),
+  }));
   const limits = cluster.limits?.().map(({ kind: _, ...limit }) => limit) ?? [];
   const ioSites = cluster.ioSites?.();
   journal.note({
     note: "finished",
     messages,
     ...logs,
+    ...(remarks.length > 0 && { socketRemarks: remarks }),
     ...(limits.length > 0 && { limits }),
     ...(ioSites && { ioSites }),
     ...(watch ? { hash: watch.hash() } : {}),

@@ -8,6 +8,7 @@ import { ClientFaults } from "../../cluster/proxy/client-faults.ts";
 import { onceNodeOf, portsOf, roleOf, startInOrder } from "../../cluster/server/roles.ts";
 import { HarnessError } from "../../core/errors.ts";
 import { type IoSite, IoSites } from "../../core/faults/io-sites.ts";
+import type { SocketRemark } from "../../core/history/notes.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { DEFAULT_POLICY } from "../../core/plans/stepper-policy.ts";
 import { deriveSeed } from "../../core/random.ts";
@@ -225,6 +226,10 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
     const untilUs = this.#options.world.nowUs + ms * 1_000;
     for (const { node } of this.members.values())
       if (node instanceof SteppedNode) node.allowStallsUntil(untilUs);
+  }
+
+  socketRemarks(): readonly SocketRemark[] {
+    return this.#tcp.remarks;
   }
 
   settledForMs(): number {

@@ -22,7 +22,7 @@ const HINTS = {
   thread: `Do the work on the main thread, ${LOCAL}`,
   channel: `Use a MessageChannel, ${LOCAL}`,
   machine: `It would reach the real machine. Turn off the feature that needs it, ${LOCAL}`,
-  protocol: `The simulator carries plain TCP and HTTP/1.1. Use those between nodes, ${LOCAL}`,
+  protocol: `Simulated Node.js code has plain TCP and HTTP/1.1. Use those, or a clientProgram for a binary, ${LOCAL}`,
   dns: `Look up nodes by name with dns.lookup or dns.resolve4, ${LOCAL}`,
   key: `OpenSSL's randomness cannot be seeded. Load a fixed key, ${LOCAL}`,
   random: `A package saved a function of node:crypto before Faultline was loaded. Import "faultline" before that package, ${LOCAL}`,

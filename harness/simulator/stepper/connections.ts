@@ -53,6 +53,8 @@ export class Connections {
     if (type === "listen") this.#listen(id, addressAt(data, 0));
     else if (type === "connect") this.#connect(id, addressAt(data, 0), addressAt(data, 8));
     else if (type === "closed") this.#close(id, data.readUInt32LE() !== 0);
+    else if (type === "shortSend" || type === "inTimeWait")
+      this.#options.tcp.remark(this.#options.owner.machine.node, remarkOn(report));
     else if (connection === undefined) return;
     else if (type === "accepted") connection.end.isAccepted = true;
     else if (type === "keepAlive") setKeepAlive(connection.end, data);
@@ -169,6 +171,12 @@ export class Connections {
     if (end.error) end.report(end.error);
     if (end.error) post({ command: "broken", id, data: words(constants.errno[end.error]) });
   }
+}
+
+function remarkOn({ data, type }: Report): string {
+  return type === "shortSend"
+    ? `a send took only ${data.readUInt32LE()} of ${data.readUInt32LE(4)} bytes, because the socket's buffer was full`
+    : `port ${data.readUInt32LE()} was in TIME_WAIT, and the server does not set SO_REUSEADDR`;
 }
 
 function setUnread(connection: Connection, bytes: number): void {

@@ -111,13 +111,14 @@ test("two programs of a host never get the same port", async () => {
 });
 
 test("a send buffer starts small, and grows while it is full", async () => {
-  const { run, seen } = await twoNodes("fill_connection", { firstSendBytes: [46_080] });
+  const { run, seen, tcp } = await twoNodes("fill_connection", { firstSendBytes: [46_080] });
   run();
   expect(seen.n1.match(/(?<=\): ).*/g)).toEqual(["46080", "4194304", "1048576"]);
+  expect(tcp.remarks[0].text).toContain("only 46080 of 4194304 bytes");
 });
 
 test("TIME_WAIT outlasts a kill, but not a power loss", async () => {
-  const { n2, run, seen } = await twoNodes("fill_connection");
+  const { n2, run, seen, tcp } = await twoNodes("fill_connection");
   run();
   n2.end({ by: "signal", how: "was killed" });
   run(() => n2.start());
@@ -125,4 +126,5 @@ test("TIME_WAIT outlasts a kill, but not a power loss", async () => {
   n2.losePower(1);
   run(() => n2.start());
   expect(seen.n2.match(/(?<=\): ).*/g)).toEqual(["0", "Address already in use", "0"]);
+  expect(tcp.remarks.at(-1).text).toContain("port 7000 was in TIME_WAIT");
 });

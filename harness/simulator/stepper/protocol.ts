@@ -51,6 +51,8 @@ export const REPORTS = [
   "stopped",
   "receiveBuffer",
   "full",
+  "shortSend",
+  "inTimeWait",
   "portOpened",
   "portClosed",
   "datagramSent",

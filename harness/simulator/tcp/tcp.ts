@@ -1,3 +1,4 @@
+import type { SocketRemark } from "../../core/history/notes.ts";
 import { random } from "../../core/random.ts";
 import {
   CLIENT,
@@ -13,6 +14,8 @@ import { Udp } from "./udp.ts";
 
 const FIRST_EPHEMERAL_PORT = 32_768;
 const EPHEMERAL_PORTS = 28_232;
+/** A long transfer has many short sends, and a story needs only one. */
+const REMARK_GAP_NS = 1e9;
 
 export const LOOPBACK = /^(localhost|127\.\d+\.\d+\.\d+|\[?::1\]?)$/;
 export const ANY = /^(0\.0\.0\.0|\[?::\]?|)$/;
@@ -78,6 +81,7 @@ export class Tcp {
   readonly unflushed: Connected[] = [];
   /** Each `host port` on which a process has tried to listen. */
   readonly usedPorts = new Set<string>();
+  readonly remarks: SocketRemark[] = [];
   connectionCount = 0;
   readonly #listeners = new Map<string, readonly Listener[]>();
   readonly #lastPorts = new Map<string, number>();
@@ -114,6 +118,13 @@ export class Tcp {
   /** Hosts are numbered in the order of the plan: 10.0.0.1, 10.0.0.2, and so on. */
   ipOf(host: string): string {
     return `10.0.0.${[...this.options.hosts.keys()].indexOf(host) + 1}`;
+  }
+
+  /** Records something that Linux may do, and that a program may not expect. */
+  remark(node: string, text: string): void {
+    const atNs = this.options.world.nowUs * 1_000;
+    const latest = this.remarks.findLast((it) => it.node === node);
+    if (!latest || atNs - latest.atNs >= REMARK_GAP_NS) this.remarks.push({ node, atNs, text });
   }
 
   hostOf(ip: string): string | undefined {

@@ -24,6 +24,7 @@ interface Hosts {
   readonly counts: { sent: number; delivered: number; dropped: number; betweenServers: number };
   hasPower(host: string): boolean;
   freePort(host: string): number;
+  remark(node: string, text: string): void;
 }
 
 /** Carries datagrams between hosts. Unlike TCP, it shows a program what the links lose, duplicate and reorder. */
@@ -70,11 +71,11 @@ export class Udp {
       this.lose(datagram, "loss");
       return;
     }
-    let dueUs = world.nowUs + delayUs;
-    if (!overtaken && !this.#reorders) {
-      dueUs = Math.max(dueUs, this.#lastDueUs.get(link) ?? 0);
-      this.#lastDueUs.set(link, dueUs);
-    }
+    const lastDueUs = this.#lastDueUs.get(link) ?? 0;
+    const dueUs = Math.max(world.nowUs + delayUs, overtaken || this.#reorders ? 0 : lastDueUs);
+    if (!overtaken) this.#lastDueUs.set(link, Math.max(dueUs, lastDueUs));
+    if (dueUs < lastDueUs)
+      this.#hosts.remark(link.from, `a datagram for ${link.to} overtook an earlier one`);
     world.post(dueUs, link.label, this.#arrive, datagram);
     if (secondUs === null) return;
     const { fastestUs, latestDuplicateUs } = links.policy;

@@ -108,6 +108,7 @@ bool is_address_in_use(const struct socket *socket) {
     if (!overlaps || !(covers(it, socket->local.is_ipv6) || covers(socket, it->local.is_ipv6))) continue;
     if (both_have(it, socket, SO_REUSEPORT) || (it->state != LISTENING && both_have(it, socket, SO_REUSEADDR)))
       continue;
+    if (it->state == TIME_WAIT) report(IN_TIME_WAIT, socket->id, &(uint32_t){it->local.port}, sizeof(uint32_t));
     return true;
   }
   return false;

@@ -65,6 +65,8 @@ enum report {
   // The id is that of a TCP socket.
   RECEIVE_BUFFER,  // 32 bits: its size
   FULL,            // 32 bits: the number of unacknowledged bytes at which the socket is writable again
+  SHORT_SEND,      // 32 bits each: the bytes that a send has taken, and those that it was given
+  IN_TIME_WAIT,    // 32 bits: the port for which a bind has failed
   // For UDP.
   PORT_OPENED,      // id: the port. Once for each socket.
   PORT_CLOSED,      //

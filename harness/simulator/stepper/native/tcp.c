@@ -237,5 +237,8 @@ long send_tcp(struct thread *thread, struct descriptor *descriptor, const struct
     update_writable(socket, descriptor);
     if (*done == source->size) return (long)*done;
   }
-  return await_socket(thread, descriptor, flags, SO_SNDTIMEO, EAGAIN);
+  long result = await_socket(thread, descriptor, flags, SO_SNDTIMEO, EAGAIN);
+  uint32_t sizes[] = {result, source->size};
+  if (result > 0) report(SHORT_SEND, socket->id, sizes, sizeof sizes);
+  return result;
 }
