@@ -49,6 +49,7 @@ void share_clock(void) {
 }
 
 void boot(const struct boot *settings) {
+  forget_time_waits();
   clock_page->uptime_offset_ns = settings->uptime_ns - settings->monotonic_ns;
   for (size_t at = 0; at < COUNT(boot_id); at++) boot_id[at] = random_below(FOR_BOOTS, UINT16_MAX + 1);
   if (settings->repeats_process_ids && last_launched) set_next_process_id(last_launched);
