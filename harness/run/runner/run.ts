@@ -77,6 +77,10 @@ export async function runPlan(given: RunOptions): Promise<History> {
     logs = logWatch?.close() ?? {};
   }
   noteBlocked(options, journal);
+  const remarks = (cluster.socketRemarks?.() ?? []).map((it) => ({
+    ...it,
+    atNs: clock.inRun(it.atNs),
+  }));
   const limits = cluster.limits?.().map(({ kind: _, ...limit }) => limit) ?? [];
   const ioSites = cluster.ioSites?.();
   const stalls = cluster.stalls?.()?.map((it) => ({ ...it, atNs: clock.inRun(it.atNs) }));
@@ -84,6 +88,7 @@ export async function runPlan(given: RunOptions): Promise<History> {
     note: "finished",
     messages,
     ...logs,
+    ...(remarks.length > 0 && { socketRemarks: remarks }),
     ...(limits.length > 0 && { limits }),
     ...(ioSites && { ioSites }),
     ...(stalls && { stalls }),

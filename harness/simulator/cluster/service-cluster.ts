@@ -8,6 +8,7 @@ import { ClientFaults } from "../../cluster/proxy/client-faults.ts";
 import { onceNodeOf, portsOf, roleOf, startInOrder } from "../../cluster/server/roles.ts";
 import { HarnessError } from "../../core/errors.ts";
 import { type IoSite, IoSites } from "../../core/faults/io-sites.ts";
+import type { SocketRemark } from "../../core/history/notes.ts";
 import type { Stall } from "../../core/history/stalls.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { DEFAULT_POLICY } from "../../core/plans/stepper-policy.ts";
@@ -26,6 +27,7 @@ import { SteppedClients } from "../stepper/client-programs.ts";
 import { SteppedNode } from "../stepper/stepped-node.ts";
 import { Tcp } from "../tcp/tcp.ts";
 import { IoEvents } from "../traffic/io-events.ts";
+import { CertificateDates } from "./certificate-dates.ts";
 import { ENDINGS, restart, SERVICE_FAULTS, type ServiceTarget } from "./service-faults.ts";
 import { ServiceMember } from "./service-member.ts";
 import {
@@ -50,6 +52,7 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
   readonly driver = "sim";
   readonly isStepped: boolean;
   readonly clientPrograms: SteppedClients;
+  readonly certificateDates: CertificateDates;
   /** The nodes, and the processes of the roles that run once. */
   readonly hosts: readonly NodeId[];
   protected readonly control = this.sessions.open();
@@ -75,6 +78,7 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
     const { holdsPackets, linkConditions: conditions, nodes, observer, server, world } = options;
     super(nodes, world.clock);
     this.#options = options;
+    this.certificateDates = new CertificateDates(world.startMs);
     this.isStepped = Boolean(options.stepped?.size);
     this.#loop = new EventLoop(world, options.refusesAddons);
     this.hosts = [...nodes, ...Object.keys(server.onceRoles ?? {}).map(onceNodeOf)];
@@ -208,7 +212,11 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
 
   limits(): readonly NotTested[] {
     const usesSqlite = [...this.members.values()].some(({ node }) => hasDatabases(node.machine));
-    return [...(usesSqlite ? [SQLITE_LIMIT] : []), ...(this.#options.code?.limits() ?? [])];
+    return [
+      ...this.certificateDates.limits,
+      ...(usesSqlite ? [SQLITE_LIMIT] : []),
+      ...(this.#options.code?.limits() ?? []),
+    ];
   }
 
   stalls(): readonly Stall[] | null {
@@ -227,6 +235,10 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
     const untilUs = this.#options.world.nowUs + ms * 1_000;
     for (const { node } of this.members.values())
       if (node instanceof SteppedNode) node.allowStallsUntil(untilUs);
+  }
+
+  socketRemarks(): readonly SocketRemark[] {
+    return this.#tcp.remarks;
   }
 
   settledForMs(): number {

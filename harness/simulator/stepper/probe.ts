@@ -2,7 +2,6 @@ import { PERFECT_LINKS } from "../../cluster/cluster.ts";
 import { DEFAULT_POLICY, type Threading } from "../../core/plans/stepper-policy.ts";
 import type { RunCode } from "../code/code.ts";
 import type { Ending, ServiceObserver } from "../engine/incarnation.ts";
-import { EPOCH_MS } from "../engine/sim-clock.ts";
 import { World } from "../engine/world.ts";
 import { Tcp } from "../tcp/tcp.ts";
 import { LIMITS } from "./limits.ts";
@@ -44,15 +43,14 @@ export function runAlone(
     threading,
     policy,
     code:
-      code &&
-      new NodeCode(code, { node: HOST, seed, observer, nowUs: () => world.nowUs }, given),
+      code && new NodeCode(code, { node: HOST, seed, observer, nowUs: () => world.nowUs }, given),
     machine: {
       node: HOST,
       seed,
       dataFolder: DATA_FOLDER,
       observer,
       nowUs: () => world.nowUs,
-      wallClockMs: () => EPOCH_MS + Math.floor(world.nowUs / 1_000),
+      wallClockMs: () => world.startMs + Math.floor(world.nowUs / 1_000),
     },
     view: {
       ...placedFiles(given),

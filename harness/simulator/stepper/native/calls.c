@@ -99,7 +99,7 @@ void install_filter(void) {
       *next++ = RETURN(SECCOMP_RET_TRACE);
       continue;
     }
-    if (rule->handler == on_mmap && has_code_sites) next = add_code_condition(next);
+    if (rule->handler == on_mmap && (has_code_sites || replaces_rdrand)) next = add_code_condition(next);
     next = add_condition(next, rule);
     *next++ = UNLESS(rule->call, 1);
     *next++ = RETURN(rule->class == IS_PASSED ? SECCOMP_RET_ALLOW : SECCOMP_RET_TRACE);

@@ -28,6 +28,9 @@ void on_cloned(struct thread *parent, pid_t id) {
     process = add_process(id);
     inherit_code(process, parent->process);
     process->syscall_instruction = parent->process->syscall_instruction;
+    process->ignores_stops = parent->process->ignores_stops;
+    process->start_uptime_ns = UPTIME;
+    memcpy(process->limits, parent->process->limits, sizeof process->limits);
     memcpy(process->trap_actions, parent->process->trap_actions, sizeof process->trap_actions);
   }
   struct thread *child = add_thread(process, id);
@@ -74,12 +77,17 @@ long on_wait(struct thread *thread) {
   }
   long result = perform_as(thread, thread->call, args.all);
   if (is_waitid) peek(thread, args.waitid.info, &info, sizeof info);
+  int stop = result == 0 && info.si_pid == 0 ? take_stop(thread, options, &info) : 0;
+  if (stop && !is_waitid) {
+    result = info.si_pid;
+    if (args.wait4.status) poke(thread, args.wait4.status, &stop, sizeof stop);
+  }
   if (result == 0 && info.si_pid == 0 && !(options & WNOHANG)) {
     thread->attempt.awaited = &any_release;
     return block(thread, RESTARTS);
   }
   // The real figures differ between runs.
-  if (result >= 0 && usage) poke(thread, usage, &(struct rusage){0}, sizeof(struct rusage));
+  if (result >= 0 && usage) poke(thread, usage, &(struct rusage){0}, RUSAGE_BYTES);
   if (result >= 0 && is_waitid && thread->args.waitid.info) poke(thread, thread->args.waitid.info, &info, sizeof info);
   return result;
 }

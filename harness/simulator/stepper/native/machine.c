@@ -11,12 +11,12 @@ long on_sysinfo(struct thread *thread) {
   struct sysinfo info;
   // An initializer would leave the padding undefined.
   memset(&info, 0, sizeof info);
-  info.uptime = NOW / NS_PER_S;
+  info.uptime = UPTIME / NS_PER_S;
   info.totalram = bytes;
   info.freeram = bytes / 4 * 3;
   info.procs = count_threads();
   info.mem_unit = 1;
-  return give(thread, thread->args.address, &info, sizeof info);
+  return give(thread, thread->args.address, &info, SYSINFO_BYTES);
 }
 
 long on_sched_getaffinity(struct thread *thread) {

@@ -102,7 +102,8 @@ void note_code(struct thread *thread, unsigned long address, bool is_library) {
   struct code *code = code_of(file, mapping.path, is_library);
   close(file);
   if (code->header.count == 0) return;
-  struct region region = {code, mapping.start, mapping.end, mapping.start - mapping.offset, is_library};
+  struct region region = {code, mapping.start, mapping.end, mapping.start - mapping.offset,
+                          is_library ? mapping.inode : 0};
   process->regions = grow(process->regions, &process->region_capacity, process->region_count + 1, sizeof region);
   process->regions[process->region_count++] = region;
   plant(thread, &region, IS_UNSEEN | IS_ARMED);
@@ -116,9 +117,10 @@ void inherit_code(struct process *child, const struct process *parent) {
 
 // No call is trapped when a library is unloaded, and other data may be in its place.
 static bool is_still_mapped(const struct thread *thread, const struct region *region) {
-  char path[96], target;
-  snprintf(path, sizeof path, "/proc/%d/map_files/%lx-%lx", thread->id, region->start, region->end);
-  return !region->is_library || readlink(path, &target, 1) > 0;
+  static struct mapping it;
+  if (!region->library_inode) return true;
+  return find_mapping(thread->id, region->start, &it) && it.inode == region->library_inode &&
+         it.start - it.offset == region->base;
 }
 
 void arm_sites(const struct frame *frame) {

@@ -21,7 +21,8 @@ struct region {
   unsigned long start, end;
   // The address of the file's offset 0.
   unsigned long base;
-  bool is_library;
+  // 0 for the program itself.
+  unsigned long library_inode;
 };
 
 // site-planting.c

@@ -103,7 +103,7 @@ static bool run_to_syscall_stop(struct thread *thread) {
     if (status == DIED) return false;
     if (WSTOPSIG(status) == SYSCALL_STOP) return true;
     // SIGSTOP cannot be blocked.
-    if (is_signal_stop(status, SIGSTOP)) thread->process->is_stopped = true;
+    if (is_signal_stop(status, SIGSTOP)) set_stopped(thread->process, true);
   }
 }
 
@@ -146,6 +146,8 @@ static void on_executed(struct thread *thread) {
   if (process->lender && process->lender->state == PARKED) set_state(process->lender, RESUMABLE);
   process->lender = NULL;
   memset(process->trap_actions, 0, sizeof process->trap_actions);
+  process->ignores_stops = false;
+  process->start_uptime_ns = process->start_uptime_ns ?: UPTIME;
   drop_timers(process, true);
   forget_goroutines(process);
   wake_waiters(&any_release);
@@ -171,24 +173,27 @@ void undo_forced_signal(struct thread *thread, int signal) {
 // Returns the signal to deliver, or -1 if the thread's run ends here.
 static int on_signal(struct thread *thread, int signal) {
   if (signal == SIGSTOP) {
-    thread->process->is_stopped = true;
+    set_stopped(thread->process, true);
     return -1;
   }
+  if (signal == SIGBUS && excuse_bus_error(thread)) return -1;
   if (signal != SIGSEGV) return signal;
   load_registers(thread);
   enum instruction instruction = emulate_instruction(thread);
   if (instruction == NOT_TRAPPED) return signal;
   undo_forced_signal(thread, SIGSEGV);
+  if (instruction == READS_COUNTER) charge_clock_read(thread);
   // Only some processors trap cpuid, so it must leave no trace in the run.
-  return instruction == READS_COUNTER || thread->state == DEAD ? -1 : 0;
+  return instruction == READS_COUNTER ? -1 : 0;
 }
 
-// The filter stops a private mapping of code only for its sites, so the stop must leave no trace in the run. Returns
-// false if the thread has died.
+// The filter stops a private mapping only for rdrand.c and for code sites. Neither may leave a trace in the run.
 static bool map_code(struct thread *thread) {
-  if (!run_to_syscall_stop(thread)) return false;
-  long address = read_result(thread);
-  if (address > 0) note_code(thread, address, true);
+  if (thread->call != SYS_mmap || thread->args.mmap.flags & MAP_SHARED) return false;
+  long address = run_to_syscall_stop(thread) ? read_result(thread) : -ESRCH;
+  if (address < 0) return true;
+  replace_rdrand(thread, address);
+  note_code(thread, address, true);
   return true;
 }
 
@@ -202,10 +207,7 @@ void await_call(struct thread *thread) {
       case PTRACE_EVENT_SECCOMP:
         load_registers(thread);
         read_call(thread);
-        if (thread->call == SYS_mmap && !(thread->args.mmap.flags & MAP_SHARED)) {
-          if (!map_code(thread)) return;
-          break;
-        }
+        if (map_code(thread)) break;
         thread->spins = 0;
         set_state(thread, CALLING);
         return;
@@ -223,6 +225,7 @@ void await_call(struct thread *thread) {
         signal = on_signal(thread, WSTOPSIG(status));
         if (signal < 0) return;
     }
+    if (thread->state == DEAD) return;
     let_run(thread, PTRACE_CONT, signal);
   }
 }
