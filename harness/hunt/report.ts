@@ -9,6 +9,7 @@ import type { NotTested } from "../core/verdicts/not-tested.ts";
 import type { UnknownCause } from "../core/verdicts/unknown-cause.ts";
 import type { Gap, Validity } from "../core/verdicts/verdict.ts";
 import { storyDocument, storyLines } from "../report/stories.ts";
+import type { codeFacts } from "./code-coverage/summary.ts";
 import type { HuntFlags } from "./hunt-request.ts";
 import type { SavedError, SavedRun } from "./save-run.ts";
 import type { Tally, UnknownRun } from "./tally.ts";
@@ -42,6 +43,8 @@ export interface ClusterFacts {
   readonly skipped: readonly UnknownRun[];
   readonly gaps: readonly Gap[];
   readonly workShare: number;
+  /** Null on real nodes, with `--no-coverage`, and if no program has code sites. */
+  readonly codeCoverage: ReturnType<typeof codeFacts> | null;
   readonly page: string;
 }
 

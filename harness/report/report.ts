@@ -7,6 +7,7 @@ import { renderJunit } from "./junit.ts";
 import type { RunData } from "./run-data.ts";
 
 export { READ_BEFORE_SHARING, renderBugReport } from "./bug-report.ts";
+export type { CodePage, Listing } from "./hunt/code-section.tsx";
 export { renderHunt } from "./hunt/hunt-page.tsx";
 export { renderRunsPage } from "./runs/runs-page.tsx";
 export { renderTerminalSummary } from "./terminal/terminal-summary.ts";

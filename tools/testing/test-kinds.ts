@@ -137,6 +137,7 @@ export const TEST_KINDS: Readonly<Record<string, TestKind>> = {
     programs: { gcc: "gcc libc6-dev", addr2line: "binutils", "/usr/bin/python3": "python3" },
     whyNot: () => programMissing("gcc", "addr2line", "/usr/bin/python3") ?? whyNoUserNamespaces(),
   },
+  lcov: { needs: "genhtml", programs: { genhtml: "lcov" } },
   gdb: { needs: "gdb", programs: { gdb: "gdb" } },
   disks: { needs: "small in-memory disks that tests can fill", programs: {}, whyNot: whyNoDisks },
   programs: {

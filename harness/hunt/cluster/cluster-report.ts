@@ -10,6 +10,8 @@ import { UNKNOWN_CAUSE_TEXTS } from "../../core/verdicts/unknown-cause.ts";
 import { shellWord } from "../../options/command-line.ts";
 import { renderHunt } from "../../report/report.ts";
 import { traitsOf } from "../../system/node-traits.ts";
+import { codePage } from "../code-coverage/page.ts";
+import { codeFacts, codeLines } from "../code-coverage/summary.ts";
 import {
   type ClusterFacts,
   factsOf,
@@ -154,7 +156,13 @@ export function clusterReport(outcome: ClusterOutcome): HuntReport {
   const { finds, folder, hunt, runs } = outcome;
   const document = documentOf(outcome);
   const { reason, unknownBecause } = document;
-  const summary = [reason, ...coverageLines(outcome), ...remarks(findingsOf(outcome), hunt)];
+  const code = outcome.code ? codeLines(outcome.code) : [];
+  const summary = [
+    reason,
+    ...coverageLines(outcome),
+    ...code,
+    ...remarks(findingsOf(outcome), hunt),
+  ];
   const lines = [
     ...finds.flatMap((find) => findLines(find, hunt)),
     ...runs.flatMap(({ folder, planned, summary: it }) =>
@@ -196,6 +204,7 @@ function documentOf(outcome: ClusterOutcome): HuntDocument & ClusterFacts {
     gaps: outcome.tally.openGaps,
     notTested: notTestedOf(outcome),
     workShare,
+    codeCoverage: outcome.code ? codeFacts(outcome.code) : null,
     page: join(outcome.folder, "index.html"),
   };
 }
@@ -210,6 +219,7 @@ export function pageOf(outcome: ClusterOutcome): string {
     command: hunt.command,
     workloads: search.workloads,
     faults: [...search.faults].map(displayFaultName),
+    code: outcome.code ? codePage(outcome.code) : null,
     curve: search.curve,
     tookMs: elapsedMs,
     reached: reachedOf(outcome).map(([count, noun]) => ({ count, label: `${noun}s` })),

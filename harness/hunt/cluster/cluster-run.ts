@@ -14,6 +14,11 @@ import { serverStoryOf, storyDocument, storyLines } from "../../report/stories.t
 import { finish } from "../../run/finish.ts";
 import { openRunFolder, readPlan, runPath } from "../../run/folder/run-folder.ts";
 import { traitsOf } from "../../system/node-traits.ts";
+import {
+  type CoveredSites,
+  coveredSitesSchema,
+  withCoverage,
+} from "../code-coverage/covered-sites.ts";
 import { excessLoad } from "../detection/quiet-machine.ts";
 import { groupOf } from "../fingerprint.ts";
 import { runCase } from "../run-case.ts";
@@ -28,6 +33,8 @@ export interface ClusterJob {
   readonly out: string;
   /** Whether a worker may prune the run's folder. */
   readonly prune?: boolean | undefined;
+  /** The code sites that earlier runs have covered. Default: the run collects no coverage. */
+  readonly covered?: CoveredSites | undefined;
   readonly context?: string | undefined;
   readonly registry?: string | undefined;
 }
@@ -52,6 +59,7 @@ export const clusterRunSchema = z.object({
   folder: z.string().nullable(),
   failedWorkload: z.string().optional(),
   ops: z.object({ ok: z.number(), info: z.number() }).optional(),
+  covered: coveredSitesSchema.optional(),
   wasInterrupted: z.boolean().optional(),
   /** Whether an error outside the system spoiled the run, such as a broken client or a full disk. */
   hasProblems: z.boolean().optional(),
@@ -91,16 +99,18 @@ export async function runClusterJob(
       (plan.driver === "local" || plan.driver === "docker") &&
       !traitsOf(subject.system).server?.existing;
     const driver = isRemovable ? withInterruptibleStart(opened, interrupt) : opened;
-    const { data } = await runCase(caseFor(plan, subject), driver, job, {
-      interrupt,
-      log() {},
-      skipsDetails: true,
-      onRecorded(history, recordedIn) {
-        observation = observe(history, recordedIn, plan);
-        onStopped?.(observation);
-      },
-    });
-    return checkedRun(data, observation);
+    const { covered, data } = await withCoverage(job.covered, () =>
+      runCase(caseFor(plan, subject), driver, job, {
+        interrupt,
+        log() {},
+        skipsDetails: true,
+        onRecorded(history, recordedIn) {
+          observation = observe(history, recordedIn, plan);
+          onStopped?.(observation);
+        },
+      }),
+    );
+    return { ...checkedRun(data, observation), covered };
   } catch (thrown) {
     const run = await checkRemains(job, subject, thrown);
     if (!(thrown instanceof SpinError) || run.summary.valid === false) return run;

@@ -10,6 +10,8 @@ import type { Plan } from "../../core/plans/plan.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { namedAfter, pointLatestAt } from "../../run/folder/run-folder.ts";
+import { traitsOf } from "../../system/node-traits.ts";
+import { HuntCoverage } from "../code-coverage/hunt-coverage.ts";
 import type { HuntReport } from "../report.ts";
 import { openRuns } from "../run-case.ts";
 import { Tally } from "../tally.ts";
@@ -88,6 +90,8 @@ export async function huntCluster(
     writeWhole(join(folder, "index.html"), pageOf(outcome));
   };
   const pruner = hunt.prune ? new Pruner(printStatus) : null;
+  const code =
+    hunt.coverage && usual.driver === "sim" ? new HuntCoverage(folder, printStatus) : null;
   const processes = new RunProcesses(hunt.seedTimeoutMs);
   const here: ClusterRunner = (job, { interrupt }) => runClusterJob(job, subject, { interrupt });
   const runner = remote ?? (staysInThisProcess(subject, usual.driver) ? here : processes.run);
@@ -97,21 +101,24 @@ export async function huntCluster(
     elapsedMs,
     interrupt,
     printStatus,
-    runner: (plan, its) => runner({ plan, out, context, registry, prune: hunt.prune }, its),
+    runner: (plan, its) =>
+      runner({ plan, out, context, registry, prune: hunt.prune, covered: code?.covered }, its),
     onStart: (planned) => show?.(() => progressLine(outcome, planned, elapsedMs())),
-    onResult(planned, run) {
+    onResult(planned, { covered, ...run }) {
       outcome.elapsedMs = elapsedMs();
       record(outcome, planned, run, printStatus);
       const resting = search.restingFaults.map(displayFaultName).join(", ");
       if (resting && run.observation.stuckAfter?.length && planned.plan.phases)
         printStatus(`  To test the other faults, the next runs leave out: ${resting}.`);
       pruner?.add(run);
+      code?.add(covered);
       save();
     },
   };
   await executeRuns(options, usual, clock).finally(() => processes.close());
   show?.(null);
   outcome.elapsedMs = elapsedMs();
+  outcome.code = code?.finish(traitsOf(subject.system).server?.folder ?? ".", hunt.focus);
   await followUp(outcome, observers);
   const latest = latestFolderOf(outcome);
   if (latest) pointLatestAt(resolve(out), resolve(latest));

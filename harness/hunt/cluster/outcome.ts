@@ -5,6 +5,7 @@ import { displayFaultName } from "../../core/faults/fault-types.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { countOf } from "../../core/text/numbers.ts";
 import type { Validity } from "../../core/verdicts/verdict.ts";
+import type { CodeCoverage } from "../code-coverage/summary.ts";
 import type { Tally, UnknownRun } from "../tally.ts";
 import type { ClusterHunt } from "./cluster-request.ts";
 import type { ClusterFailure, ClusterRun } from "./cluster-run.ts";
@@ -39,6 +40,8 @@ export interface ClusterOutcome {
   readonly skipped: UnknownRun[];
   readonly finds: ClusterFind[];
   elapsedMs: number;
+  /** Set when the search is over. */
+  code?: CodeCoverage | null | undefined;
 }
 
 export function verdictOf(outcome: ClusterOutcome): { valid: Validity; reason: string } {

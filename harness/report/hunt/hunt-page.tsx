@@ -7,6 +7,7 @@ import { htmlDocument } from "../html/document.ts";
 import { Command, Headline, LongText, Section, Tiles, ValidityBadge } from "../html/parts.tsx";
 import { NumberCell, Table } from "../html/table.tsx";
 import { reportHref } from "../suite/report-href.ts";
+import { type CodePage, CodeSection } from "./code-section.tsx";
 import { BehaviorCurve, type Coverage, CoverageGrid } from "./coverage.tsx";
 
 /** What a hunt found and reached. Folders are relative to the page, and times count from the start of the hunt. */
@@ -28,6 +29,7 @@ export interface HuntPage extends Coverage {
   readonly reached: readonly { readonly label: string; readonly count: number }[];
   readonly crashedSites: readonly string[];
   readonly neverHappened: readonly string[];
+  readonly code: CodePage | null;
   readonly runs: readonly {
     readonly seed: number;
     readonly valid: Validity;
@@ -58,6 +60,7 @@ export function renderHunt(data: HuntPage): string {
       </Section>
       <List id="sites" title="Crashed I/O sites" items={data.crashedSites} />
       <List id="never" title="What never happened" items={data.neverHappened} />
+      {data.code && <CodeSection {...data.code} />}
       <Runs {...data} />
     </main>,
   );

@@ -28,7 +28,7 @@ export interface CodeListener {
 }
 
 /** Returns one byte for each site of a table, which the simulator sets to 1 when that site runs. */
-export type CoverageSink = (table: CodeTable) => Uint8Array;
+export type CoverageSink = (table: CodeTable, path?: string) => Uint8Array;
 
 let sink: CoverageSink | null = null;
 
@@ -40,7 +40,10 @@ export function collectCoverage(given: CoverageSink): () => void {
   };
 }
 
-/** Null unless coverage is collected. No run may depend on these bytes, because they come from earlier runs. */
-export function coverageOf(table: CodeTable): Uint8Array | null {
-  return sink?.(table) ?? null;
+/**
+ * Null unless coverage is collected. No run may depend on these bytes, because they come from earlier runs.
+ * @param path of the table's file, whose time shows whether a source file is newer.
+ */
+export function coverageOf(table: CodeTable, path?: string): Uint8Array | null {
+  return sink?.(table, path) ?? null;
 }

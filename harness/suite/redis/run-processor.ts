@@ -9,6 +9,7 @@ import { storedPlanSchema } from "../../compat/chains.ts";
 import { type ClusterRun, unfinishedRun } from "../../hunt/cluster/cluster-run.ts";
 import type { Pruner } from "../../hunt/cluster/pruning.ts";
 import { RunProcesses } from "../../hunt/cluster/run-processes.ts";
+import { coveredSitesSchema } from "../../hunt/code-coverage/covered-sites.ts";
 import { assertSameVersion } from "./job-queue.ts";
 import { runKeys } from "./run-queue.ts";
 import { POLL_MS } from "./seed-queue.ts";
@@ -16,6 +17,7 @@ import { POLL_MS } from "./seed-queue.ts";
 const jobSchema = z.object({
   plan: z.looseObject({ versions: z.looseObject({ faultline: z.string() }) }),
   prune: z.boolean().optional(),
+  covered: coveredSitesSchema.optional(),
   context: z.string().optional(),
   registry: z.string().optional(),
 });
