@@ -69,7 +69,8 @@ function pathOf(digest: string): string {
   );
 }
 
-function evict(folder: string, keptBytes: number): void {
+/** Removes the oldest files of a folder. */
+export function evict(folder: string, keptBytes: number): void {
   const entries = readdirSync(folder).flatMap((name) => {
     const stats = statSync(join(folder, name), { throwIfNoEntry: false });
     return stats ? [{ name, stats }] : [];

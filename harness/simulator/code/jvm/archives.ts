@@ -12,18 +12,20 @@ import {
   statSync,
 } from "node:fs";
 import { homedir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { HarnessError } from "../../../core/errors.ts";
 import { findInstallation } from "../../../software/software.ts";
 import { canCreate } from "../../native/compile.ts";
 import { scratchFolder } from "../../native/scratch-folder.ts";
 import type { CodeTable } from "../table.ts";
+import { evict } from "../table-cache.ts";
 import { ASM, agentFiles, INSTALL_HINT } from "./installation.ts";
 
+const MAX_CACHE_BYTES = 2 ** 30;
 const QUICK_START = ["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"];
 const PACKAGE_NAME = /^(?!node_modules$)[\p{L}_$][\p{L}\d_$]*$/u;
 
-export interface RewrittenClass {
+interface RewrittenClass {
   readonly code: Buffer;
   readonly firstSite: number;
   /** Where the code needs the slot of its first site. */
@@ -108,6 +110,7 @@ function rewritten(digest: string, input: readonly string[]): ReturnType<typeof 
   } catch {
     // The file is missing or truncated.
     const file = canCreate(cached) ? cached : join(scratchFolder("classes"), digest);
+    evict(dirname(file), MAX_CACHE_BYTES);
     runRewriter(input, file);
     return parse(readFileSync(file));
   }
