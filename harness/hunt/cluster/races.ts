@@ -63,8 +63,8 @@ const EVENTS: readonly Event[] = [
   { name: "no fault" },
   {
     name: "a restart among stalls",
-    step: { faults: ["kill", ["terminate", "power-loss"]], delay: [0.1, 0.6] },
-    keys: [16, 64],
+    step: { faults: ["kill", ["terminate", "power-loss"]], delay: [0.05, 0.4] },
+    keys: [6, 24],
   },
   { name: "maintenance among stalls", step: { faults: ["maintenance"], delay: [0.05, 0.3] } },
   {
@@ -115,7 +115,7 @@ export class Races {
     const [leastKeys, mostKeys] = event.keys ?? FEW_KEYS;
     const drawn = {
       workload: base.workload,
-      concurrency: Math.max(2 * base.nodes.length, spread(6, 12)),
+      concurrency: Math.max(2 * base.nodes.length, spread(5, 10)),
       keyCount: spread(leastKeys, mostKeys),
       rate: spread(RATE.least, RATE.most),
     };

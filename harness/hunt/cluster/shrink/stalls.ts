@@ -1,7 +1,7 @@
 // Shrinks a run with stalls at code sites. Removing one stall changes all that follows, so this first finds the sites
-// whose stalls fail again and again, and then looks for a run that fails with one stall at each.
+// whose stalls fail again and again, and then looks for a run that fails with one or two stalls there.
 
-import type { Site } from "../../../core/history/stalls.ts";
+import type { Site, Stall } from "../../../core/history/stalls.ts";
 import { NS_PER_MS } from "../../../core/ids.ts";
 import type { StallPolicy } from "../../../core/plans/code-sites.ts";
 import { type Plan, withStalls } from "../../../core/plans/plan.ts";
@@ -20,16 +20,18 @@ interface StallShrinkOptions extends TrialOptions, Evidence {
 const FIRST_SUSPECTS = 4;
 const ROUNDS = 4;
 const WINDOW_TRIES = 80;
-/** Of those tries, for one stall at each site. The others allow one more. */
+/** Of those tries, for a single stall at a single site. The others have two. */
 const SINGLE_TRIES = 24;
 const MARGIN_MS = 300;
 const RATE_RUNS = 6;
-const RATE_SHARE = 0.1;
+/** The shares of the budget that are kept for the search in time, and then for the failure rate. */
+const KEPT = { forTime: 0.45, forRate: 0.1 } as const;
 
 export async function shrinkStalls(options: StallShrinkOptions): Promise<Shrunk> {
   const { onSmallest, plan } = options;
   const trials = new Trials(options);
-  trials.reservedMs = RATE_SHARE * options.leftMs();
+  const budgetMs = options.leftMs();
+  trials.reservedMs = KEPT.forTime * budgetMs;
   const original = trials.of(plan);
   let smallest = null as Candidate | null;
   /** Runs a plan until it has failed, or has had so many runs. */
@@ -44,9 +46,11 @@ export async function shrinkStalls(options: StallShrinkOptions): Promise<Shrunk>
   const latest = (): Evidence => smallest?.failure ?? options;
   const needsStalls = !(await fails(withStalls(plan, null)));
   if (needsStalls) await narrowSites(options, latest, fails);
+  trials.reservedMs = KEPT.forRate * budgetMs;
   if (plan.faults.length > 0) await fails(withoutFaults(latest().plan));
   if (needsStalls && smallest) await narrowTime(latest(), fails);
   else await fails(endingAt(latest().plan, latest().atMs));
+  await dropOne(latest(), fails);
   const { end } = trials;
   trials.reservedMs = 0;
   if (smallest === null) return { original, smallest, end, runs: trials.runs };
@@ -69,7 +73,7 @@ async function narrowSites(
   const failsAt = (only: readonly Site[], runs: number) => {
     // A few sites must not use up the budget, or a rare one among them would never stall.
     const gapUs = 2 * policy.gapUs;
-    const aimed = { only, gapUs, shortestUs, armedPercent: 100, firstRunOdds: 1, skipOdds: 2 };
+    const aimed = { only, gapUs, shortestUs, armedPercent: 100, firstRunOdds: 1, skipOdds: 4 };
     return fails(withStalls(plan, { ...usual, ...aimed }), runs);
   };
   for (let round = 1, count = Infinity; round <= ROUNDS && count > 1; round++) {
@@ -111,17 +115,32 @@ async function narrowTime({ atMs, plan, stalls }: Evidence, fails: Fails) {
     const noisy = endingAt(withOtherNoise(plan, attempt), endMs);
     return fails(withStalls(noisy, { ...policy, window: { fromMs, count } }));
   };
-  if (stalls.length <= sites && (await tryWith(0, Math.max(1, stalls.length), failedMs, 0))) return;
-  const startsMs = stalls.map(({ atNs }) => Math.max(0, Math.floor(atNs / NS_PER_MS) - 1));
+  if (stalls.length <= 2 && (await tryWith(0, Math.max(1, stalls.length), failedMs, 0))) return;
+  const startsMs = stalls.map(startMsOf);
   const [likelyMs, firstMs] = [startsMs[0] ?? 0, Math.min(...startsMs)];
   for (let attempt = 0; attempt < WINDOW_TRIES; attempt++) {
     const isEarly = attempt % 8 !== 0 && plan.faults.length === 0;
     const fromMs = isEarly ? Math.min(likelyMs, firstMs + MARGIN_MS) : likelyMs;
-    const count = sites + Number(attempt >= SINGLE_TRIES);
+    const count = sites === 1 && attempt < SINGLE_TRIES ? 1 : 2;
     // With other noise, a rare site runs a little earlier or later.
     const leadMs = attempt === 0 ? 0 : Math.min(fromMs, (attempt * 37) % MARGIN_MS);
     if (await tryWith(fromMs - leadMs, count, fromMs + failedMs - likelyMs, attempt)) return;
   }
+}
+
+async function dropOne({ plan, stalls }: Evidence, fails: Fails): Promise<void> {
+  const policy = plan.stepper?.sites?.stalls;
+  if (policy?.window?.count !== 2) return;
+  for (const stall of stalls) {
+    const only =
+      policy.only?.filter((it) => it.digest === stall.digest && it.index === stall.index) ?? [];
+    for (const fromMs of [startMsOf(stall), policy.window.fromMs])
+      if (await fails(withStalls(plan, { ...policy, only, window: { fromMs, count: 1 } }))) return;
+  }
+}
+
+function startMsOf({ atNs }: Stall): number {
+  return Math.max(0, Math.floor(atNs / NS_PER_MS) - 1);
 }
 
 function endingAt(plan: Plan, atMs = Infinity): Plan {
