@@ -118,8 +118,8 @@ export const TEST_KINDS: Readonly<Record<string, TestKind>> = {
   },
   go: { needs: "Go, to build the tutorial's store", programs: { go: "golang-go" } },
   compilers: {
-    needs: "the compilers of Java and Rust",
-    programs: { javac: "default-jdk-headless", rustc: "rustc" },
+    needs: "the compilers of Java, Rust and C++",
+    programs: { javac: "default-jdk-headless", rustc: "rustc", "g++": "g++" },
   },
   sdks: {
     needs: "Go and pip, to download the Antithesis SDKs",

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { closeSync, openSync, readSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import type { CodeTable, NoSites } from "../table.ts";
-import { cachedTable, cacheTable } from "../table-cache.ts";
+import { cachedDigest, cachedTable, cacheTable } from "../table-cache.ts";
 import { addNativeSites } from "./dwarf/native-sites.ts";
 import { Elf } from "./elf.ts";
 import { isForeign, isSystemLibrary } from "./foreign.ts";
@@ -10,10 +10,10 @@ import { addGoSites } from "./go/go-sites.ts";
 import { TableBuilder } from "./table-builder.ts";
 
 /** Part of each digest. Increase it when a file gets another table, because plans name sites by digest and index. */
-const READER_VERSION = 1;
+const READER_VERSION = 2;
 const MAX_KNOWN_FILES = 1_000;
 const BUILD_HINT =
-  'Build C and C++ with -g, and Rust with debug = "line-tables-only" in its Cargo profile. Do not strip the program.';
+  "Build C and C++ with -g, and Rust with debug = 1 in its Cargo profile. Do not strip the program.";
 
 const known = new Map<string, CodeTable | NoSites>();
 
@@ -22,8 +22,17 @@ export function tableOfBinary(path: string): CodeTable | NoSites {
   try {
     const stats = statSync(path, { bigint: true });
     if (!stats.isFile()) throw new Error("it is not a regular file");
-    const key = [stats.dev, stats.ino, stats.size, stats.mtimeNs, basename(path)].join();
-    const result = known.get(key) ?? readFile(path);
+    // A reproducible build or `cp -p` can keep the inode, the size and the mtime.
+    const identity = [
+      READER_VERSION,
+      stats.dev,
+      stats.ino,
+      stats.size,
+      stats.mtimeNs,
+      stats.ctimeNs,
+    ].join("-");
+    const key = `${identity}/${basename(path)}`;
+    const result = known.get(key) ?? readFile(path, identity);
     if (known.size >= MAX_KNOWN_FILES) known.clear();
     known.set(key, result);
     return result;
@@ -32,10 +41,10 @@ export function tableOfBinary(path: string): CodeTable | NoSites {
   }
 }
 
-function readFile(path: string): CodeTable | NoSites {
+function readFile(path: string, identity: string): CodeTable | NoSites {
   const descriptor = openSync(path, "r");
   try {
-    return readTable(path, descriptor);
+    return readTable(path, identity, descriptor);
   } catch (error) {
     return unreadable(path, error);
   } finally {
@@ -43,13 +52,13 @@ function readFile(path: string): CodeTable | NoSites {
   }
 }
 
-function readTable(path: string, descriptor: number): CodeTable | NoSites {
+function readTable(path: string, identity: string, descriptor: number): CodeTable | NoSites {
   const name = basename(path);
   const elf = new Elf(descriptor);
   const isGo = elf.has(".go.buildinfo");
   if (!isGo && isForeign(name, elf)) return foreign(name);
   if (!isGo && !(elf.has(".debug_line") && elf.has(".symtab"))) return withoutLines(path);
-  const digest = digestOf(descriptor);
+  const digest = cachedDigest(identity, () => digestOf(descriptor));
   let table = cachedTable(digest);
   if (table === null) {
     const builder = new TableBuilder(elf);

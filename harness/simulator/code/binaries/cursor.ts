@@ -16,6 +16,9 @@ export class Cursor {
 
   /** Values above 2^53 are rounded. No valid address or offset is that large. */
   fixed(bytes: number): number {
+    if (bytes === 4)
+      return (this.byte() | (this.byte() << 8) | (this.byte() << 16) | (this.byte() << 24)) >>> 0;
+    if (bytes === 8) return this.fixed(4) + this.fixed(4) * 2 ** 32;
     let value = 0;
     for (let left = bytes, scale = 1; left > 0; left--, scale *= 256) value += this.byte() * scale;
     return value;

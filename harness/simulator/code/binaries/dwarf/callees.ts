@@ -40,9 +40,11 @@ export function calleesOf(
     if (operationAt(target)) return { operation: operationAt(target), isAtEnd: false };
     const callee = resolve(target);
     if (typeof callee === "string") return null;
+    // An unoptimized `drop(guard)` makes an ordinary call.
+    const { isDrop } = nameOf(callee);
     const tailCall = decode(elf, callee).instructions.find(
       (it) =>
-        it.effect === "jump" &&
+        (it.effect === "jump" || (isDrop && it.effect === "call")) &&
         (it.target < callee.start || it.target >= callee.end) &&
         operationAt(it.target),
     );

@@ -47,9 +47,9 @@ const FORMS_BY_STORAGE: readonly (readonly [Storage, readonly number[]])[] = [
   ["block4", [0x04]],
   ["indirect", [0x16]],
 ];
-const STORAGE = new Map(
-  FORMS_BY_STORAGE.flatMap(([storage, forms]) => forms.map((it) => [it, storage] as const)),
-);
+/** An array, because a large program needs many millions of lookups. */
+const STORAGE = new Array<Storage | undefined>(0x2000).fill(undefined);
+for (const [storage, forms] of FORMS_BY_STORAGE) for (const form of forms) STORAGE[form] = storage;
 const LENGTH_BYTES = { block1: 1, block2: 2, block4: 4 };
 
 export function readEncoding(cursor: Cursor): Encoding {
@@ -66,14 +66,14 @@ export function readEncoding(cursor: Cursor): Encoding {
 /** The size of a form's values, or NaN if it varies. */
 export function sizeOf(form: number, encoding: Encoding): number {
   if (form === FORM.refAddr && encoding.version === 2) return 8;
-  const storage = STORAGE.get(form);
+  const storage = STORAGE[form];
   if (storage === "offset") return encoding.offsetBytes;
   return typeof storage === "number" ? storage : Number.NaN;
 }
 
 /** Returns a number as it is stored, or the position of a string or a block. */
 export function readForm(cursor: Cursor, form: number, encoding: Encoding): number {
-  const storage = STORAGE.get(form);
+  const storage = STORAGE[form];
   const start = cursor.at;
   if (typeof storage === "number") return cursor.fixed(storage);
   if (storage === undefined) throw new Error(`it has the unknown DWARF form ${form}`);

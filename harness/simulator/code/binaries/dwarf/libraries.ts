@@ -42,6 +42,8 @@ export interface SourceFile {
 export interface FunctionName {
   readonly name: string;
   readonly isStandard: boolean;
+  /** Rust's `drop`, or a destructor that the compiler has generated. */
+  readonly isDrop: boolean;
   /** The lock, atomic or channel operation that the function performs, or "". */
   readonly operation: string;
   /** The same, if it is in a sync file. Line tables alone name an inlined method without its type. */
@@ -71,6 +73,7 @@ export function describeFunction(symbol: string): FunctionName {
   return {
     name,
     isStandard: /^(std|core|alloc|__gnu_cxx)::|^__gthread_/.test(name),
+    isDrop: /^(core::mem::drop|(core::ptr::)?drop_(in_place|glue))$/.test(name),
     operation,
     operationIfSync: operation || syncMethod(method) || atomicMethod(method),
   };
@@ -84,6 +87,7 @@ function operationOf(type: string, method: string): string {
   if (/atomic|arc_swap/i.test(type)) return atomicMethod(method) || atomicOperator(method);
   if (/^dashmap::DashMap::$/.test(type)) return `DashMap::${method.replace(/^_/, "")}`;
   if (!SYNC_TYPE.test(type)) return "";
+  if (method === "push" && type.includes("mpsc::")) return "a channel send";
   if (method !== "poll") return syncMethod(method);
   if (type.endsWith("Receiver::")) return "a channel receive";
   return type.endsWith("Acquire::") ? "lock" : "";
@@ -93,6 +97,7 @@ function syncMethod(method: string): string {
   if (!SYNC_METHOD.test(method)) return "";
   if (method.includes("send")) return "a channel send";
   if (method.includes("recv")) return "a channel receive";
+  if (method.startsWith("add_permits")) return "release";
   return method.replace(/_(slow|contended)$/, "").replace(/^(read|write)$/, "a $1 lock");
 }
 

@@ -16,7 +16,7 @@ interface Frame {
   readonly call: InlinedCall | null;
 }
 
-/** Attributes each row of a function to a line outside the standard library. */
+/** Attributes each row of a function to a line outside the standard library. A row without one keeps the previous line. */
 export function spansOf(
   rows: readonly Row[],
   calls: readonly (InlinedCall | null)[],
@@ -29,8 +29,9 @@ export function spansOf(
     const shown = shownFrameOf(frames);
     const frame = shown < 0 ? null : frames[shown];
     let startsLine: Span["startsLine"] = "never";
-    // Code without a line keeps the previous one, for its sync sites.
-    if (frame && frame.line > 0) {
+    // The destructor of a canceled future repeats the lines of its async function.
+    if (frame && names.functionOf(frame.call).isDrop) source = null;
+    else if (frame && frame.line > 0) {
       source = sourceOf(frame, names);
       startsLine = shown === 0 && row.isStatement ? "always" : "if new";
     } else if (!frame && !isUserFunction) source = null;

@@ -36,6 +36,7 @@ export const ATTRIBUTE = {
 interface Abbreviation {
   readonly tag: number;
   readonly hasChildren: boolean;
+  readonly hasAddresses: boolean;
   readonly attributes: readonly number[];
   readonly forms: readonly number[];
   readonly constants: readonly number[];
@@ -84,7 +85,7 @@ export class Unit implements Range {
   readonly #data: Buffer;
   readonly #encoding: Encoding;
   readonly #rootAt: number;
-  readonly #abbreviations = new Map<number, Abbreviation>();
+  readonly #abbreviations: Abbreviation[] = [];
   readonly #nextAbbreviation: Cursor;
 
   constructor(elf: Elf, start: number) {
@@ -122,10 +123,9 @@ export class Unit implements Range {
         continue;
       }
       const abbreviation = this.#abbreviationOf(code);
-      const { attributes, bytes, forms } = abbreviation;
+      const { hasAddresses, bytes, forms } = abbreviation;
       let result = parents[parents.length - 1] as T;
-      if (attributes.includes(ATTRIBUTE.highPc) || attributes.includes(ATTRIBUTE.ranges))
-        result = visit(this.#readEntry(cursor, abbreviation), result);
+      if (hasAddresses) result = visit(this.#readEntry(cursor, abbreviation), result);
       else if (bytes >= 0) cursor.at += bytes;
       else for (const form of forms) readForm(cursor, form, this.#encoding);
       if (abbreviation.hasChildren) parents.push(result);
@@ -170,22 +170,21 @@ export class Unit implements Range {
 
   #abbreviationOf(code: number): Abbreviation {
     for (;;) {
-      const known = this.#abbreviations.get(code);
+      const known = this.#abbreviations[code];
       if (known) return known;
       const next = this.#nextAbbreviation.varint();
       if (next === 0) throw new RangeError("an abbreviation is missing");
-      this.#abbreviations.set(next, readAbbreviation(this.#nextAbbreviation, this.#encoding));
+      this.#abbreviations[next] = readAbbreviation(this.#nextAbbreviation, this.#encoding);
     }
   }
 
   #readEntry(cursor: Cursor, abbreviation: Abbreviation): Entry {
     const { forms, constants } = abbreviation;
-    return {
-      abbreviation,
-      values: forms.map(
-        (form, index) => readForm(cursor, form, this.#encoding) + (constants[index] as number),
-      ),
-    };
+    const values = constants.slice();
+    for (let index = 0; index < forms.length; index++)
+      if (forms[index] !== FORM.implicitConst)
+        values[index] = readForm(cursor, forms[index] as number, this.#encoding);
+    return { abbreviation, values };
   }
 
   #base(attribute: number): number {
@@ -246,11 +245,13 @@ function readAbbreviation(cursor: Cursor, encoding: Encoding): Abbreviation {
   const attributes: number[] = [];
   const forms: number[] = [];
   const constants: number[] = [];
-  for (let bytes = 0; ; ) {
+  for (let bytes = 0, hasAddresses = false; ; ) {
     const attribute = cursor.varint();
     const form = cursor.varint();
-    if (attribute === 0) return { tag, hasChildren, attributes, forms, constants, bytes };
+    if (attribute === 0)
+      return { tag, hasChildren, hasAddresses, attributes, forms, constants, bytes };
     attributes.push(attribute);
+    hasAddresses ||= attribute === ATTRIBUTE.highPc || attribute === ATTRIBUTE.ranges;
     forms.push(form);
     constants.push(form === FORM.implicitConst ? cursor.varint(true) : 0);
     bytes += sizeOf(form, encoding);

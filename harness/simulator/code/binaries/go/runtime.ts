@@ -5,7 +5,7 @@ import { decode } from "../instructions/decode.ts";
 import type { GoFunction, Pclntab } from "./pclntab.ts";
 
 /** The minor versions on which goroutine stalls were tested. Other versions stall the thread. */
-const TESTED_VERSIONS: readonly number[] = [26];
+const TESTED_VERSIONS: readonly number[] = [18, 19, 20, 21, 22, 23, 24, 25, 26, 27];
 const SAFE_POINT = -1;
 const NEVER_PREEMPTED = /^(runtime\.|runtime\/internal\/|internal\/runtime\/|reflect\.)/;
 const CHANNEL_OPERATIONS: ReadonlyMap<string, string> = new Map([
