@@ -10,7 +10,7 @@ import { addGoSites } from "./go/go-sites.ts";
 import { TableBuilder } from "./table-builder.ts";
 
 /** Part of each digest. Increase it when a file gets another table, because plans name sites by digest and index. */
-const READER_VERSION = 2;
+const READER_VERSION = 3;
 const MAX_KNOWN_FILES = 1_000;
 const BUILD_HINT =
   "Build C and C++ with -g, and Rust with debug = 1 in its Cargo profile. Do not strip the program.";

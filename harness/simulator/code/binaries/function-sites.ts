@@ -36,6 +36,8 @@ export interface FunctionCode extends Range {
   readonly hasEntry: boolean;
   /** Null unless a call of this target is a lock, an atomic or a channel operation. */
   readonly calleeAt: (target: number) => Callee | null;
+  /** The addresses that allow no stall, even in a stallable span. */
+  readonly unsafeIn?: (instructions: readonly Instruction[]) => ReadonlySet<number> | undefined;
 }
 
 export interface Site {
@@ -55,7 +57,7 @@ const PLAIN_ATOMIC = /^an atomic (load|store)$/i;
 export function sitesOf(code: FunctionCode, instructions: readonly Instruction[]): Site[] | null {
   const entries = entriesOf(code, instructions);
   if (entries === null) return null;
-  const walk = new Walk(code);
+  const walk = new Walk(code, code.unsafeIn?.(instructions));
   let next = 0;
   for (const instruction of instructions) {
     if (code.spans[next]?.start === instruction.start) walk.enterSpan(code.spans[next++] as Span);
@@ -89,6 +91,7 @@ function isSameLine(a: SourceLine | null | undefined, b: SourceLine | null | und
 class Walk {
   readonly sites: Site[] = [];
   readonly #code: FunctionCode;
+  readonly #unsafe: ReadonlySet<number> | undefined;
   #span: Span | null = null;
   /** The bytes after a jump may be data, until a span starts or a branch leads there. */
   #isCode = true;
@@ -97,7 +100,8 @@ class Walk {
   #lastLine: SourceLine | null = null;
   #lastOperation = "";
 
-  constructor(code: FunctionCode) {
+  constructor(code: FunctionCode, unsafe: ReadonlySet<number> | undefined) {
+    this.#unsafe = unsafe;
     this.#code = code;
     this.#needsEntry = code.hasEntry;
   }
@@ -150,7 +154,7 @@ class Walk {
       this.#needsLine = false;
       this.#lastLine = source;
     }
-    if (span.isStallable) {
+    if (span.isStallable && !this.#unsafe?.has(address)) {
       if (this.#lastOperation) remark = `after ${this.#lastOperation}`;
       else if (operation) remark = `before ${operation}`;
       if (remark) kinds |= KIND.sync;

@@ -5,7 +5,13 @@ import { memoize, rangeAt } from "../lookup.ts";
 import type { TableBuilder } from "../table-builder.ts";
 import { originOfGoFile, readBuildInfo } from "./build-info.ts";
 import { type GoFunction, Pclntab, valueAt } from "./pclntab.ts";
-import { goOperationOf, isSafePoint, parkingOf, standardRootOf } from "./runtime.ts";
+import {
+  goOperationOf,
+  insideVectorCopies,
+  isSafePoint,
+  parkingOf,
+  standardRootOf,
+} from "./runtime.ts";
 
 interface Program {
   readonly table: Pclntab;
@@ -17,6 +23,7 @@ interface Program {
 export function addGoSites(elf: Elf, builder: TableBuilder): GoParking | null {
   const info = readBuildInfo(elf.section(".go.buildinfo"));
   const table = new Pclntab(elf);
+  const parking = parkingOf(elf, table, info.version);
   const root = standardRootOf(table);
   const originOf = memoize((file: string) => originOfGoFile(file, root, info));
   const program = { table, originOf, operationOf: memoize(goOperationOf) };
@@ -29,9 +36,17 @@ export function addGoSites(elf: Elf, builder: TableBuilder): GoParking | null {
     // A generated wrapper counts too, because it may have the only copy of a method that runs.
     if (files.every(({ value }) => originOf(table.fileOf(it, value)) === "library")) continue;
     const end = files.at(-1)?.end ?? it.end;
-    builder.add({ start: it.start, end, spans: spansOf(program, it), hasEntry: true, calleeAt });
+    builder.add({
+      start: it.start,
+      end,
+      spans: spansOf(program, it),
+      hasEntry: true,
+      calleeAt,
+      unsafeIn: (instructions) =>
+        parking ? insideVectorCopies(elf.bytesAt(it.start), instructions) : undefined,
+    });
   }
-  return parkingOf(elf, table, info.version);
+  return parking;
 }
 
 function spansOf({ table, originOf, operationOf }: Program, it: GoFunction): Span[] {

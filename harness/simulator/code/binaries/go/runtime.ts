@@ -2,10 +2,12 @@
 import type { GoParking } from "../../table.ts";
 import type { Elf } from "../elf.ts";
 import { decode } from "../instructions/decode.ts";
+import type { Instruction } from "../instructions/instruction.ts";
 import type { GoFunction, Pclntab } from "./pclntab.ts";
 
 /** The minor versions on which goroutine stalls were tested. Other versions stall the thread. */
 const TESTED_VERSIONS: readonly number[] = [18, 19, 20, 21, 22, 23, 24, 25, 26, 27];
+const MOVUPS = { load: 0x10, store: 0x11 };
 const SAFE_POINT = -1;
 const NEVER_PREEMPTED = /^(runtime\.|runtime\/internal\/|internal\/runtime\/|reflect\.)/;
 const CHANNEL_OPERATIONS: ReadonlyMap<string, string> = new Map([
@@ -43,6 +45,33 @@ export function isSafePoint(
     !table.isAssembly(it) &&
     !NEVER_PREEMPTED.test(innermost)
   );
+}
+
+/**
+ * The addresses between a load of a vector register and its store, on x86-64. Go copies pointers that way, and the
+ * collector sees only the general registers of a stalled goroutine.
+ * @param code starts with the first instruction.
+ */
+export function insideVectorCopies(
+  code: Buffer,
+  instructions: readonly Instruction[],
+): Set<number> {
+  const addresses = new Set<number>();
+  const first = instructions[0]?.start ?? 0;
+  let loaded = 0;
+  for (const { start, effect } of instructions) {
+    if (loaded !== 0) addresses.add(start);
+    if (effect === "call" || effect === "leave") loaded = 0;
+    const prefix = code[start - first] as number;
+    const rex = prefix >> 4 === 4 ? prefix : 0;
+    const at = start - first + Math.sign(rex);
+    const modrm = code[at + 2] as number;
+    if (code[at] !== 0x0f || modrm >= 0xc0) continue;
+    const register = 1 << (((modrm >> 3) & 7) | ((rex & 4) << 1));
+    if (code[at + 1] === MOVUPS.load) loaded |= register;
+    if (code[at + 1] === MOVUPS.store) loaded &= ~register;
+  }
+  return addresses;
 }
 
 /** Names the lock, atomic or channel operation that a function performs, or returns "". */
