@@ -3,7 +3,7 @@ import type { Evidence } from "../core/faults/evidence.ts";
 import type { Injection, InjectionOf, ProcessInjection } from "../core/faults/fault-types.ts";
 import type { FaultName } from "../core/faults/faults.ts";
 import type { IoSite } from "../core/faults/io-sites.ts";
-import type { Incident, SocketRemark } from "../core/history/notes.ts";
+import type { FirstStart, Incident, SocketRemark } from "../core/history/notes.ts";
 import type { NodeId } from "../core/ids.ts";
 import type { NodeNote } from "../core/verdicts/blocking.ts";
 import type { NotTested } from "../core/verdicts/not-tested.ts";
@@ -50,6 +50,8 @@ export interface Cluster {
   nodeNotes(): readonly NodeNote[];
   /** What the simulator could not show about the programs that ran. Default: nothing. */
   limits?(): readonly NotTested[];
+  /** The crashes that the plan injected during `start`. If a node did not survive them, `start` still resolves. */
+  firstStart?(): FirstStart | null;
   /**
    * For how long no connection between nodes has waited for a retransmission or a keep-alive probe: 0 while one does.
    * Absent if the driver cannot tell.

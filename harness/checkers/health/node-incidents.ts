@@ -1,7 +1,8 @@
+import type { History } from "../../core/history/history.ts";
 import { crashLoggedAt, type Incident, notedLines } from "../../core/history/notes.ts";
 import type { JsonObject } from "../../core/values/json.ts";
 import type { Checker } from "../../core/verdicts/checker.ts";
-import { type Finding, withDoubts } from "../../core/verdicts/verdict.ts";
+import { type Doubt, type Finding, withDoubts } from "../../core/verdicts/verdict.ts";
 import { crashGroup } from "./crash-group.ts";
 import { exitName } from "./exit-name.ts";
 
@@ -42,6 +43,7 @@ export function nodeIncidents(options: NodeIncidentsOptions = {}): Checker {
       const crashes = options.isProof ? [...failed, ...exited] : failed;
       const unheard = incidents.find(({ kind }) => kind === "unheard");
       const doubts = [
+        ...failedFirstStart(history),
         ...exited
           .filter((it) => !crashes.includes(it))
           .map(({ message, node, time }) => ({
@@ -60,6 +62,15 @@ export function nodeIncidents(options: NodeIncidentsOptions = {}): Checker {
       return withDoubts({ valid: false, reason, findings, details }, doubts);
     },
   };
+}
+
+function failedFirstStart(history: History): readonly Doubt[] {
+  return notedLines(history).flatMap(({ note, op }) => {
+    if (note.note !== "first-start" || !note.failure) return [];
+    const { error, node } = note.failure;
+    const reason = `After a crash in the first start of ${note.node}, ${firstLine(error)} See nodes/${node}/stderr.log.`;
+    return { ...exitName("no-restart", error), node, reason, ops: [op.index] };
+  });
 }
 
 /** The first crash of each group. */

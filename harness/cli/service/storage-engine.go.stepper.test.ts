@@ -76,3 +76,28 @@ test("an engine without syncs loses writes, and the summary says that it never s
   expect(exitCode, stdout + stderr).toBe(1);
   expect(stdout).toContain("n1 acknowledged writes, but never synced anything.");
 });
+
+test("a failed read in a recovery and a crash in the first start each show a bug", {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  // The engine takes a failed read for an empty log, and cannot finish its first compaction after a crash.
+  const check = `if _, left := os.Stat(folder + "/log.new"); left == nil && errors.Is(err, os.ErrNotExist) {`;
+  const { faultline, run } = await engineProject((it) =>
+    withFix(it).replace(/if err != nil && !errors.*/, check),
+  );
+  const read = await run(
+    "--faults disk-error:call=read:during=start:nth=5 --fault-interval 1 --time-limit 4",
+  );
+  expect(read.exitCode, read.stdout + read.stderr).toBe(1);
+  expect(read.stdout).toContain('read("/data/log") failed');
+  const hunt = await faultline(
+    ..."hunt engine --faults crash-point --seed 1 --seeds 4 --run-time 1 --jobs 1 --no-shrink".split(
+      " ",
+    ),
+  );
+  expect(hunt.exitCode, hunt.stdout + hunt.stderr).toBe(2);
+  expect(hunt.stdout).toContain("After a crash in the first start of n1, n1 did not start");
+  expect(hunt.stdout).toMatch(
+    /in its first start, (lost power|was killed) (before|after) \w+\("\/data/,
+  );
+});

@@ -25,6 +25,8 @@ const factsSchema = z.object({
   oldestLostMs: fact(z.number()),
   /** The acknowledged data that a simulated server lost, and the setting that allowed it. */
   lostData: fact(z.string()),
+  /** What else happened to the disk of a stepped node, as lines for the story. */
+  diskRemarks: fact(z.array(z.string())),
   /** How many of the system's own packets or messages a partition had dropped when it ended. */
   droppedTraffic: fact(z.number()),
   /** How many responses a fault between clients and a node had dropped, or requests it had delivered late. */

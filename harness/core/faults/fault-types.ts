@@ -1,5 +1,6 @@
 import { z } from "zod";
 import type { Seed } from "../random.ts";
+import { DISK_CALLS } from "./io-sites.ts";
 
 /** The faults between clients and nodes. */
 export const CLIENT_FAULTS = ["lost-response", "late-request"] as const;
@@ -47,7 +48,11 @@ const latencySchema = z.discriminatedUnion("kind", [
 /** Parts per million. */
 const ppmSchema = z.number().int().min(0).max(1_000_000);
 
-export const FAILING_CALLS = ["fsync", "write"] as const;
+/** The stepper's `enum disk_call` has the same order. */
+export const FAILING_CALLS = [...DISK_CALLS, "read"] as const;
+export type FailingCall = (typeof FAILING_CALLS)[number];
+export const ONLY_SYNCS_AND_WRITES =
+  "in a container, disk-error takes only call=fsync or call=write";
 
 export function isClientFault(name: string): boolean {
   return CLIENT_FAULTS.some((it) => it === name);
@@ -91,8 +96,15 @@ export const nodeFaultSchema = z.discriminatedUnion("kind", [
   // The wall clock jumps by `offsetMs` and then gains `driftPpm` microseconds per second.
   z.object({ kind: z.literal("clock"), offsetMs: z.number(), driftPpm: z.number() }),
   z.object({ kind: z.literal("disk-full") }),
-  // Makes a server's syncs, or its writes to the data files that it has open, fail with EIO.
-  z.object({ kind: z.literal("disk-error"), call: z.enum(FAILING_CALLS) }),
+  // Makes a server's calls of one kind fail with EIO. docs/disk-faults.md explains the fields.
+  z.object({
+    kind: z.literal("disk-error"),
+    call: z.enum(FAILING_CALLS),
+    file: z.string().exactOptional(),
+    nth: z.int().positive().exactOptional(),
+    count: z.int().positive().exactOptional(),
+    during: z.literal("start").exactOptional(),
+  }),
   z.object({ kind: z.literal("disk-slow"), delayMs: z.int().positive() }),
   z.object({ kind: z.literal("byzantine") }),
   ...clientFaultSchema.options,
@@ -165,6 +177,8 @@ export interface CrashPoint {
   readonly file?: string;
   /** Only under a stepper: calls count from the injection, but none reaches the point before this time. Default: 0. */
   readonly afterMs?: number;
+  /** Only under a stepper, with `before-write`: only writes that a kill can tear count, and a part of the last one is made. */
+  readonly tears?: boolean;
 }
 
 export const FILE_CORRUPTION_KINDS = ["bit-flip", "misdirected", "truncate", "wipe"] as const;

@@ -1,6 +1,6 @@
 import { z } from "zod";
 
-/** The kinds of calls that change a disk. The stepper's `enum disk_call` has the same order. */
+/** The kinds of calls that change a disk. */
 export const DISK_CALLS = ["fsync", "rename", "write", "truncate", "create", "unlink"] as const;
 export type DiskCall = (typeof DISK_CALLS)[number];
 

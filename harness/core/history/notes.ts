@@ -57,6 +57,19 @@ const socketRemarkSchema = z.object({ node: z.string(), atNs: z.number(), text: 
 /** Something that a simulated socket did without a fault, such as a short send. */
 export type SocketRemark = Readonly<z.infer<typeof socketRemarkSchema>>;
 
+const firstStartSchema = z.object({
+  node: z.string(),
+  /** Each crash, such as `lost power before fsync("/data/log")`, and what it lost. */
+  crashes: z
+    .array(z.object({ text: z.string(), losses: z.array(z.string()).readonly() }))
+    .readonly(),
+  /** Present if this node or another one then did not start. */
+  failure: z.object({ node: z.string(), error: z.string() }).exactOptional(),
+});
+
+/** The crashes of a node before it was first ready. */
+export type FirstStart = Readonly<z.infer<typeof firstStartSchema>>;
+
 const noteSchema = z.discriminatedUnion("note", [
   /** The start of the run in Unix milliseconds, used to align node logs with the history. */
   z.object({
@@ -68,6 +81,7 @@ const noteSchema = z.discriminatedUnion("note", [
   /** The clients will overload the system. The note comes first, so that it does not affect the timing of the run. */
   overloadSchema.extend({ note: z.literal("overload") }),
   incidentSchema.extend({ note: z.literal("incident") }),
+  firstStartSchema.extend({ note: z.literal("first-start") }),
   /** A node logged a crash, or a line that matches one of the user's patterns. */
   z.object({
     note: z.literal("log"),

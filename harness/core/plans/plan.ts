@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { burstSchema, phaseSchema } from "../faults/episodes.ts";
+import { CRASH_KINDS, CRASH_MOMENTS } from "../faults/fault-types.ts";
 import { FAULT_NAMES, faultAimSchema } from "../faults/faults.ts";
 import { scheduleSchema } from "../faults/schedule.ts";
 import { AUDITED_OPERATIONS } from "../history/audit.ts";
@@ -205,6 +206,19 @@ export const planSchema = z
     extendsForFailover: z.boolean().exactOptional(),
     /** The most time that the run adds until each I/O site has had its crashes. Default: none. */
     crashTourMs: z.number().nonnegative().exactOptional(),
+    /** A stepped node crashes once at each of these points that it reaches before it is first ready. Default: no node does. */
+    firstStartCrashes: z
+      .object({
+        node: z.string(),
+        by: z.enum(CRASH_KINDS),
+        points: z
+          .array(z.object({ at: z.enum(CRASH_MOMENTS), file: z.string(), nth: z.int().positive() }))
+          .readonly(),
+      })
+      .readonly()
+      .exactOptional(),
+    /** Whether the pages of a stepped node's failed sync stay dirty, for a system that may lose no unsynced data. Default: false. */
+    keepsFailedSyncs: z.boolean().exactOptional(),
     /** With `scenes`, clients only read after a heal, until this many reads succeed. Default: 20. */
     readsAfterHeal: z.int().nonnegative().exactOptional(),
     /** A simulated plan without it is from an earlier release, and keeps that release's waits for stuck nodes. */

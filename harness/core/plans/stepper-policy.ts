@@ -88,6 +88,10 @@ const kernelSchema = z.object({
   syncSpreadNs: duration(1_000_000),
   slowSyncOdds: count(16),
   slowSyncSpreadNs: duration(16_000_000),
+  /** A request of kernel AIO waits up to this long before it reaches the disk, and again before it completes. */
+  aioSpreadNs: duration(500_000),
+  slowAioOdds: count(16),
+  slowAioSpreadNs: duration(8_000_000),
 });
 
 const threadingSchema = z

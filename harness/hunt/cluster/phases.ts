@@ -2,6 +2,7 @@
 
 import type { Episode, EpisodeStep, Phase } from "../../core/faults/episodes.ts";
 import { isClientFault } from "../../core/faults/fault-types.ts";
+import { CALL_EPISODES } from "../../nemesis/episodes/catalog/disk-calls.ts";
 import { CATALOG, TEMPLATES, type Theme } from "../../nemesis/episodes/catalog.ts";
 import {
   draw,
@@ -54,7 +55,9 @@ export const THEMES = [
 ] as readonly Kind[];
 /** Only a simulated hunt can afford the other themes. Faults starve the load that a race needs, so one theme has none. */
 const REAL_THEMES: readonly Kind[] = [
-  ...THEMES.filter((it) => it !== "every I/O site" && it !== "bare majorities"),
+  ...THEMES.filter(
+    (it) => it !== "every I/O site" && it !== "bare majorities" && !(it in CALL_EPISODES),
+  ),
   "no fault",
 ];
 

@@ -90,6 +90,8 @@ describe("the search on real nodes", () => {
       "admin operations",
       "maintenance",
       "every I/O site",
+      "disk errors",
+      "torn writes",
     ]);
     expect(distinct(runs, (it) => it.faults)).toEqual(
       expect.arrayContaining(["clock", "clog", "disk-full", "packet", "reset"]),

@@ -12,6 +12,7 @@ import { commandToReplay } from "../replay/command-to-replay.ts";
 import { Choices } from "./choices.ts";
 import type { ClusterHunt } from "./cluster-request.ts";
 import { learnFrom } from "./feedback.ts";
+import { firstStartCrashes } from "./first-start.ts";
 import {
   type GroupLoad,
   LEAST_SCALE,
@@ -152,6 +153,7 @@ export class Search {
       ...(latency === undefined && {
         latency: latencyDist ? { ...chosen, kind: this.#hunt.run.latencyDist } : chosen,
       }),
+      ...firstStartCrashes(plan, this.#hunt, this.#knowledge),
       ...(choices.share("held packets", HELD_PACKETS_SHARE) && { holdsPackets: true }),
       ...(audit && {
         audit: {

@@ -184,7 +184,8 @@ function withoutCrashes(at: Situation): Situation {
 
 /**
  * Half of the work goes to the kind that never runs out of new states: chains of failures, or the I/O sites of a single
- * node. The other half goes to what has not been tried yet, and then to the themes in turn.
+ * node. The other half goes to what has not been tried yet, and then to the themes in turn. On a single node, disk
+ * errors get an equal third part.
  */
 function nextEpisodes(at: Situation, { choices, isUsual, number, profile }: VirtualRun) {
   const { crashShare, startCost } = profile;
@@ -199,6 +200,7 @@ function nextEpisodes(at: Situation, { choices, isUsual, number, profile }: Virt
   const named = canUse("untried", at, choices) ? (["untried"] as const) : themes;
   const parts = [
     ...(canUse(open, at, choices) ? [open] : []),
+    ...(isAlone && canUse("disk errors", at, choices) ? ["disk errors" as const] : []),
     ...(named.length > 0 ? ["themes" as const] : []),
   ];
   if (parts.length === 0) return { chosen: [], cost: 0 };

@@ -40,9 +40,9 @@ export interface AimedFault<Fault = AcceptedFaultName, Target extends string = s
   readonly delay?: string;
   /** For `crash-point`: the system call, and whether the node crashes before or after it. Default: Faultline varies it. */
   readonly at?: (typeof CRASH_MOMENTS)[number];
-  /** For `crash-point`: which call, counted from the injection. Default: 1 if `at` is given. */
+  /** For `crash-point` and `disk-error`: which call, counted from the injection. Default: 1 if `at` is given. */
   readonly nth?: number;
-  /** For `crash-point` and `corruption`: a pattern for files in a server's data folder, such as `"wal/*.log"`. Default: any file. */
+  /** For `crash-point`, `disk-error` and `corruption`: a pattern for files in a server's data folder, such as `"wal/*.log"`. Default: any file. */
   readonly file?: string;
   /** For `crash-point`: restart the node at once, and crash it again at this moment of its recovery. `any` lets Faultline choose. Default: none if `at` is given. */
   readonly again?: (typeof CRASH_MOMENTS)[number] | "any";
@@ -51,8 +51,8 @@ export interface AimedFault<Fault = AcceptedFaultName, Target extends string = s
   readonly againFile?: string;
   /** For `crash-point`: how long the call waits before the crash while other threads go on, such as `"300ms"`. Default: none if `at` is given. */
   readonly stall?: string;
-  /** For `crash-point`: restart the node, and crash it while it catches up. `failover` kills the leader before that restart. */
-  readonly during?: (typeof CRASH_PHASES)[number];
+  /** For `crash-point`: restart the node, and crash it while it catches up. `failover` kills the leader before that restart. For `disk-error`: `start`. For `kill`: `write`, which tears a write. */
+  readonly during?: (typeof CRASH_PHASES)[number] | "write";
   /** For `crash-point`: the nodes to kill at the same moment: `leader`, `all`, roles or nodes. Default: none. */
   readonly with?: Target | readonly Target[];
   /** For `crash-point`: `kill` keeps the data that was not synced. Default: `power-loss`. */
@@ -61,6 +61,8 @@ export interface AimedFault<Fault = AcceptedFaultName, Target extends string = s
   readonly data?: (typeof CORRUPTED_DATA)[number];
   /** For `disk-error`: the calls that fail. Default: Faultline varies them. */
   readonly call?: (typeof FAILING_CALLS)[number];
+  /** For `disk-error`: how many calls fail. Default: all until the heal. */
+  readonly count?: number;
   /** The delay of each sync for `disk-slow`, or of a `late-request`, such as `"200ms"`. Default: random, from 50 ms to 1 s. */
   readonly latency?: string;
   /** For `lost-response` and `late-request`: the share of requests that they affect. Default: random, from 5 to 25. */
@@ -93,6 +95,7 @@ const OWN_OPTIONS = [
   "by",
   "data",
   "call",
+  "count",
   "latency",
   "percent",
   "connection",

@@ -27,7 +27,7 @@ export interface StepTemplate extends Partial<Pick<EpisodeStep, "awaits" | "star
   readonly allButMinority?: number;
   /** The alternatives for each option. An empty text leaves the option out. */
   readonly options?: Readonly<Record<string, readonly string[]>>;
-  /** Aims a crash point at an I/O call that nodes were seen to make in this state. */
+  /** Aims a crash point or a disk error at an I/O call that nodes were seen to make in this state. */
   readonly site?: "running" | "restart";
   readonly delay?: Span;
   /** A span is a number of writes. */
@@ -173,9 +173,12 @@ function nodesOf({ allButMinority, minority }: StepTemplate, { replicas = [] }: 
   return minority ? own : replicas.filter((node) => !own.includes(node));
 }
 
-/** A call that a running node made only a few times would probably not come within an episode. */
-function sitesFor({ site = "running" }: StepTemplate, { sites = [] }: Setting): readonly IoSite[] {
-  const least = site === "running" ? 12 : 1;
+/** A call that a running node made only a few times would probably not come within an episode. A disk error waits under a burst and with maintenance. */
+function sitesFor(
+  { faults, site = "running" }: StepTemplate,
+  { sites = [] }: Setting,
+): readonly IoSite[] {
+  const least = site === "running" && faults[0] !== "disk-error" ? 12 : 1;
   // Linux adds this suffix to a file that was removed while it was open. A crash there loses nothing.
   return sites.filter(({ calls, file }) => calls[site] >= least && !file.endsWith(" (deleted)"));
 }
@@ -191,7 +194,9 @@ function optionsOf(topic: string, template: StepTemplate, setting: Setting, choo
     ...(template.faults[0] === "crash-point" && setting.keepsPower && { by: ["kill"] }),
     ...(site && {
       file: [site.file],
-      at: [`${site.call === "rename" ? "after" : "before"}-${site.call}`],
+      ...(template.faults[0] === "disk-error"
+        ? { call: [site.call] }
+        : { at: [`${site.call === "rename" ? "after" : "before"}-${site.call}`] }),
     }),
   };
   const chosen = Object.entries(options).map(

@@ -1,3 +1,7 @@
+import { z } from "zod";
+import { CALL_TIMEOUT_MS } from "../../cluster/server/disk-faults.ts";
+import { readEvidence } from "../../core/faults/evidence.ts";
+import { wordOption } from "../fault-options.ts";
 import { KILLING_FAULT, processFault } from "../processes/process-fault.ts";
 
 export const kill = processFault({
@@ -8,5 +12,18 @@ export const kill = processFault({
   injectedLabel: "killed",
   awaitsWrites: true,
   isCrash: true,
-  inject: ({ processes }, node) => processes.kill(node),
+  options: z.strictObject({ during: wordOption(["write"]).optional() }),
+  checkOptions: ({ during }, { isSimulated }) =>
+    during && isSimulated === false
+      ? { problem: "only the simulator can kill a node during a write", hint: "Use --on sim." }
+      : null,
+  describe: (evidence) => readEvidence(evidence).diskRemarks?.join("; ") ?? null,
+  inject(cluster, node, _seed, { during }) {
+    const { isStepped, nodeFaults, processes } = cluster;
+    if (!during || !isStepped || !cluster.ioSites?.()) return processes.kill(node);
+    const points = [{ at: "before-write", nth: 1, tears: true }] as const;
+    return nodeFaults
+      .inject(node, { kind: "crash-point", by: "kill", points, withinMs: CALL_TIMEOUT_MS })
+      .then((torn) => (torn.holds ? torn : processes.kill(node)));
+  },
 });

@@ -19,6 +19,10 @@ async function inject(entry, { cluster = new FakeCluster(3), holds = new NodeHol
 test.each([
   ["crash-point:target=n2:at=after-rename:nth=7", "crashed n2; n2: after call 7"],
   ["disk-error:target=n2:call=write", "n2: write fails with EIO"],
+  [
+    "disk-error:target=n2:call=read:count=1:during=start",
+    "n2: read fails once with EIO during a restart",
+  ],
   ["disk-slow:target=n2:latency=1.5s", "n2: each sync takes 1500 ms longer"],
 ])("%s takes its options, and its effect repeats it with another seed", async (entry, expected) => {
   const { description, effect, fault } = await inject(entry);
@@ -39,8 +43,8 @@ test.each([
   ["crash-point:at=rename", "at cannot be 'rename'", "after-rename"],
   ["crash-point:nth=0", "nth cannot be '0'", "from 1 to"],
   ["disk-slow:latency=5", "latency cannot be '5'", "1ms"],
-  ["disk-error:nth=1", "disk-error has no option 'nth'", "call"],
-  ["kill:at=after-fsync", "kill has no option 'at'", "Remove"],
+  ["disk-error:by=kill", "disk-error has no option 'by'", "call"],
+  ["pause:at=after-fsync", "pause has no option 'at'", "Remove"],
 ])("rejects %s", async (entry, problem, hint) => {
   await expect(inject(entry)).rejects.toMatchObject({
     message: expect.stringContaining(problem),

@@ -179,7 +179,8 @@ export class ProcessNemesis extends FaultNemesis<NodeTarget, ExplicitNodes> {
   #stallMsOf(spec: Spec, moment: Random): number {
     if (!this.#fault.awaitsWrites) return 0;
     if (spec.kind === "explicit") return spec.explicit.stalledMs ?? 0;
-    return this.#usesEpisodes ? randomStallMs(moment) : 0;
+    // A node whose disk is stalled would not reach the write that `during` waits for.
+    return this.#usesEpisodes && !spec.options?.during ? randomStallMs(moment) : 0;
   }
 
   /**

@@ -1,4 +1,4 @@
-import { evidenceByNode } from "../../core/faults/evidence.ts";
+import { evidenceByNode, readEvidence } from "../../core/faults/evidence.ts";
 import { faultBands } from "../../core/faults/fault-bands.ts";
 import { displayFaultName, isMomentary } from "../../core/faults/fault-types.ts";
 import {
@@ -15,7 +15,7 @@ import { finalPhaseIndex } from "../../core/history/final-phase.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import { messageIn } from "../../core/history/log-record.ts";
 import { reportText } from "../../core/history/log-reports.ts";
-import { crashLoggedAt, harnessNote } from "../../core/history/notes.ts";
+import { crashLoggedAt, harnessNote, harnessNotes } from "../../core/history/notes.ts";
 import type { Op } from "../../core/history/op.ts";
 import { durationText } from "../../core/text/numbers.ts";
 import { membersOf } from "../../core/values/json.ts";
@@ -51,7 +51,22 @@ export function historySteps(data: RunData, finding: ReportFinding, faults?: Fau
   const notes = finding.nemesisOps.flatMap((op) => noteSteps(op, data.history));
   const fromUs = Math.min(...[...operations, ...notes].map(({ atUs }) => atUs));
   const told = faults ?? likelyFaults(data, finding, fromUs);
-  return [...operations, ...faultSteps(data, told, endOf(finding)), ...notes];
+  return [
+    ...firstStartSteps(data.history),
+    ...operations,
+    ...faultSteps(data, told, endOf(finding)),
+    ...notes,
+  ];
+}
+
+function firstStartSteps(history: History): readonly Step[] {
+  const note = harnessNotes(history).find((it) => it.note === "first-start");
+  return (
+    note?.crashes.map(({ losses, text }) => ({
+      ...stepAt(0, note.node, `in its first start, ${text}`, "fault", WEIGHTS.fault),
+      remarks: losses.map((it) => ({ text: it, ...NO_CODE })),
+    })) ?? []
+  );
 }
 
 /** When the failure was complete. A lost task has no such moment. */
@@ -162,7 +177,17 @@ function faultSteps(data: RunData, faults: Faults, untilUs: number) {
     const back = hasReturned
       ? [stepAt(toNs, who, "the clock returns to the correct time", "fault", WEIGHTS.fault)]
       : [];
-    return [{ ...step, fault, remarks: [...moment, ...lossRemarks(record)] }, ...back];
+    const heal = records.find(
+      (it) => it.op.time >= fromNs && it.record.fault === fault && it.record.phase === "stop",
+    );
+    return [
+      {
+        ...step,
+        fault,
+        remarks: [...moment, ...lossRemarks(record), ...lossRemarks(heal?.record)],
+      },
+      ...back,
+    ];
   });
 }
 
@@ -175,7 +200,11 @@ function lossRemarks(record: FaultRecord | undefined): Step["remarks"] {
     const { at, call } = membersOf(again);
     const crash = typeof at === "string" ? [`crashed again ${at.split("-")[0]} ${call}`] : [];
     const later = [...crash, ...lostDataLines(again)].map((it) => `in its restart, ${it}`);
-    return [...lostDataLines(own), ...later].map((it) => ({ text: who + it, ...NO_CODE }));
+    const { diskRemarks = [] } = readEvidence(own);
+    return [...diskRemarks, ...lostDataLines(own), ...later].map((it) => ({
+      text: who + it,
+      ...NO_CODE,
+    }));
   });
 }
 
@@ -207,6 +236,13 @@ function noteSteps(op: Op, history: History): readonly Step[] {
         .map((it) => it.trim())
         .join(": ");
       return [stepAt(op.time, note.node, text, "crash", WEIGHTS.crash)];
+    }
+    case "first-start": {
+      const { error = "", node = note.node } = note.failure ?? {};
+      const cause = causeIn(outputIn(error)) ?? outputIn(error).at(-1)?.trim();
+      return [
+        stepAt(op.time, node, `did not start${cause ? `: ${cause}` : ""}`, "crash", WEIGHTS.crash),
+      ];
     }
     case "invariant":
       return [stepAt(op.time, note.node, note.message, "crash", WEIGHTS.crash)];

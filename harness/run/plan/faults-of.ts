@@ -41,6 +41,7 @@ export function faultsOf(
   | "faults"
   | "faultsBeyondClaim"
   | "ioSites"
+  | "keepsFailedSyncs"
   | "leftOutFaults"
   | "optionalFaults"
   | "unboundedDamage"
@@ -85,6 +86,9 @@ export function faultsOf(
   return {
     faults,
     ...((flags.ioSites ?? recordsIoSites(system, faults, aimedFaults)) && { ioSites: true }),
+    ...(flags.on === "sim" &&
+      faults.includes("disk-error") &&
+      ![...tolerated, ...faults].includes("power-loss") && { keepsFailedSyncs: true }),
     ...(aimedFaults.length > 0 && { aimedFaults }),
     leftOutFaults: isByName ? skipped : skipped.filter(({ fault }) => couldApply(fault)),
     ...(isByName || faults.length === 0 ? {} : { optionalFaults: faults }),

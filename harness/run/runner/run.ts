@@ -51,7 +51,10 @@ export async function runPlan(given: RunOptions): Promise<History> {
     options.onPhase("starting");
     if (programs) await programs.open();
     await cluster.start();
-    const isPrepared = !programs || (await programs.runFirst()) || options.interrupt.aborted;
+    const firstStart = cluster.firstStart?.();
+    const isPrepared =
+      !firstStart?.failure &&
+      (!programs || (await programs.runFirst()) || options.interrupt.aborted);
     clock.begin();
     if (options.realtime)
       journal.note({
@@ -59,6 +62,7 @@ export async function runPlan(given: RunOptions): Promise<History> {
         realtimeMs: options.realtime(),
         ...(options.isNewCluster && { isNewCluster: true }),
       });
+    if (firstStart) journal.note({ note: "first-start", ...firstStart });
     logWatch?.begin((note) => journal.note(note));
     if (options.overload) journal.note({ note: "overload", ...options.overload });
     try {

@@ -8,7 +8,7 @@ import { ClientFaults } from "../../cluster/proxy/client-faults.ts";
 import { onceNodeOf, portsOf, roleOf, startInOrder } from "../../cluster/server/roles.ts";
 import { HarnessError } from "../../core/errors.ts";
 import { type IoSite, IoSites } from "../../core/faults/io-sites.ts";
-import type { SocketRemark } from "../../core/history/notes.ts";
+import type { FirstStart, SocketRemark } from "../../core/history/notes.ts";
 import type { NodeId } from "../../core/ids.ts";
 import { DEFAULT_POLICY } from "../../core/plans/stepper-policy.ts";
 import { deriveSeed } from "../../core/random.ts";
@@ -27,6 +27,7 @@ import { SteppedNode } from "../stepper/stepped-node.ts";
 import { Tcp } from "../tcp/tcp.ts";
 import { IoEvents } from "../traffic/io-events.ts";
 import { CertificateDates } from "./certificate-dates.ts";
+import { FirstStarts } from "./first-starts.ts";
 import { ENDINGS, restart, SERVICE_FAULTS, type ServiceTarget } from "./service-faults.ts";
 import { ServiceMember } from "./service-member.ts";
 import {
@@ -70,6 +71,7 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
   });
   readonly #sites = new IoSites();
   readonly #clientFaults: ClientFaults | null;
+  readonly #firstStarts: FirstStarts;
   #play: PlayOptions = {};
   #isStopped = false;
 
@@ -78,6 +80,7 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
     super(nodes, world.clock);
     this.#options = options;
     this.certificateDates = new CertificateDates(world.startMs);
+    this.#firstStarts = new FirstStarts(options.firstStartCrashes);
     this.isStepped = Boolean(options.stepped?.size);
     this.#loop = new EventLoop(world, options.refusesAddons);
     this.hosts = [...nodes, ...Object.keys(server.onceRoles ?? {}).map(onceNodeOf)];
@@ -178,13 +181,22 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
   async start(): Promise<void> {
     const nodes = this.nodes.filter((name) => this.#play.only?.includes(name) ?? true);
     await startInOrder(this.#options.server, nodes, async (name) => {
-      const problem = await this.#start(name);
+      const problem = await this.#firstStarts.start(this.#targetOf(name));
       if (problem === null) return;
       const { refusal } = this.member(name).node.output;
       throw refusal ?? new HarnessError(`${name} did not start: ${problem}`, { hint: START_HINT });
+    }).catch((thrown: unknown) => {
+      if (!this.firstStart()?.failure) throw thrown;
     });
-    for (const { node } of nodes.map((name) => this.member(name)))
-      if (this.#options.hasCorruption && node instanceof SteppedNode) node.markInitialData();
+    for (const { node } of nodes.map((name) => this.member(name))) {
+      if (!(node instanceof SteppedNode)) continue;
+      node.disk.keepsFailedSyncs = this.#options.keepsFailedSyncs ?? false;
+      if (this.#options.hasCorruption) node.markInitialData();
+    }
+  }
+
+  firstStart(): FirstStart | null {
+    return this.#firstStarts.note;
   }
 
   runOnce(role: string): Promise<void> {

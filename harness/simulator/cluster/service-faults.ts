@@ -15,6 +15,7 @@ import type { Clock } from "../../core/time/clock.ts";
 import { withDeadline } from "../../core/time/waiting.ts";
 import type { Ending } from "../engine/incarnation.ts";
 import { ServiceNode } from "../nodejs/service-node.ts";
+import type { SteppedNode } from "../stepper/stepped-node.ts";
 import type { Tcp } from "../tcp/tcp.ts";
 import type { ServiceMember } from "./service-member.ts";
 import type { ServerNode } from "./service-processes.ts";
@@ -36,6 +37,10 @@ export interface ServiceTarget extends SimTarget, ClientFaultTarget {
   notify(run: () => void): void;
   /** Starts the node and waits until it is ready. Returns null, or what went wrong. */
   start(): Promise<string | null>;
+}
+
+export interface SteppedTarget extends ServiceTarget {
+  readonly node: SteppedNode;
 }
 
 /** The faults of simulated Node.js programs and servers. */

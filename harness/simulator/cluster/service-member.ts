@@ -41,6 +41,7 @@ export class ServiceMember {
   #adapter: ServerAdapter | null = null;
   /** Set while a fault is stopping the node, whose exit is then no incident. */
   #isStopping = false;
+  #wasReady = false;
   #ended = new Promise<Ending>(() => {});
   #onEnded: (ending: Ending) => void = () => {};
 
@@ -54,8 +55,9 @@ export class ServiceMember {
       onRefusal: incident("refusal"),
       reportDeparture: incident("departure"),
       onDiskCall: ({ call, path }) => {
-        const start = this.node.incarnation === 1 ? "firstStart" : "restart";
-        shared.sites.countCall(call, path, name, this.isReady ? "running" : start);
+        const start = this.#wasReady ? "restart" : "firstStart";
+        if (call !== "read")
+          shared.sites.countCall(call, path, name, this.isReady ? "running" : start);
       },
     });
     this.node = node;
@@ -73,6 +75,7 @@ export class ServiceMember {
     const outcome = await Promise.race([init, this.#ended]);
     if ("how" in outcome) return `it ${outcome.how}.\n${this.node.output.describe()}`;
     this.isReady = this.#adapter === adapter;
+    this.#wasReady ||= this.isReady;
     const { text, type } = outcome.body;
     return type === "init_ok" ? null : `${text}.\n${this.node.output.describe()}`;
   }

@@ -11,6 +11,7 @@ import {
 } from "../../cluster/server/roles.ts";
 import type { Role, Server } from "../../cluster/server/server.ts";
 import type { NodeId } from "../../core/ids.ts";
+import type { Plan } from "../../core/plans/plan.ts";
 import { DEFAULT_POLICY, type StepperPolicy } from "../../core/plans/stepper-policy.ts";
 import { deriveSeed, random, type Seed } from "../../core/random.ts";
 import type { ServiceObserver } from "../engine/incarnation.ts";
@@ -62,6 +63,8 @@ export interface ServiceClusterOptions {
   readonly seed: Seed;
   readonly linkConditions: LinkConditions;
   readonly holdsPackets?: boolean | undefined;
+  readonly firstStartCrashes?: Plan["firstStartCrashes"] | undefined;
+  readonly keepsFailedSyncs?: boolean | undefined;
   /** As in the plan. Default: 0. */
   readonly diskLatencyMs?: number | undefined;
   readonly refusesAddons?: boolean;

@@ -123,6 +123,8 @@ function clusterOf(
     ),
     policy: plan.stepper?.policy,
     holdsPackets: plan.holdsPackets,
+    firstStartCrashes: plan.firstStartCrashes,
+    keepsFailedSyncs: plan.keepsFailedSyncs,
     hasClientProxy: plan.faults.some(isClientFault),
     hasCorruption: plan.faults.includes("corruption"),
     observer,

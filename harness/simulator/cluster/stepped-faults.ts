@@ -14,19 +14,14 @@ import {
   corruptServerFiles,
 } from "../../cluster/server/data-files/corruption.ts";
 import { Snapshot, STALE_MS } from "../../cluster/server/data-files/snapshot.ts";
-import {
-  AFTER_ERROR_MS,
-  CALL_TIMEOUT_MS,
-  keepsMetadata,
-  notReached,
-  pointsText,
-} from "../../cluster/server/disk-faults.ts";
+import { keepsMetadata, notReached, pointsText } from "../../cluster/server/disk-faults.ts";
+import { assert } from "../../core/assert.ts";
 import { AFTER_HEAL_MS } from "../../core/faults/excuses.ts";
 import type { InjectionOf } from "../../core/faults/fault-types.ts";
 import { deriveSeed } from "../../core/random.ts";
 import { sleep, withDeadline } from "../../core/time/waiting.ts";
 import { outside } from "../nodejs/sim-process.ts";
-import type { Reached, Tampering } from "../stepper/disk/call-faults.ts";
+import type { Reached } from "../stepper/disk/call-faults.ts";
 import { SteppedNode } from "../stepper/stepped-node.ts";
 import {
   ENDINGS,
@@ -35,14 +30,10 @@ import {
   restartAfter,
   SERVICE_FAULTS,
   type ServiceTarget,
+  type SteppedTarget,
 } from "./service-faults.ts";
 import { isIn, SHARED_SIM_FAULTS } from "./shared-faults.ts";
-
-interface SteppedTarget extends ServiceTarget {
-  readonly node: SteppedNode;
-}
-
-type TamperingFault = InjectionOf<"disk-error" | "disk-slow">;
+import { failCalls, healDiskError, slowSyncs, stopTampering } from "./tampered-calls.ts";
 
 export const STEPPED_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
   ...SERVICE_FAULTS,
@@ -60,8 +51,8 @@ export const STEPPED_FAULTS: FaultTable<ServiceTarget, PartitionedLinks> = {
   },
   "power-loss": onSteppedNode("power-loss", { inject: (target) => losePower(target) }),
   "crash-point": onSteppedNode("crash-point", { inject: crashAt }),
-  "disk-error": onSteppedNode("disk-error", { inject: tamper, heal: healDiskError }),
-  "disk-slow": onSteppedNode("disk-slow", { inject: tamper, heal: stopTampering }),
+  "disk-error": onSteppedNode("disk-error", { inject: failCalls, heal: healDiskError }),
+  "disk-slow": onSteppedNode("disk-slow", { inject: slowSyncs, heal: stopTampering }),
   "disk-full": onSteppedNode("disk-full", {
     inject({ node: { disk } }) {
       disk.setFull(true);
@@ -138,7 +129,7 @@ function damage(target: SteppedTarget, change: (folder: string) => Verification)
   return { holds: ended.holds && holds, evidence: { end: ended.evidence, disk: evidence } };
 }
 
-async function crashAt(
+export async function crashAt(
   target: SteppedTarget,
   crash: InjectionOf<"crash-point">,
 ): Promise<Verification> {
@@ -163,32 +154,13 @@ async function crashAt(
   await onReached?.();
   if (node.state === "down" || node.incarnation !== incarnation)
     return { holds: false, evidence: { call, error: "the node exited while its call was held" } };
+  assert(stop.call.call !== "read", "a read is no crash point");
   const site = target.sites.countCrash(stop.call.call, stop.call.path);
+  if (point.tears) node.disk.calls.tear(stop);
   const { evidence, holds } =
     by === "kill" ? end(target, ENDINGS.kill) : losePower(target, keepsMetadata(point));
-  return { holds, evidence: { ...point, call, site, stallMs, ...evidence } };
-}
-
-/** Verified by the first call that fails or is delayed. Without such a call, the fault is removed again. */
-async function tamper(target: SteppedTarget, fault: TamperingFault): Promise<Verification> {
-  const { clock, id, node } = target;
-  const { calls } = node.disk;
-  const effect: Pick<Tampering, "call" | "delayMs"> =
-    fault.kind === "disk-slow" ? { call: "fsync", delayMs: fault.delayMs } : { call: fault.call };
-  const first = new Promise<void>((resolve) =>
-    calls.tamper({ ...effect, onFirst: () => target.notify(resolve) }),
-  );
-  await withDeadline(clock, CALL_TIMEOUT_MS, first, () => {});
-  const { firstCall } = calls.tampered;
-  if (firstCall) return { holds: true, evidence: { call: node.disk.textOf(firstCall) } };
-  calls.tamper(null);
-  return notReached(id, node.state, `made no ${effect.call} call`, CALL_TIMEOUT_MS);
-}
-
-function stopTampering({ node }: SteppedTarget): Verification {
-  const { count } = node.disk.calls.tampered;
-  node.disk.calls.tamper(null);
-  return { holds: true, evidence: { calls: count } };
+  const torn = point.tears && { diskRemarks: node.disk.takeRemarks() };
+  return { holds, evidence: { ...point, call, site, stallMs, ...evidence, ...torn } };
 }
 
 /** A server that has met the full disk may still be shutting down. */
@@ -200,18 +172,4 @@ async function healFullDisk(target: SteppedTarget): Promise<Verification> {
   member.wasJustFull = false;
   if (member.downFor === "disk-full") return restartAfter("disk-full", target);
   return { holds: true, evidence: { full: false, availableBytes: node.disk.freeBytes } };
-}
-
-/** A server that has seen a disk error may exit later, or refuse writes from then on. An operator would restart it. */
-async function healDiskError(target: SteppedTarget): Promise<Verification> {
-  const { clock, member, node } = target;
-  const { incarnation } = node;
-  const healed = stopTampering(target);
-  if (node.disk.calls.hasFailedCalls) await sleep(clock, AFTER_ERROR_MS);
-  const isSuspect =
-    node.disk.calls.hasFailedCalls && node.incarnation === incarnation && node.state === "running";
-  if (isSuspect) end(target, ENDINGS.kill);
-  else if (member.downFor !== "disk-error") return healed;
-  const { evidence, holds } = await restartAfter("disk-error", target);
-  return { holds, evidence: { lifted: healed.evidence, restart: evidence } };
 }

@@ -13,6 +13,7 @@ describe.each([
   ["signals", "-static"],
   ["files"],
   ["machine"],
+  ["aio"],
 ])("%s", (name, ...flags) => {
   const project = compileScenarios(name, ...flags);
   const real = (...args) => execFileSync(`${project}/program`, args, { encoding: "utf8" });

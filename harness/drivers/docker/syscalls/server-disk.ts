@@ -11,6 +11,7 @@ import {
 } from "../../../cluster/server/disk-faults.ts";
 import { HarnessError } from "../../../core/errors.ts";
 import type { CrashPoint, InjectionOf, NodeFault } from "../../../core/faults/fault-types.ts";
+import { ONLY_SYNCS_AND_WRITES } from "../../../core/faults/fault-types.ts";
 import { isSyncOrRename, ONLY_SYNCS_AND_RENAMES } from "../../../core/faults/io-sites.ts";
 import type { Seed } from "../../../core/random.ts";
 import type { JsonObject } from "../../../core/values/json.ts";
@@ -219,9 +220,14 @@ export class ServerDisk {
   #tamperingOf(nodeFault: TracedNodeFault): Tampering {
     if (nodeFault.kind === "disk-slow")
       return { rules: [{ calls: CALLS.fsync, action: `delay_enter=${nodeFault.delayMs}ms` }] };
-    const rules = [{ calls: CALLS[nodeFault.call], action: "error=EIO" }];
+    const { call, kind: _, ...aim } = nodeFault;
+    if ((call !== "fsync" && call !== "write") || Object.keys(aim).length > 0)
+      throw new HarnessError(`Cannot inject the fault: ${ONLY_SYNCS_AND_WRITES}.`, {
+        hint: "Use --on sim.",
+      });
+    const rules = [{ calls: CALLS[call], action: "error=EIO" }];
     // The same calls write to sockets and pipes.
-    return nodeFault.call === "write" ? { rules, openBelow: this.#dataFolder } : { rules };
+    return call === "write" ? { rules, openBelow: this.#dataFolder } : { rules };
   }
 
   #assertUntraced(): void {

@@ -1,13 +1,16 @@
 import { constants } from "node:os";
-import type { CrashPoint } from "../../../core/faults/fault-types.ts";
-import { type DiskCall, matchesFile } from "../../../core/faults/io-sites.ts";
+import type { CrashPoint, FailingCall } from "../../../core/faults/fault-types.ts";
+import { matchesFile } from "../../../core/faults/io-sites.ts";
 import type { Call } from "./events.ts";
+
+/** Which calls the stepper holds until they are answered, as in its `enum holding`. */
+export const HOLDINGS = ["nothing", "changes", "reads too"] as const;
+export type Holding = (typeof HOLDINGS)[number];
 
 export interface CallFaultsOptions {
   readonly dataFolder: string;
   readonly nowUs: () => number;
-  /** Whether the stepper holds each call until it is answered. */
-  readonly setHolding: (isHolding: boolean) => void;
+  readonly setHolding: (holding: Holding) => void;
   readonly answer: (thread: number, answer: Answer) => void;
 }
 
@@ -16,12 +19,15 @@ export interface Answer {
   readonly error?: number;
   /** The thread is held again if its call succeeds. */
   readonly holdsAfter?: boolean;
+  /** The thread makes a part of its write, and stays held. */
+  readonly tears?: boolean;
 }
 
 /** The call at which a node has stopped. `point.nth` is the call's real number. */
 export interface Reached {
   readonly point: CrashPoint;
   readonly call: Call;
+  readonly thread: number;
 }
 
 interface Trap {
@@ -33,9 +39,14 @@ interface Trap {
   readonly onReached: (reached: Reached) => void;
 }
 
-/** A fault that affects each call of one kind. */
+/** A fault that affects calls of one kind. */
 export interface Tampering {
-  readonly call: DiskCall;
+  readonly call: FailingCall;
+  /** Default: any file. */
+  readonly file?: string;
+  /** The first matching call to affect, and the number of calls. Default: all. */
+  readonly nth?: number;
+  readonly count?: number;
   /** Default: the calls fail with EIO. */
   readonly delayMs?: number;
   readonly onFirst: () => void;
@@ -45,6 +56,8 @@ export interface Tampering {
 export class CallFaults {
   /** The calls that the current tampering has affected. */
   tampered: { readonly firstCall?: Call; readonly count: number } = { count: 0 };
+  /** How many calls have matched it. */
+  matched = 0;
   /** Whether a call of the node's current incarnation has failed. */
   hasFailedCalls = false;
   readonly #options: CallFaultsOptions;
@@ -73,7 +86,13 @@ export class CallFaults {
   tamper(tampering: Tampering | null): void {
     this.#tampering = tampering;
     this.tampered = { count: 0 };
+    this.matched = 0;
     this.#update();
+  }
+
+  /** Makes a part of the write at which the thread has stopped. Kill the node next. */
+  tear({ thread }: Reached): void {
+    this.#options.answer(thread, { tears: true });
   }
 
   stall(afterSyncs: number): void {
@@ -93,13 +112,13 @@ export class CallFaults {
     if (call.call === "fsync" && this.#syncsLeft-- <= 0) return;
     const points = this.#pointsAt(call);
     const before = points.find(({ at }) => at.startsWith("before"));
-    if (before) this.#stop({ point: before, call });
+    if (before) this.#stop({ point: before, call, thread });
     else this.#pass(thread, call, points[0]);
   }
 
   #pass(thread: number, call: Call, after: CrashPoint | undefined): void {
-    if (after) this.#trap?.running.set(thread, { point: after, call });
-    const tampering = this.#tampering?.call === call.call ? this.#tampering : null;
+    if (after) this.#trap?.running.set(thread, { point: after, call, thread });
+    const tampering = this.#tamperingAt(call);
     if (tampering) this.#count(tampering, call);
     const fault = tampering?.delayMs
       ? { delayMs: tampering.delayMs }
@@ -111,6 +130,15 @@ export class CallFaults {
     const reached = this.#trap?.running.get(thread);
     if (reached) this.#stop(reached);
     else this.#options.answer(thread, {});
+  }
+
+  /** Counts the call, and returns the tampering if it is affected. */
+  #tamperingAt(call: Call): Tampering | null {
+    if (this.#tampering?.call !== call.call) return null;
+    const { count = Number.POSITIVE_INFINITY, delayMs, file, nth = 1 } = this.#tampering;
+    // sync(2) cannot report an error.
+    if (!this.#isOn(file, call) || (call.name === "sync" && !delayMs)) return null;
+    return ++this.matched >= nth && this.tampered.count < count ? this.#tampering : null;
   }
 
   #count({ delayMs, onFirst }: Tampering, call: Call): void {
@@ -133,8 +161,11 @@ export class CallFaults {
     });
   }
 
-  #isAt({ at, file }: CrashPoint, { call, path }: Call): boolean {
-    if (!at.endsWith(call)) return false;
+  #isAt({ at, file, tears }: CrashPoint, call: Call): boolean {
+    return at.endsWith(call.call) && (!tears || call.canTear) && this.#isOn(file, call);
+  }
+
+  #isOn(file: string | undefined, { path }: Call): boolean {
     if (file === undefined) return true;
     return matchesFile(file, file.startsWith("/") ? `${this.#options.dataFolder}/${path}` : path);
   }
@@ -150,6 +181,7 @@ export class CallFaults {
 
   #update(): void {
     const isStalled = this.#syncsLeft !== Number.POSITIVE_INFINITY;
-    this.#options.setHolding(isStalled || this.#trap !== null || this.#tampering !== null);
+    const holding = isStalled || this.#trap || this.#tampering ? "changes" : "nothing";
+    this.#options.setHolding(this.#tampering?.call === "read" ? "reads too" : holding);
   }
 }

@@ -125,7 +125,7 @@ function bringBack(folder: string, files: Files, removed: Removed): void {
   if (!other && type !== constants.S_IFLNK) chmodSync(path, mode & PERMISSIONS);
 }
 
-function writeBlocks(
+export function writeBlocks(
   path: string,
   { blocks, size }: VersionedFile,
   indexes: readonly number[],

@@ -1,7 +1,7 @@
 // What a stepper reports about its data folder. ../native/protocol.h has the same numbers and layouts.
 
 import { assertNever } from "../../../core/assert.ts";
-import { DISK_CALLS, type DiskCall } from "../../../core/faults/io-sites.ts";
+import { FAILING_CALLS, type FailingCall } from "../../../core/faults/fault-types.ts";
 
 const KINDS = [
   "called",
@@ -17,17 +17,22 @@ const KINDS = [
   "exchanged",
   "syncStarted",
   "syncEnded",
+  "syncFailed",
+  "mapped",
+  "torn",
 ] as const;
 const EVENT_BYTES = 40;
 
-/** A call that is about to change the disk. Paths are relative to the data folder. */
+/** A call that is about to read or change the disk. Paths are relative to the data folder. */
 export interface Call {
-  readonly call: DiskCall;
+  readonly call: FailingCall;
   /** The system call, such as `fdatasync`. */
   readonly name: string;
   readonly path: string;
   /** The old name of a rename, and otherwise empty. */
   readonly oldPath: string;
+  /** Whether a kill can end this write after a part of its bytes. */
+  readonly canTear: boolean;
 }
 
 export interface ByteRange {
@@ -51,6 +56,7 @@ export type DiskChange =
       readonly inode: number;
       readonly offset: number;
       readonly bytes: Buffer;
+      readonly isDirect: boolean;
       /** How long ago the bytes may have been stored in a mapping. */
       readonly ageUs: number;
     }
@@ -82,7 +88,14 @@ export interface Sync extends ByteRange {
 export type DiskEvent =
   | DiskChange
   | ({ readonly kind: "called" | "heldBefore" } & Call)
-  | ({ readonly kind: "syncStarted" } & Sync)
+  | ({ readonly kind: "syncStarted" | "syncFailed" } & Sync)
+  | { readonly kind: "mapped"; readonly inode: number }
+  | {
+      readonly kind: "torn";
+      readonly path: string;
+      readonly written: number;
+      readonly size: number;
+    }
   | { readonly kind: "heldAfter" | "syncEnded" };
 
 export function diskEventOf(data: Buffer): DiskEvent {
@@ -90,12 +103,26 @@ export function diskEventOf(data: Buffer): DiskEvent {
   const long = (at: number): number => data.readUInt32LE(at) + data.readInt32LE(at + 4) * 2 ** 32;
   const [detail, inode, offset, size] = [data.readUInt32LE(4), long(8), long(16), long(24)];
   if (kind === "wrote")
-    return { kind, inode, offset, bytes: data.subarray(EVENT_BYTES), ageUs: long(32) / 1_000 };
+    return {
+      kind,
+      inode,
+      offset,
+      bytes: data.subarray(EVENT_BYTES),
+      ageUs: long(32) / 1_000,
+      isDirect: detail === 1,
+    };
   const [name = "", path = "", other = ""] = data.toString("utf8", EVENT_BYTES).split("\0");
   switch (kind) {
     case "called":
     case "heldBefore":
-      return { kind, call: DISK_CALLS[detail] as DiskCall, name, path, oldPath: other };
+      return {
+        kind,
+        call: FAILING_CALLS[detail] as FailingCall,
+        name,
+        path,
+        oldPath: other,
+        canTear: size === 1,
+      };
     case "resized":
     case "zeroed":
       return { kind, inode, offset, size };
@@ -107,7 +134,12 @@ export function diskEventOf(data: Buffer): DiskEvent {
     case "renamed":
     case "exchanged":
       return { kind, inodes: [inode, offset], path, oldPath: other };
+    case "mapped":
+      return { kind, inode };
+    case "torn":
+      return { kind, path, written: offset, size };
     case "syncStarted":
+    case "syncFailed":
       return { kind, inode, offset, size, isDataOnly: detail === 1 };
     case "heldAfter":
     case "syncEnded":

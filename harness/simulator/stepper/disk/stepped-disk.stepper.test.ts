@@ -76,8 +76,8 @@ function randomCall(stream, files, byte) {
   return {
     what,
     path,
-    offset,
-    size,
+    offset: what === "O_DIRECT" ? 512 * Math.ceil(offset / 512) : offset,
+    size: what === "O_DIRECT" ? 512 * Math.ceil(size / 512) : size,
     byte,
     ...(/rename|exch|^link|copy|send/.test(what) && { other }),
   };
@@ -274,13 +274,108 @@ test.each([
   expect([...files()].map(([path, it]) => `${path}:${it.length}`).join()).toBe(left);
 });
 
-test("a failed sync saves nothing", async () => {
-  const { node, run } = await newNode();
-  run("create a - 0 0 0", "fsync a - 0 0 0");
-  node.disk.calls.tamper({ call: "fsync", onFirst() {} });
-  expect(
-    run("write a - 0 1 1", "fsync a - 0 0 0", "O_SYNC a - 0 1 2").match(/Input\/output error/g),
-  ).toHaveLength(2);
-  const { keptWrites, lostWrites } = node.losePower(1);
-  expect(keptWrites + lostWrites).toBe(2);
+const SYNC = "fsync a - 0 0 0";
+
+test.each([
+  ["a retry saves nothing", ["write a - 0 1 2", SYNC, SYNC], [1, 1]],
+  ["a write with O_SYNC is lost", ["O_SYNC a - 0 1 2", SYNC], [1, 1]],
+  ["an append leaves zeros", ["append a - 0 1 2", SYNC, SYNC], [1, 1, 0]],
+  [
+    "another write saves the whole page",
+    ["write a - 0 1 2", SYNC, "write a - 1 1 3", SYNC],
+    [2, 3],
+  ],
+  ["a store of the same bytes saves them", ["write a - 0 1 2", SYNC, "msync a - 0 1 2"], [2, 1]],
+  ["a direct write stays", ["O_DIRECT a - 0 512 2", SYNC, SYNC], [2, 2, 2]],
+  ["another open file gets the error too", ["second-sync a - 0 1 2"], [1, 1]],
+])("after a failed sync, %s", async (_, calls, left) => {
+  const { files, node, run } = await newNode();
+  run("create a - 0 0 0", "write a - 0 2 1", SYNC, "create b - 0 0 0");
+  node.disk.calls.tamper({ call: "fsync", count: 1, onFirst() {} });
+  expect(run(...calls, "sendfile b a 0 3 0").match(/Input\/output error/g)).toHaveLength(1);
+  // Until the node stopped, reads saw the write.
+  expect([...files().get("b")]).toContain(2);
+  expect([...files().get("a").subarray(0, 3)]).toEqual(left);
+  expect(node.disk.takeRemarks()).toHaveLength(left.includes(2) ? 0 : 1);
 });
+
+test("each kind of call can fail, and then changes nothing", async () => {
+  const { files, node, run } = await newNode();
+  run("create a - 0 0 0", "write a - 0 2 1");
+  const before = files();
+  for (const [call, ...calls] of [
+    ["read", "read a - 0 1 0", "pread a - 1 1 0", "preadv a - 0 1 0"],
+    ["write", "aio a - 0 512 2"],
+    ["rename", "rename b a 0 0 0"],
+    ["truncate", "ftruncate a - 0 1 0", "O_TRUNC a - 0 0 0"],
+    ["create", "create b - 0 0 0", "mkdir b - 0 0 0"],
+    ["unlink", "unlink a - 0 0 0"],
+  ]) {
+    node.disk.calls.tamper({ call, onFirst() {} });
+    // A read at the end of a file does not reach the disk.
+    expect(run(...calls, "pread a - 2 1 0")).toBe(
+      calls.map((it) => `${it}: Input/output error\n`).join(""),
+    );
+  }
+  expect(files()).toEqual(before);
+});
+
+test("a kill tears a buffered write, and only between its pages", async () => {
+  const { files, node, run } = await newNode();
+  const sizes = new Set();
+  run("create a - 0 0 0", "create b - 0 0 0");
+  for (let round = 0; round < 8; round++) {
+    const onReached = vi.fn();
+    node.disk.calls.trap([{ at: "before-write", nth: 1, tears: true }], onReached);
+    run(
+      "O_TRUNC a - 0 0 0",
+      "O_DIRECT b - 0 8192 1",
+      "write b - 0 4096 1",
+      "writev a - 100 12188 1",
+    );
+    node.disk.calls.tear(onReached.mock.calls[0][0]);
+    node.end({ by: "signal", how: "was killed" });
+    sizes.add(files().get("a").length);
+  }
+  expect(sizes).toEqual(new Set([4_096, 8_192]));
+  expect(node.disk.takeRemarks()).toContain(
+    "the kill tore a write of 12,188 bytes to a after 3,996 bytes",
+  );
+});
+
+test("direct I/O needs an aligned offset, size and address", async () => {
+  const { run } = await newNode();
+  const good = ["O_DIRECT a - 512 512 1", "F_SETFL a - 0 512 1", "direct-read a - 1024 1 0"];
+  const bad = [
+    "O_DIRECT a - 1 512 1",
+    "O_DIRECT a - 0 100 1",
+    "F_SETFL a - 1 512 1",
+    "direct-read a - 0 1 0",
+    "aio a - 0 100 1",
+  ];
+  expect(run("create a - 0 0 0", ...good, ...bad)).toBe(
+    bad.map((it) => `${it}: Invalid argument\n`).join(""),
+  );
+});
+
+test("a sync of kernel AIO can overtake a write that is in flight", async () => {
+  const first = (folder) => readFileSync(join(folder, "a"))[0];
+  expect(await outcomes(OLD, [["aio a - 0 512 2"]], first)).toEqual([1, 2]);
+  expect(await outcomes(OLD, [["aio-RWF_DSYNC a - 0 512 2"]], first)).toEqual([2]);
+});
+
+test.each(["before-write", "after-write", "before-fsync", "after-fsync"])(
+  "a request of kernel AIO stops %s",
+  async (at) => {
+    vi.stubEnv("FAULTLINE_STEPPER_CFLAGS", CHECKED_FLAGS);
+    const { files, node, run } = await newNode();
+    node.disk.calls.trap([{ at, nth: 1 }], () => {});
+    run("create a - 0 0 0", "aio a - 0 512 2");
+    expect([node.state, files().get("a").length]).toEqual([
+      "running",
+      at === "before-write" ? 0 : 512,
+    ]);
+    node.end({ by: "signal", how: "was killed" });
+    expect(files().get("a").length).toBe(512);
+  },
+);

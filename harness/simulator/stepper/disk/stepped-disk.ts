@@ -2,12 +2,13 @@ import { statfsSync } from "node:fs";
 import { posix } from "node:path";
 import type { StepperPolicy } from "../../../core/plans/stepper-policy.ts";
 import type { Seed } from "../../../core/random.ts";
+import { countOf } from "../../../core/text/numbers.ts";
 import type { FileCall } from "../../engine/incarnation.ts";
 import { eventLabel, type World } from "../../engine/world.ts";
 import { outside } from "../../nodejs/sim-process.ts";
 import { type Frame, type Report, words } from "../protocol.ts";
-import { CallFaults } from "./call-faults.ts";
-import { applyLoss, readFiles } from "./data-folder.ts";
+import { CallFaults, HOLDINGS, type Holding } from "./call-faults.ts";
+import { applyLoss, pathsOf, readFiles, writeBlocks } from "./data-folder.ts";
 import { type Call, diskEventOf } from "./events.ts";
 import { lossChoices } from "./loss-choices.ts";
 import { type LossEvidence, lossEvidence } from "./loss-evidence.ts";
@@ -40,11 +41,14 @@ export class SteppedDisk {
   readonly calls: CallFaults;
   readonly listeners = new Set<DiskListener>();
   isFull = false;
+  /** Whether the pages of a failed sync stay dirty. */
+  keepsFailedSyncs = false;
   readonly #options: SteppedDiskOptions;
   #changes: UnsyncedChanges;
   /** What ends the syncs that each thread has started. */
   readonly #syncs = new Map<number, (() => void)[]>();
-  #isHolding = false;
+  #holding: Holding = "nothing";
+  readonly #remarks = new Set<string>();
 
   constructor(options: SteppedDiskOptions) {
     const { dataFolder, node, post, root, world } = options;
@@ -55,13 +59,17 @@ export class SteppedDisk {
     this.calls = new CallFaults({
       dataFolder,
       nowUs: () => world.nowUs,
-      setHolding: (isHolding) => {
-        if (isHolding !== this.#isHolding) post({ command: "holdDisk", id: Number(isHolding) });
-        this.#isHolding = isHolding;
+      setHolding: (holding) => {
+        if (holding !== this.#holding) post({ command: "holdDisk", id: HOLDINGS.indexOf(holding) });
+        this.#holding = holding;
       },
-      answer(id, { delayMs, error = 0, holdsAfter }) {
+      answer(id, { delayMs, error = 0, holdsAfter, tears }) {
         const send = () =>
-          post({ command: "answerDisk", id, data: words(error, holdsAfter ? 1 : 0) });
+          post({
+            command: "answerDisk",
+            id,
+            data: words(error, holdsAfter ? 1 : 0, tears ? 1 : 0),
+          });
         if (delayMs) world.at(world.nowUs + delayMs * 1_000, label, send);
         else send();
       },
@@ -101,6 +109,17 @@ export class SteppedDisk {
         for (const end of this.#syncs.get(thread) ?? []) end();
         this.#syncs.delete(thread);
         break;
+      case "syncFailed":
+        if (!this.keepsFailedSyncs) this.#changes.failSync(event, this.#options.world.nowUs);
+        break;
+      case "mapped":
+        this.#changes.onMapped(event.inode, this.#options.world.nowUs);
+        break;
+      case "torn":
+        this.#remarks.add(
+          `the kill tore a write of ${countOf(event.size, "byte")} to ${event.path} after ${countOf(event.written, "byte")}`,
+        );
+        break;
       default:
         this.#changes.apply(event, this.#options.world.nowUs);
         if (event.kind === "wrote" || event.kind === "renamed")
@@ -112,6 +131,21 @@ export class SteppedDisk {
   onNodeEnded(): void {
     this.#syncs.clear();
     this.calls.onNodeEnded();
+    for (const [file, blocks] of this.#changes.evict()) {
+      const path = outside(() => pathsOf(this.folder, this.#changes.files)).get(file);
+      if (path === undefined) continue;
+      outside(() => writeBlocks(posix.join(this.folder, path), file, blocks));
+      this.#remarks.add(
+        `the failed sync lost the changes in ${countOf(blocks.length, "page")} of ${path}`,
+      );
+    }
+  }
+
+  /** What torn writes and failed syncs have done to the files since the last call, for the story. */
+  takeRemarks(): string[] {
+    const remarks = [...this.#remarks];
+    this.#remarks.clear();
+    return remarks;
   }
 
   /** The node must be down. @param keepsJournal as for {@link lossChoices}. */

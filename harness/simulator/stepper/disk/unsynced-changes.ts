@@ -51,6 +51,8 @@ export class UnsyncedChanges {
   #committed = 0;
   /** Since when each file has had unsynced changes, oldest first. */
   readonly #dirty = new Map<VersionedFile, number>();
+  /** The files that have had a failed sync since the node started. */
+  readonly #failed = new Set<VersionedFile>();
   #replaced: Removed | null = null;
 
   constructor(files: ReadonlyMap<number, VersionedFile> = new Map()) {
@@ -76,6 +78,7 @@ export class UnsyncedChanges {
     const lastChange = this.#changes;
     const file = this.files.get(sync.inode);
     const files = sync.inode === 0 ? [...this.#dirty.keys()] : file ? [file] : [];
+    for (const it of files) it.submitted = lastChange;
     // The sync of a folder commits the whole journal.
     const entries = (sync.isDataOnly ? file?.dataEntries : file?.allEntries) ?? this.#entryCount;
     return () => {
@@ -85,6 +88,28 @@ export class UnsyncedChanges {
         if (it.isSynced) this.#dirty.delete(it);
       }
     };
+  }
+
+  failSync(sync: Sync, nowUs: number): void {
+    this.writeBack(nowUs);
+    const file = this.files.get(sync.inode);
+    file?.failSync(sync);
+    if (file) this.#failed.add(file);
+  }
+
+  /** A program may store the same bytes again through a mapping, which the stepper cannot see. */
+  onMapped(inode: number, nowUs: number): void {
+    const file = this.files.get(inode);
+    if (!file || !this.#failed.delete(file)) return;
+    file.redirty();
+    if (!this.#dirty.has(file)) this.#dirty.set(file, nowUs);
+  }
+
+  /** Removes the pages of failed syncs from the page cache. Returns the blocks that this changes. */
+  evict(): ReadonlyMap<VersionedFile, readonly number[]> {
+    const evicted = [...this.#failed].map((it) => [it, it.evict()] as const);
+    this.#failed.clear();
+    return new Map(evicted.filter(([, blocks]) => blocks.length > 0));
   }
 
   /** Saves what the kernel has written by now on its own. */
@@ -144,6 +169,7 @@ export class UnsyncedChanges {
     if (!this.#dirty.has(file)) this.#dirty.set(file, nowUs);
     if (it.kind === "wrote") {
       file.write(it.offset, it.bytes, this.#next(nowUs - it.ageUs, false));
+      if (it.isDirect) file.submitted = this.#changes;
       return;
     }
     const change = this.#next(nowUs, true);

@@ -60,9 +60,13 @@ export class VersionedFile {
   /** How many entries of the journal a sync of the data commits, and how many a full sync does. */
   dataEntries = 0;
   allEntries = 0;
+  /** The changes up to this number may have left the page cache for the disk, so a failed sync does not drop them. */
+  submitted = 0;
   /** A missing block is a hole. */
   readonly blocks = new Map<number, Buffer>();
   readonly #undos = new Map<number, Undo[]>();
+  /** The writes to the blocks that a failed sync has marked as clean. They are only in the page cache. */
+  readonly #dropped = new Map<number, Undo[]>();
   #sizes: Size[];
 
   constructor(size = 0) {
@@ -133,6 +137,36 @@ export class VersionedFile {
     this.#sizes = [{ size, change: null }, ...rest];
   }
 
+  /** No later sync saves the dirty blocks of this range, unless they are written again. */
+  failSync(range: ByteRange): void {
+    for (const index of indexesIn(this.#undos, range)) {
+      const undos = this.#undos.get(index) ?? [];
+      const kept = undos.findLastIndex(
+        ({ change }) => change.isEntry || change.number <= this.submitted,
+      );
+      if (kept + 1 < undos.length) this.#dropped.set(index, undos.splice(kept + 1));
+      if (undos.length === 0) this.#undos.delete(index);
+    }
+  }
+
+  /** Makes blocks dirty again after a failed sync. Default: all. */
+  redirty(indexes: Iterable<number> = this.#dropped.keys()): void {
+    for (const index of indexes) {
+      const dropped = this.#dropped.get(index);
+      if (dropped) this.#undos.set(index, [...(this.#undos.get(index) ?? []), ...dropped]);
+      this.#dropped.delete(index);
+    }
+  }
+
+  /** Gives the blocks of failed syncs the contents that the disk has, and returns them. The size stays. */
+  evict(): readonly number[] {
+    const indexes = [...this.#dropped.keys()];
+    for (const [index, undos] of this.#dropped)
+      for (const it of undos.toReversed()) this.#undo(index, it, it.start, it.end);
+    this.#dropped.clear();
+    return indexes;
+  }
+
   /** Gives the size and each sector one of its versions. Afterward, everything is on the disk. */
   losePower(survival: Survival): FileLoss {
     const sizeBefore = this.size;
@@ -168,6 +202,7 @@ export class VersionedFile {
   }
 
   #remember(index: number, start: number, end: number, change: Change, isAppend: boolean): Undo {
+    this.redirty([index]);
     const block = this.blocks.get(index);
     const undos = this.#undos.get(index) ?? [];
     const old = block && !isAppend ? Buffer.from(block.subarray(start, end)) : null;

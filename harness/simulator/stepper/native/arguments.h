@@ -64,6 +64,12 @@ union arguments {
   struct { struct path_at file; long times; int_word flags; } utimensat;  // Also futimesat.
   struct { long path, times; } utimes;  // Also utime.
 
+  // Kernel AIO
+  struct { unsigned_word events; long id; } io_setup;
+  struct { long context, count, requests; } io_submit;
+  struct { long context, request; } io_cancel;
+  struct { long context, least, most, events, timeout, mask; } io_getevents;  // Also io_pgetevents.
+
   // Memory
   // Also mprotect.
   struct { long start, size; int_word protection, flags, descriptor; } mmap;

@@ -107,9 +107,11 @@ long on_fcntl(struct thread *thread) {
     case F_OFD_SETLK:
       wake_waiters(&any_release);
       return PASS;
+    case F_GETFL:
+      return control_flags(thread);
     case F_SETFL:
       return thread->args.control.value & O_ASYNC ? refuse(thread, UNSUPPORTED, EINVAL, "signal-driven I/O (O_ASYNC)")
-                                                  : PASS;
+                                                  : control_flags(thread);
     case F_SETLEASE:
     case F_NOTIFY:
       return refuse(thread, UNSUPPORTED, EINVAL, "a lease or a notification of fcntl");

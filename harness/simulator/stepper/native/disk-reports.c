@@ -10,7 +10,10 @@
 static char folder[PATH_MAX];
 static dev_t disk_device;
 static struct statfs initial;
-static bool is_holding, is_full;
+static enum holding holding;
+static bool is_full;
+
+bool holds_reads(void) { return holding == HOLDS_READS_TOO; }
 
 bool is_on_disk(dev_t device) { return folder[0] && device == disk_device; }
 
@@ -70,8 +73,16 @@ bool fit_disk(bool is_urgent) {
   return blocks > used;
 }
 
-static void on_answer(struct thread *thread, const struct disk_answer *answer) {
+static void on_answer(pid_t id, const struct disk_answer *answer) {
+  struct thread *thread = find_thread(id);
+  if (!thread) thread = find_aio_worker(id);
   if (!thread || !thread->attempt.disk.is_held) return;
+  if (answer->tears) {
+    // The node is killed before its next turn.
+    thread->attempt.disk.is_torn = true;
+    on_write(thread);
+    return;
+  }
   thread->attempt.disk.is_held = false;
   thread->attempt.disk.error = (int)answer->error;
   thread->attempt.disk.holds_after = answer->holds_after;
@@ -79,8 +90,8 @@ static void on_answer(struct thread *thread, const struct disk_answer *answer) {
 }
 
 void on_disk_frame(const struct frame *frame) {
-  if (frame->type == HOLD_DISK) is_holding = frame->id;
-  if (frame->type == ANSWER_DISK) on_answer(find_thread((pid_t)frame->id), (const struct disk_answer *)frame->data);
+  if (frame->type == HOLD_DISK) holding = frame->id;
+  if (frame->type == ANSWER_DISK) on_answer((pid_t)frame->id, (const struct disk_answer *)frame->data);
   if (frame->type != FILL_DISK) return;
   is_full = frame->id;
   fit_disk(true);
@@ -112,9 +123,10 @@ static bool is_deleted(const char *path) {
 long announce(struct thread *thread, enum disk_call call, const char *real_path, const char *other_real_path) {
   fit_disk(false);
   if (thread->attempt.disk.is_announced || is_deleted(real_path)) return -thread->attempt.disk.error;
+  bool is_holding = holding != HOLDS_NOTHING;
   thread->attempt.disk.is_announced = true;
   thread->attempt.disk.is_held = is_holding;
-  struct disk_event event = {is_holding ? HELD_BEFORE : CALLED, .detail = call};
+  struct disk_event event = {is_holding ? HELD_BEFORE : CALLED, .detail = call, .size = thread->attempt.disk.can_tear};
   report_event(thread, event, on_disk(real_path), other_real_path ? on_disk(other_real_path) : NULL);
   return is_holding ? block(thread, UNINTERRUPTIBLE) : 0;
 }

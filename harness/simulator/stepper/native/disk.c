@@ -1,4 +1,4 @@
-// Decides the calls that change the contents or the size of a file. The kernel makes the changes.
+// Decides the calls that read a file, or change its contents or its size. The kernel makes the changes.
 #include "disk.h"
 
 #include <fcntl.h>
@@ -12,7 +12,7 @@ static void report_written(struct thread *thread, const struct descriptor *to, c
   int file = buffers ? -1 : open_again(to->file);
   for (size_t done = 0; done < size; done += CHUNK_BYTES) {
     size_t part = MIN(CHUNK_BYTES, size - done);
-    struct disk_event event = {WROTE, .inode = to->inode, .offset = offset + (off_t)done};
+    struct disk_event event = {WROTE, is_direct(to), .inode = to->inode, .offset = offset + (off_t)done};
     char *bytes = begin_event(thread, event, part);
     if (buffers) gather(thread, buffers, done, bytes, part);
     else must(pread(file, bytes, part, event.offset), "read a copied range");
@@ -29,8 +29,59 @@ static void hash_buffers(const struct thread *thread, const struct buffers *buff
   }
 }
 
+off_t size_of(const struct descriptor *descriptor) {
+  struct stat status;
+  must(fstat(descriptor->file, &status), "inspect a file");
+  return status.st_size;
+}
+
+off_t write_offset(const struct descriptor *to, off_t offset, int own_flags) {
+  if (own_flags & RWF_APPEND || fcntl(to->file, F_GETFL) & O_APPEND) return size_of(to);
+  return offset < 0 ? lseek(to->file, 0, SEEK_CUR) : offset;
+}
+
+long write_for(struct thread *thread, const struct descriptor *to, const char *bytes, size_t size, off_t offset) {
+  long result = pwrite(to->file, bytes, size, offset);
+  if (result < 0) return -errno;
+  note_modified(to->device, to->inode);
+  note_file_change();
+  if (result > 0 && is_on_disk(to->device)) report_written(thread, to, NULL, offset, result);
+  return result;
+}
+
+long conclude_write(struct thread *thread, const struct descriptor *to, off_t offset, long size, int own_flags) {
+  long flags = fcntl(to->file, F_GETFL);
+  bool is_full_sync = (flags & O_SYNC) == O_SYNC || own_flags & RWF_SYNC;
+  thread->attempt.disk.synced = (struct disk_event){SYNC_STARTED, !is_full_sync, to->inode, offset, size, 0};
+  return conclude(thread, size, is_full_sync || flags & O_DSYNC || own_flags & RWF_DSYNC ? sync_range : NULL);
+}
+
+// Linux looks for SIGKILL between the pages of a buffered write.
+static long count_tears(const struct descriptor *to, const struct buffers *buffers, off_t offset) {
+  return buffers && !is_direct(to) ? (offset % PAGE_BYTES + (long)buffers->size - 1) / PAGE_BYTES : 0;
+}
+
+static long tear(struct thread *thread, const struct descriptor *to, const struct buffers *buffers, off_t offset) {
+  long count = count_tears(to, buffers, offset);
+  if (count == 0) return 0;
+  long size = (1 + random_below(FOR_TEARS, count)) * PAGE_BYTES - offset % PAGE_BYTES;
+  char *bytes = allocate(size);
+  size = gather(thread, buffers, 0, bytes, size) ? write_for(thread, to, bytes, size, offset) : 0;
+  free(bytes);
+  struct disk_event event = {TORN, .offset = size, .size = (off_t)buffers->size};
+  if (size > 0) report_event(thread, event, on_disk(path_of(to->file)), NULL);
+  return size;
+}
+
 long write_to_disk(struct thread *thread, struct descriptor *descriptor, const struct buffers *buffers, off_t offset) {
   bool is_followed = is_on_disk(descriptor->device) && (!buffers || buffers->size > 0);
+  int own_flags = thread->call == SYS_pwritev2 ? thread->args.transfer.flags : 0;
+  if (is_followed) {
+    offset = write_offset(descriptor, offset, own_flags);
+    if (is_misaligned(descriptor, buffers, offset)) return -EINVAL;
+    if (thread->attempt.disk.is_torn) return tear(thread, descriptor, buffers, offset);
+    thread->attempt.disk.can_tear = count_tears(descriptor, buffers, offset) > 0;
+  }
   long result = is_followed ? announce(thread, WRITES, path_of(descriptor->file), NULL) : 0;
   if (result != 0) return result;
   note_modified(descriptor->device, descriptor->inode);
@@ -39,16 +90,18 @@ long write_to_disk(struct thread *thread, struct descriptor *descriptor, const s
   if (!is_followed) return PASS;
   result = perform(thread);
   if (result <= 0) return result;
-  long flags = fcntl(descriptor->file, F_GETFL),
-       own_flags = thread->call == SYS_pwritev2 ? thread->args.transfer.flags : 0;
-  struct stat status;
-  if ((flags & O_APPEND || own_flags & RWF_APPEND) && fstat(descriptor->file, &status) == 0)
-    offset = status.st_size - result;
-  else if (offset < 0) offset = lseek(descriptor->file, 0, SEEK_CUR) - result;
   report_written(thread, descriptor, buffers, offset, result);
-  bool is_full_sync = (flags & O_SYNC) == O_SYNC || own_flags & RWF_SYNC;
-  thread->attempt.disk.synced = (struct disk_event){SYNC_STARTED, !is_full_sync, descriptor->inode, offset, result, 0};
-  return conclude(thread, result, is_full_sync || flags & O_DSYNC || own_flags & RWF_DSYNC ? sync_range : NULL);
+  return conclude_write(thread, descriptor, offset, result, own_flags);
+}
+
+long check_read(struct thread *thread, const struct descriptor *from, const struct buffers *buffers, off_t offset) {
+  if (thread->attempt.disk.is_announced) return -thread->attempt.disk.error;
+  if (!is_on_disk(from->device) || !(holds_reads() || is_direct(from))) return 0;
+  if (offset < 0) offset = lseek(from->file, 0, SEEK_CUR);
+  // Such a read does not reach the disk.
+  if (buffers->size == 0 || offset >= size_of(from)) return 0;
+  if (is_misaligned(from, buffers, offset)) return -EINVAL;
+  return holds_reads() ? announce(thread, READS, path_of(from->file), NULL) : 0;
 }
 
 long on_copy_file_range(struct thread *thread) {
@@ -74,13 +127,13 @@ static long announce_open(struct thread *thread, const char *path, const struct 
   return is_cut && is_on_disk(existing->st_dev) && realpath(path, real) ? announce(thread, TRUNCATES, real, NULL) : 0;
 }
 
-// A memory file system has no O_DIRECT before Linux 6.6. A direct write can stay in the disk's cache like any other.
 long open_to_change(struct thread *thread, const char *path, const struct stat *existing) {
   long flags = thread->args.open.flags, number = announce_open(thread, path, existing);
   if (number != 0) return number;
   number = PERFORM_WITH(thread, open.flags, flags & ~O_DIRECT);
   const struct descriptor *descriptor = descriptor_of(thread->process, number);
   if (!descriptor || descriptor->kind != DISK_FILE) return number;
+  if (flags & O_DIRECT) set_direct(descriptor, true);
   if (!existing || flags & O_TRUNC) note_modified(descriptor->device, descriptor->inode);
   if (!existing) note_folder_modified(path);
   if (!is_on_disk(descriptor->device)) return number;

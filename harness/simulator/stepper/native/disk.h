@@ -6,6 +6,7 @@
 
 // disk-reports.c
 bool is_on_disk(dev_t device);
+bool holds_reads(void);
 // Makes a real path relative to the data folder, which it must be in.
 const char *on_disk(const char *real_path);
 // A path in /proc, and the real path, of one of the stepper's descriptors. Valid until the next call.
@@ -21,7 +22,25 @@ long announce(struct thread *thread, enum disk_call call, const char *real_path,
 // Ends an announced call, or goes on with `next_step` if there is one. The controller may hold the thread first.
 long conclude(struct thread *thread, long result, long (*next_step)(struct thread *thread));
 
+// disk.c
+off_t size_of(const struct descriptor *descriptor);
+// Where a write starts. `offset` is -1 for the position of the file, and `own_flags` are those of pwritev2.
+off_t write_offset(const struct descriptor *to, off_t offset, int own_flags);
+// The stepper makes a write in place of the thread. Returns its size or an error.
+long write_for(struct thread *thread, const struct descriptor *to, const char *bytes, size_t size, off_t offset);
+// Like `conclude`, with the sync that the flags may ask for.
+long conclude_write(struct thread *thread, const struct descriptor *to, off_t offset, long size, int own_flags);
+
+// direct.c
+void set_direct(const struct descriptor *descriptor, bool is_on);
+bool is_direct(const struct descriptor *descriptor);
+bool is_misaligned(const struct descriptor *descriptor, const struct buffers *buffers, off_t offset);
+
+// aio-requests.c
+struct thread *find_aio_worker(pid_t id);
+
 // mappings.c
+bool is_mapped(ino_t inode);
 // Reports what has changed in a range of a mapped file.
 void compare_mapped(ino_t inode, off_t offset, off_t size);
 // The same after a write to that range. Returns false if the file is not mapped.

@@ -27,6 +27,8 @@ static struct mapped *find_mapped(ino_t inode) {
   return it;
 }
 
+bool is_mapped(ino_t inode) { return find_mapped(inode); }
+
 static void make_room(struct mapped *it, off_t size) {
   if (size <= it->capacity) return;
   off_t capacity = (size + CHUNK_BYTES - 1) / CHUNK_BYTES * CHUNK_BYTES;
@@ -118,6 +120,7 @@ static void follow(ino_t inode, int file) {
   struct mapped *it = allocate(sizeof *it);
   *it = (struct mapped){files, inode, file, NULL, 0, NOW};
   files = it;
+  report_event(NULL, (struct disk_event){MAPPED, .inode = inode}, NULL, NULL);
   compare(it, 0, WHOLE_FILE, false);
 }
 

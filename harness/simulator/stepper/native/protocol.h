@@ -28,7 +28,7 @@ enum command {
   BROKEN,        // a 32-bit errno
   ACKNOWLEDGED,  // 32 bits: how many more bytes have left the send buffer
   // For the data folder.
-  HOLD_DISK,    // id: whether each call that changes it waits for an answer
+  HOLD_DISK,    // id: enum holding, for the calls that wait for an answer
   ANSWER_DISK,  // id: the thread; struct disk_answer
   FILL_DISK,    // id: whether it is full. The answer is IDLE.
   // For looking inside.
@@ -125,14 +125,15 @@ struct datagram {
   uint32_t from_address, from_port, to_address, to_port, traffic_class, hop_limit;
 };
 
-enum disk_call { SYNCS, RENAMES, WRITES, TRUNCATES, CREATES, UNLINKS };
+enum disk_call { SYNCS, RENAMES, WRITES, TRUNCATES, CREATES, UNLINKS, READS };
+enum holding { HOLDS_NOTHING, HOLDS_CHANGES, HOLDS_READS_TOO };
 
 // WROTE is followed by its bytes, and any other event by the name of the call and two paths in the data folder.
 enum disk_event_kind {
-  CALLED,        // detail: enum disk_call; the path, and the old one of a rename
+  CALLED,        // detail: enum disk_call; size: whether a kill can tear it; the path, and the old one of a rename
   HELD_BEFORE,   // The same, for a thread that waits for an answer.
   HELD_AFTER,    // The call has succeeded, and waits for another answer.
-  WROTE,         // offset; age_ns: how long ago the bytes may have been stored in a mapping
+  WROTE,         // detail: whether direct; offset; age_ns: how long ago the bytes may have been stored in a mapping
   RESIZED,       // size
   ZEROED,        // offset, size
   CREATED,       // detail: the mode; the path, which is empty for O_TMPFILE. A hard link has a known inode.
@@ -142,6 +143,9 @@ enum disk_event_kind {
   EXCHANGED,     // The same; offset: the other inode
   SYNC_STARTED,  // offset, size; detail: whether only the data is synced. The inode is 0 for all files.
   SYNC_ENDED,    // for all syncs that the thread has started
+  SYNC_FAILED,   // offset, size
+  MAPPED,        // The file has a writable mapping.
+  TORN,          // offset: how many bytes a killed thread has written; size: of how many; the path
 };
 
 struct disk_event {
@@ -151,7 +155,7 @@ struct disk_event {
 };
 
 struct disk_answer {
-  uint32_t error, holds_after;
+  uint32_t error, holds_after, tears;
 };
 
 struct call_record {

@@ -143,7 +143,8 @@ int64_t run_turn(const struct turn *turn) {
   for (;;) {
     forget_dead();
     collect_closed_proxies();
-    int64_t next = fire_timers();
+    int64_t next = fire_timers(), next_aio = advance_aio();
+    next = MIN(next, next_aio);
     if (has_file_changed) poll_watched();
     struct thread *thread = choose(&next);
     if (thread && NOW > end_ns) return NOW;

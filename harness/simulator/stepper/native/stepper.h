@@ -118,11 +118,13 @@ struct attempt {
     uint64_t order;
     bool is_shared;
   } futex;
+  // How many requests io_submit has accepted so far.
+  long submitted;
   // Replaces the call's handler from now on.
   long (*next_step)(struct thread *thread);
   struct {
     // A held thread waits for the controller's answer.
-    bool is_announced, is_held, holds_after;
+    bool is_announced, is_held, holds_after, can_tear, is_torn;
     int error;
     long result;
     struct disk_event synced;
@@ -205,6 +207,8 @@ enum purpose {
   FOR_SYNCS,
   FOR_PORTS,
   FOR_BOOTS,
+  FOR_AIO,
+  FOR_TEARS,
   PURPOSE_COUNT,
 };
 void seed_streams(uint64_t seed);
@@ -428,7 +432,7 @@ struct descriptor {
   dev_t device;
   ino_t inode;
   enum stream stream;
-  bool is_log, was_written;
+  bool is_log, was_written, has_sync_error;
   struct proxy *proxy;
   bool is_netlink;
 };
@@ -565,6 +569,18 @@ bool excuse_bus_error(struct thread *thread);
 // `buffers` is null for a copy between files. `offset` is -1 for the position of the file.
 long write_to_disk(struct thread *thread, struct descriptor *descriptor, const struct buffers *buffers, off_t offset);
 long open_to_change(struct thread *thread, const char *path, const struct stat *existing);
+// Returns 0 if a read may go on, and otherwise what the handler must return.
+long check_read(struct thread *thread, const struct descriptor *from, const struct buffers *buffers, off_t offset);
+
+// direct.c
+// F_GETFL and F_SETFL
+long control_flags(struct thread *thread);
+
+// aio.c and aio-requests.c
+// Returns when the next step of a request is due.
+int64_t advance_aio(void);
+// Call this after an exit or an exec.
+void drop_aio(const struct process *process);
 
 // disk-reports.c
 void follow_disk(const char *path);

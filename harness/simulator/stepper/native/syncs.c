@@ -28,12 +28,33 @@ static void start_sync(struct thread *thread, struct disk_event range) {
   thread->attempt.next_step = finish_sync;
 }
 
+// The pages are clean from now on. Linux reports the error once to each open file, whose writes may be among them.
+static void fail_sync(struct thread *thread, struct descriptor *descriptor) {
+  struct disk_event range = thread->attempt.disk.synced;
+  descriptor->has_sync_error = false;
+  // A store of the same bytes would make a mapped page dirty again, and no comparison could see that.
+  if (range.inode == 0 || !S_ISREG(descriptor->mode) || is_mapped(range.inode)) return;
+  range.kind = SYNC_FAILED;
+  report_event(thread, range, NULL, NULL);
+  EACH_PROCESS(process)
+    for (int at = 0; at < process->descriptor_count; at++) {
+      struct descriptor *it = process->descriptors[at];
+      if (it && it != descriptor && it->inode == range.inode && is_on_disk(it->device)) it->has_sync_error = true;
+    }
+}
+
 long sync_range(struct thread *thread) {
-  const struct descriptor *descriptor = thread->call == SYS_copy_file_range
-                                            ? descriptor_of(thread->process, thread->args.copy_file_range.to)
-                                            : held_descriptor(thread);
-  long result = announce(thread, SYNCS, descriptor && thread->call != SYS_sync ? path_of(descriptor->file) : "", NULL);
+  struct descriptor *descriptor = thread->call == SYS_copy_file_range
+                                      ? descriptor_of(thread->process, thread->args.copy_file_range.to)
+                                      : held_descriptor(thread);
+  if (thread->call == SYS_sync) descriptor = NULL;
+  long result = announce(thread, SYNCS, descriptor ? path_of(descriptor->file) : "", NULL);
+  if (result == -EIO && descriptor) fail_sync(thread, descriptor);
   if (result != 0) return result;
+  if (descriptor && descriptor->has_sync_error) {
+    descriptor->has_sync_error = false;
+    return -EIO;
+  }
   start_sync(thread, thread->attempt.disk.synced);
   return finish_sync(thread);
 }

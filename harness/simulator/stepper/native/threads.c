@@ -86,6 +86,7 @@ static int reap_process(struct process *process, int status) {
   if (process->lender && process->lender->state == PARKED) set_state(process->lender, RESUMABLE);
   forget_descriptors(process, 0, UINT_MAX);
   drop_timers(process, false);
+  drop_aio(process);
   return status;
 }
 

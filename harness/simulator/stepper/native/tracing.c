@@ -149,6 +149,7 @@ static void on_executed(struct thread *thread) {
   process->ignores_stops = false;
   process->start_uptime_ns = process->start_uptime_ns ?: UPTIME;
   drop_timers(process, true);
+  drop_aio(process);
   wake_waiters(&any_release);
   if (run_to_syscall_stop(thread)) prepare_image(thread);
 }

@@ -46,6 +46,7 @@ static long describe(const struct thread *thread, struct transfer *it) {
       if (call.flags & RWF_NOWAIT) it->flags = MSG_DONTWAIT;
       return describe_vector(thread, call.data, call.size, &it->buffers);
     case SYS_readv:
+    case SYS_preadv:
     case SYS_writev:
     case SYS_pwritev:
       return describe_vector(thread, call.data, call.size, &it->buffers);
@@ -155,10 +156,16 @@ static long read_proxy(struct thread *thread, struct descriptor *descriptor, str
 long on_read(struct thread *thread) {
   static struct transfer transfer;
   struct descriptor *descriptor = held_descriptor(thread);
-  if (!descriptor || (descriptor->kind != PROXY && descriptor->kind != CAN_BLOCK && descriptor->kind != RANDOM_DEVICE))
-    return PASS;
+  if (!descriptor || descriptor->kind == NEVER_BLOCKS || descriptor->kind == OUTPUT_STREAM) return PASS;
+  bool is_positioned = thread->call == SYS_pread64 || thread->call == SYS_preadv;
+  if (is_positioned && (descriptor->kind == PROXY || descriptor->kind == CAN_BLOCK)) return -ESPIPE;
   long result = describe(thread, &transfer);
   if (result < 0) return result;
+  if (descriptor->kind == DISK_FILE) {
+    off_t offset = is_positioned || thread->call == SYS_preadv2 ? thread->args.transfer.offset : -1;
+    result = check_read(thread, descriptor, &transfer.buffers, offset);
+    return result == 0 ? PASS : result;
+  }
   if (descriptor->kind == RANDOM_DEVICE) return read_random(thread, &transfer.buffers);
   if (descriptor->kind == CAN_BLOCK) return read_real(thread, descriptor, &transfer);
   return read_proxy(thread, descriptor, &transfer);
