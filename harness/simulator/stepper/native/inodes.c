@@ -66,7 +66,7 @@ void note_folder_modified(const char *path) {
 static void set_times(const struct stat *status, const struct timespec times[2]) {
   struct inode *inode = timed_inode(status->st_dev, status->st_ino, wall_time());
   struct timespec *kept[] = {&inode->accessed, &inode->modified};
-  for (size_t at = 0; at < COUNT(kept); at++) {
+  for (size_t at = 0; at < 2; at++) {
     if (times && times[at].tv_nsec == UTIME_OMIT) continue;
     *kept[at] = !times || times[at].tv_nsec == UTIME_NOW ? wall_time() : times[at];
     inode->changed = wall_time();

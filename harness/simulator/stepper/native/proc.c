@@ -33,8 +33,7 @@ static bool make_absolute(const struct thread *thread, int folder, const char *g
   }
   if (size < 0 || size + strlen(given) + 2 > PATH_MAX) return false;
   for (const char *part = given + strspn(given, "/"); *part; part = after_name(part)) {
-    if (is_named(part, ".."))
-      while (size > 0 && path[--size] != '/') continue;
+    if (is_named(part, "..")) size = (char *)(memrchr(path, '/', size) ?: path) - path;
     else if (!is_named(part, ".")) size += sprintf(path + size, "/%.*s", (int)strcspn(part, "/"), part);
   }
   path[size] = 0;
@@ -75,7 +74,7 @@ bool substitute_proc_path(const struct thread *thread, int folder, const char *g
     if (is_named(rest, real_files[at])) return false;
   const struct thread *subject = id == 0 ? thread : find_thread(id);
   // The first process is the stepper, and programs read the mounts of that process.
-  bool exists = subject || (id == 1 && (starts_with(rest, "mount") || is_named(rest, "cgroup")));
+  bool exists = find_thread(id) || (id == 1 && (starts_with(rest, "mount") || is_named(rest, "cgroup")));
   const char *owner = id == 0 || is_named(rest, "net") ? "" : exists ? "self/" : "missing/";
   if (snprintf(substitute, PATH_MAX, SUBSTITUTES "%s%s", owner, rest) >= PATH_MAX) return false;
   if (thread->call == SYS_openat) generate(subject, substitute);
