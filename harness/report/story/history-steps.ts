@@ -160,9 +160,9 @@ function faultSteps(data: RunData, faults: Faults, untilUs: number) {
           it.op.time >= fromNs && it.record.fault === fault && it.record.outcome === "installed",
       ) ?? {};
     const effects = machineEffectsText(record?.evidence);
-    const ended =
-      toNs === null ? effects && ", came back" : `, ${end} ${durationText(toNs - fromNs)}`;
-    const healed = ended + effects;
+    const ended = toNs === null ? "" : `, ${end} ${durationText(toNs - fromNs)}`;
+    const verb = ended && VERBS.has(fault) ? "" : ", came back";
+    const healed = effects ? ended + verb + effects : ended;
     const text = `${start}${forcedKill(record)}${toNs === fromNs && isMomentary(fault) ? "" : healed}`;
     const isLocal =
       VERBS.has(fault) || isMomentary(fault) || /^(crash-point|failed |disk-|clock)/.test(fault);

@@ -100,7 +100,8 @@ test("a thread that moves data in small pieces is not slowed down", () => {
 });
 
 test("no real value shows in /proc or in /dev/urandom", () => {
-  const script = "cd /proc/self && cat stat maps ../uptime && ls -l fd";
+  const script =
+    "./program random_at_offset . && cd /proc/self && cat stat maps ../uptime && ls -l fd";
   const first = shell(script);
   expect(first.ending.how).toBe("exited with status 0");
   expect(shell(script)).toEqual(first);

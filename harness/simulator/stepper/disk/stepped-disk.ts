@@ -47,6 +47,8 @@ export class SteppedDisk {
   #changes: UnsyncedChanges;
   /** What ends the syncs that each thread has started. */
   readonly #syncs = new Map<number, (() => void)[]>();
+  /** Cancels the late answer for each thread. After a reboot, another thread can have its id. */
+  readonly #delays = new Map<number, () => void>();
   #holding: Holding = "nothing";
   readonly #remarks = new Set<string>();
 
@@ -63,14 +65,14 @@ export class SteppedDisk {
         if (holding !== this.#holding) post({ command: "holdDisk", id: HOLDINGS.indexOf(holding) });
         this.#holding = holding;
       },
-      answer(id, { delayMs, error = 0, holdsAfter, tears }) {
+      answer: (id, { delayMs, error = 0, holdsAfter, tears }) => {
         const send = () =>
           post({
             command: "answerDisk",
             id,
             data: words(error, holdsAfter ? 1 : 0, tears ? 1 : 0),
           });
-        if (delayMs) world.at(world.nowUs + delayMs * 1_000, label, send);
+        if (delayMs) this.#delays.set(id, world.at(world.nowUs + delayMs * 1_000, label, send));
         else send();
       },
     });
@@ -129,6 +131,8 @@ export class SteppedDisk {
 
   /** A sync that was cut short has saved nothing for certain. */
   onNodeEnded(): void {
+    for (const cancel of this.#delays.values()) cancel();
+    this.#delays.clear();
     this.#syncs.clear();
     this.calls.onNodeEnded();
     for (const [file, blocks] of this.#changes.evict()) {
