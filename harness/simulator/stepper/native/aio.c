@@ -4,8 +4,8 @@
 #include <sys/mman.h>
 
 #define RING_MAGIC 0xa10a10a1
-// The default of fs.aio-max-nr.
-#define MAX_EVENTS 65536
+// As in the node's /proc/sys/fs/aio-max-nr.
+#define MAX_EVENTS 1048576
 #define EVENT_BYTES ((long)sizeof(struct io_event))
 
 // The kernel's `struct aio_ring`. The events follow it.
