@@ -128,6 +128,8 @@ function clusterOf(
         ? new RunCode(plan.stepper.sites)
         : undefined,
     holdsPackets: plan.holdsPackets,
+    firstStartCrashes: plan.firstStartCrashes,
+    keepsFailedSyncs: plan.keepsFailedSyncs,
     hasClientProxy: plan.faults.some(isClientFault),
     hasCorruption: plan.faults.includes("corruption"),
     observer,

@@ -150,6 +150,7 @@ static void on_executed(struct thread *thread) {
   process->start_uptime_ns = process->start_uptime_ns ?: UPTIME;
   drop_timers(process, true);
   forget_goroutines(process);
+  drop_aio(process);
   wake_waiters(&any_release);
   if (run_to_syscall_stop(thread)) prepare_image(thread);
 }
