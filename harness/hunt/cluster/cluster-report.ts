@@ -157,6 +157,7 @@ export function clusterReport(outcome: ClusterOutcome): HuntReport {
   const document = documentOf(outcome);
   const { reason, unknownBecause } = document;
   const code = outcome.code ? codeLines(outcome.code) : [];
+  const whyNoCode = outcome.code?.files.length === 0 ? code : [];
   const summary = [
     reason,
     ...coverageLines(outcome),
@@ -170,7 +171,7 @@ export function clusterReport(outcome: ClusterOutcome): HuntReport {
         ? `✗ ${it.group}  seed ${planned.plan.seed}, whose files are missing: ${it.reason}`
         : [],
     ),
-    ...(finds.some((it) => it.isViolation) && !hunt.keepGoing ? [] : summary),
+    ...(finds.some((it) => it.isViolation) && !hunt.keepGoing ? whyNoCode : summary),
     ...(unknownBecause ? [`UNKNOWN: ${UNKNOWN_CAUSE_TEXTS[unknownBecause]}`] : []),
     `  hunt    ${join(folder, "index.html")}`,
   ];

@@ -2,6 +2,9 @@
 
 export type BranchKind = "logic" | "error" | "logging";
 
+/** Precedes the condition of an `else` branch. */
+export const ELSE_OF = "(else of) ";
+
 const ERROR_TESTS = [
   /(\be|err\w*|Err\w*)(\(\))? != nil|\berrors\.(Is|As)\(|\berr [!=]= (?!nil)/,
   /\bErr\(.*(=>|\) = )|\.is_err\(\)|\blet Ok\(.*else/,
@@ -19,13 +22,16 @@ const LOGGING =
 const EXIT = /^(return|break|continue)\b/;
 /** A failure may follow a little cleanup, such as an unlock. */
 const MAX_FAILURE_STATEMENTS = 3;
+/** A longer handler is a recovery procedure, which a hunt should reach. */
+const MAX_HANDLER_STATEMENTS = 10;
 
 export function classify(condition: string, statements: readonly string[]): BranchKind {
-  const isElse = condition.includes(" ... ");
+  const isElse = condition.startsWith(ELSE_OF);
   const testsForError = ERROR_TESTS.some((it) => it.test(condition));
-  if (isElse ? !testsForError && SUCCESS_TEST.test(condition) : testsForError) return "error";
   const fails = (text: string): boolean => FAILURES.some((it) => it.test(text));
   const work = statements.filter((it) => fails(it) || !LOGGING.test(it));
+  if (work.length > MAX_HANDLER_STATEMENTS) return "logic";
+  if (isElse ? !testsForError && SUCCESS_TEST.test(condition) : testsForError) return "error";
   if (work.length === 0) return "logging";
   const last = work.findLast((it) => fails(it) || !EXIT.test(it)) ?? "";
   const isPlain = work.length <= MAX_FAILURE_STATEMENTS && !work.some((it) => /^if\b/.test(it));

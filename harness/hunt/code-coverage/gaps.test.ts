@@ -82,6 +82,7 @@ const SOURCES = {
      }
 -  } catch (IOException e) { // error
 -    shutdown();
+-  } catch (GapException e) { // logic${"\n-    repair();".repeat(11)}
 +  }
 +}`,
 };

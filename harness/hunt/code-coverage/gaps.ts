@@ -1,7 +1,7 @@
 // A *gap* is a branch that never ran, in a function that did. Line tables have no branches, so blocks are read from the
 // source's indentation, which works alike in Go, Rust, C, C++ and Java.
 
-import { type BranchKind, classify } from "./branch-kinds.ts";
+import { type BranchKind, classify, ELSE_OF } from "./branch-kinds.ts";
 import type { Line } from "./lines.ts";
 import type { CoveredFile } from "./sources.ts";
 
@@ -40,7 +40,7 @@ export function gapsIn(file: CoveredFile): readonly CodeGap[] {
   const gaps: CodeGap[] = [];
   for (let at = 0; at < rows.length; at++) {
     const { code } = rows[at] as Row;
-    if (!code || !startsGap(code)) continue;
+    if (!code || !startsGap(code) || isInlinedCall(rows[at] as Row)) continue;
     const block = missedBlockAt(rows, at);
     const head = block && headOf(rows, at);
     if (!block || head === null) continue;
@@ -63,6 +63,12 @@ export function gapsIn(file: CoveredFile): readonly CodeGap[] {
 
 function startsGap(line: Line): boolean {
   return line.hasFunctionRun && !line.hasRun;
+}
+
+/** Go attributes an inlined function's early return to the line of the call, which may have no other code. */
+function isInlinedCall({ code, text }: Row): boolean {
+  const callee = code?.inlined?.match(/\w+$/)?.[0];
+  return callee !== undefined && text.includes(`${callee}(`);
 }
 
 function opensBranch(text: string): boolean {
@@ -125,7 +131,7 @@ function conditionAt(rows: readonly Row[], head: number): string {
   const { indent, text } = rows[head] as Row;
   if (!/^(\}\s*)?else\s*\{?$/.test(text)) return text;
   const opening = rows.findLast((it, at) => at < head && it.indent <= indent && /\w/.test(it.text));
-  return `${opening?.text ?? ""} ... ${text}`;
+  return ELSE_OF + (opening?.text.replace(/^\}?\s*else /, "") ?? "");
 }
 
 function statementsOf(rows: readonly Row[]): readonly string[] {

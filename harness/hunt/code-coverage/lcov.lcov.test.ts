@@ -7,11 +7,11 @@ import { folderWith, markedFile } from "./testing/marked-source.ts";
 
 test("genhtml reads all lines, also of files that are missing or too short", () => {
   const sourceOf = sourceFinder(folderWith({ "a.c": "a\nb\nc\n", "short.c": "a\n" }));
-  const files = ["a.c", "short.c", "org/Gone.java", "../<odd>\n.c"]
+  const files = ["a.c", "short.c", "org/Gone.java", "org", "x".repeat(300), "../<odd>\n.c"]
     .map((name) => markedFile(name, "+\n\n-"))
     .map((it) => ({ ...it, source: sourceOf(it) }));
   const folder = folderWith();
   const args = [writeLcov(folder, files), "-o", folderWith()];
-  expect(execFileSync("genhtml", args, { encoding: "utf8" })).toContain("(4 of 8 lines)");
+  expect(execFileSync("genhtml", args, { encoding: "utf8" })).toContain("(6 of 12 lines)");
   expect(readdirSync(folder)).toEqual(["coverage.lcov", "missing-source"]);
 });

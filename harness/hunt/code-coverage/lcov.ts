@@ -6,6 +6,7 @@ import type { CoveredFile } from "./sources.ts";
 
 /** A `#line` directive can give any number. */
 const MAX_PLACEHOLDER_LINES = 1e6;
+const MAX_NAME_CHARS = 200;
 
 /** Writes a tracefile as described in geninfo(1). @returns its path, or null if there are no files. */
 export function writeLcov(folder: string, files: readonly CoveredFile[]): string | null {
@@ -30,7 +31,9 @@ export function writeLcov(folder: string, files: readonly CoveredFile[]): string
 function readablePath({ lines, name, source }: CoveredFile, placeholders: string): string {
   const length = lines.at(-1)?.number ?? 0;
   if (source && source.texts.length >= length) return source.path;
-  const path = join(placeholders, resolve("/", name.replace(/[^\p{L}\d/.@+-]/gu, "_")));
+  // A corrupt line table can have any name, such as an empty one or that of a folder.
+  const safe = name.replace(/[^\w/.@+-]/g, "_").slice(-MAX_NAME_CHARS);
+  const path = join(placeholders, resolve("/", /\w\.[a-z]+$/.test(safe) ? safe : `${safe}.txt`));
   makeFolder(dirname(path));
   const padding = "\n".repeat(Math.min(length, MAX_PLACEHOLDER_LINES));
   appendTo(path, `// Faultline did not find the source of this build.${padding}`);

@@ -13,6 +13,8 @@ export interface Line {
   readonly hasRun: boolean;
   readonly function: string;
   readonly hasFunctionRun: boolean;
+  /** Another function whose inlined code directly follows this line's, and has run. */
+  readonly inlined?: string | undefined;
 }
 
 export interface FileLines {
@@ -75,6 +77,13 @@ function addBuild(
       hasRun,
       hasFunctionRun,
       function: table.texts[owner] as string,
+      inlined: ran[site + 1] ? inlinedAfter(table, site) : undefined,
     });
   });
+}
+
+function inlinedAfter({ functions, kinds, texts }: CodeTable, site: number): string | undefined {
+  const next = functions[site + 1] as number;
+  const isEntry = (kinds[site + 1] as number) & KIND.function;
+  return isEntry || next === functions[site] ? undefined : texts[next];
 }

@@ -25,3 +25,9 @@ test("the page of a large program is bounded, and keeps the program's own source
   expect(html).toContain("ownLine");
   expect(html).toContain("omits 501 files");
 });
+
+test("the terminal lists a dependency's plumbing only with a focus", () => {
+  const code = coverageOf([markedFile("tokio/park.rs", "+if a {\n-  b();\n }", false)]);
+  expect(codeLines(code).join()).not.toContain("park.rs");
+  expect(codeLines({ ...code, focus: "tokio" }).join()).toContain("park.rs:1");
+});

@@ -44,6 +44,7 @@ export function ranked(gaps: readonly CodeGap[]): readonly CodeGap[] {
   return [...new Set([...own, ...sorted])];
 }
 
+/** Below 1 for the plumbing of dependencies, and for logging, metrics and generated code. */
 export function weightOf(file: CoveredFile): number {
   const name = shortNameOf(file);
   // The folders above a project say nothing about its code.
@@ -64,7 +65,7 @@ export function shortNameOf({ name, source }: CoveredFile): string {
 /** Without the package, the namespace and the parameters: `(*Raft).requestVote`, `Store::get`. */
 export function shortFunctionOf({ file, function: name }: CodeGap): string {
   if (file.name.endsWith(".go")) return name.replace(/^([^[(]*\/)?[^.]*\./, "");
-  const plain = name.replace(/(?<=\w)\(.*/, "");
+  const plain = name.replace(CLOSURE, "").replace(/(?<=\w)\(.*/, "");
   return /[\w$]+(\.|::)[\w$~<>]+$/.exec(plain)?.[0] ?? plain;
 }
 

@@ -5,7 +5,7 @@ import { oneLine } from "../../core/text/visible.ts";
 import { shellWord } from "../../options/command-line.ts";
 import type { CodeGap } from "./gaps.ts";
 import { totalsOf } from "./lines.ts";
-import { shortFunctionOf, shortNameOf } from "./ranking.ts";
+import { shortFunctionOf, shortNameOf, weightOf } from "./ranking.ts";
 import type { CoveredFile } from "./sources.ts";
 
 export interface CodeCoverage {
@@ -24,15 +24,21 @@ const MAX_TEXT_CHARS = 100;
 
 export function codeLines(code: CodeCoverage): readonly string[] {
   if (code.files.length === 0) return noticesOf(code);
-  const { errorPaths, gaps, missedBranches } = codeFacts(code);
-  const shown = gaps.slice(0, MAX_GAPS.terminal).map((it) => {
-    const place = `${it.file.split("/").slice(-2).join("/")}:${it.line}`.replace(/@v[^/]+/, "");
+  const { errorPaths, missedBranches } = codeFacts(code);
+  const main = code.gaps
+    .filter((it) => it.kind === "logic")
+    .slice(0, MAX_GAPS.terminal)
+    .filter((it) => code.focus !== undefined || it.file.isOwn || weightOf(it.file) >= 1);
+  const shown = main.map(gapFacts).map((it) => {
+    const parts = it.file.replace(/(\/v\d+)?@v[^/]+/, "").split("/");
+    const place = `${parts.slice(-2).join("/")}:${it.line}`;
     const what = it.text ?? countOf(it.missedLines, "line");
     return oneLine(`  ${place} in ${it.function}: ${what}`, 3 * MAX_TEXT_CHARS);
   });
   const folded = errorPaths > 0 ? `, apart from ${countOf(errorPaths, "error path")}` : "";
   const count = `Functions that ran have ${countOf(missedBranches, "missed branch", "missed branches")}${folded}`;
-  const ending = missedBranches > shown.length ? ". The main ones:" : shown.length > 0 ? ":" : ".";
+  const ending =
+    shown.length === 0 ? "." : missedBranches > shown.length ? ". The main ones:" : ":";
   return [`Code coverage: ${totalText(code)}`, count + ending, ...shown, ...noticesOf(code)];
 }
 
