@@ -74,7 +74,7 @@ module.exports = {
     ]),
     area("drivers", harness("drivers"), ["drivers/(drivers|sim-driver|planning|machine)"]),
     area("simulator", harness("simulator"), [
-      "simulator/(simulator|tracing|engines|nodejs/randomness)",
+      "simulator/(simulator|tracing|engines|code/code|nodejs/randomness)",
     ]),
     area("report", harness("report"), ["report/(report|run-data|stories|suite-report)"]),
     area("software", harness("software"), ["software/software"]),

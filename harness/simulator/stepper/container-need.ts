@@ -54,7 +54,7 @@ function probe(): ContainerNeed | null {
     return null;
   } catch (thrown) {
     // The run itself reports any other problem, such as a missing compiler.
-    const failure = /^The stepper of \S+ (.*)/.exec(messageOf(thrown))?.[1];
+    const failure = /^The stepper of \S+ (?!failed a check)(.*)/.exec(messageOf(thrown))?.[1];
     return failure ? { reason: `a stepper on this machine ${failure}`, fix: stepperFix() } : null;
   }
 }

@@ -27,7 +27,7 @@ import { findProgram, type HostCommand, namedFiles, placedText } from "./placeme
  * The version of our model of Linux. Raise it with any change that gives a stored plan of binaries another run.
  * model.stepper.test.ts pins a hash to it.
  */
-export const MODEL_VERSION = 2;
+export const MODEL_VERSION = 3;
 
 /** A folder with more files than this is no build's output. */
 const MAX_DIGESTED_FILES = 5_000;

@@ -4,65 +4,26 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { ProcessState } from "../../cluster/cluster.ts";
 import { HarnessError } from "../../core/errors.ts";
 import type { Boot } from "../../core/faults/machine-effects.ts";
-import {
-  PLAIN_THREADING,
-  type StepperPolicy,
-  type Threading,
-} from "../../core/plans/stepper-policy.ts";
 import type { Cancel } from "../../core/time/clock.ts";
-import type { Ending, Machine } from "../engine/incarnation.ts";
-import { type EventLabel, eventLabel, type World } from "../engine/world.ts";
-import { outside, type Simulation } from "../nodejs/sim-process.ts";
-import type { SocketOwner, Tcp } from "../tcp/tcp.ts";
+import type { Ending } from "../engine/incarnation.ts";
+import { type EventLabel, eventLabel } from "../engine/world.ts";
+import { outside } from "../nodejs/sim-process.ts";
+import type { SocketOwner } from "../tcp/tcp.ts";
 import { chooseBoot } from "./boots.ts";
 import { stepperFiles } from "./build.ts";
 import { Channel } from "./channel.ts";
 import { Connections } from "./connections.ts";
 import { type Debuggee, debuggeeOf } from "./debuggee.ts";
 import { SteppedDisk } from "./disk/stepped-disk.ts";
-import {
-  bootOf,
-  callsIn,
-  configurationOf,
-  dueUsOf,
-  endingOf,
-  hashOf,
-  interruptionOf,
-  turnOf,
-} from "./layouts.ts";
+import { bootOf, callsIn, dueUsOf, endingOf, hashOf, interruptionOf, turnOf } from "./layouts.ts";
 import { LIMITS } from "./limits.ts";
-import type { NodeCode } from "./node-code.ts";
 import type { PlacedCommand } from "./placement.ts";
-import { limitProblem, outsideHostProblem, type Problem, problemOf } from "./problems.ts";
+import { limitProblem, outsideHostProblem, problemOf } from "./problems.ts";
 import { type Frame, type Report, STREAMS, type Stream, strings, words } from "./protocol.ts";
-import { type View, viewFrames } from "./view.ts";
+import { type StepperOptions, setUpFrames } from "./stepper-options.ts";
 
 /** After this much real time without an answer, the real event loop runs, so that Ctrl-C is handled. */
 const PATIENCE_MS = 200;
-
-export interface StepperOptions {
-  readonly world: World;
-  /** Without this, a slow turn blocks the real event loop. */
-  readonly suspendFor?: Simulation["suspendFor"] | undefined;
-  readonly machine: Machine;
-  /** Default: the programs reach no other host. */
-  readonly tcp?: Tcp;
-  readonly view: View;
-  readonly policy: StepperPolicy;
-  /** Default: one processor, and no stalls. */
-  readonly threading?: Threading | undefined;
-  /** Default: the programs get no breakpoints. */
-  readonly code?: NodeCode | undefined;
-  /** Whether stdin gets the bytes of {@link Stepper.write}. Default: it is empty. */
-  readonly hasInput?: boolean;
-  /** The name in messages. Default: that of the node. */
-  readonly name?: string;
-  readonly hostPathOf: (path: string) => string;
-  /** These run inside an event of the stepper, or inside a call of {@link Stepper.kill}. */
-  readonly onOutput: (stream: Stream, data: Buffer) => void;
-  readonly onEnd: (ending: Ending) => void;
-  readonly onProblem: (problem: Problem) => void;
-}
 
 /** One start of the command, with all its child processes. */
 interface Life extends SocketOwner {
@@ -221,17 +182,7 @@ export class Stepper {
   }
 
   #setUp(vdso: Buffer): void {
-    const { hasInput = false, machine, policy, view } = this.#options;
-    const { processors } = this.#options.threading ?? PLAIN_THREADING;
-    const [[host, ip] = ["localhost", "127.0.0.1"]] = view.hosts;
-    const recordsCalls = machine.observer.onCalls !== undefined;
-    const settings = { seed: machine.seed, host, ip, processors, hasInput, recordsCalls };
-    const firstSendBytes = this.#options.tcp?.firstSendBytes ?? policy.kernel.maxSendBytes;
-    this.#channel.post(configurationOf({ ...settings, firstSendBytes, policy: policy.kernel }));
-    this.#channel.post({ command: "loadVdso", data: vdso });
-    const binds = new Map([...view.binds, ...(this.#options.code?.binds ?? [])]);
-    for (const frame of viewFrames({ ...view, binds }, processors)) this.#channel.post(frame);
-    this.#channel.post({ command: "enterRoot", data: strings(view.dataFolder) });
+    for (const frame of setUpFrames(this.#options, vdso)) this.#channel.post(frame);
     const [first] = this.#ask();
     if (first?.type === "idle") return;
     const problem = first && problemOf(first, this.#name, this.#options.hostPathOf);
