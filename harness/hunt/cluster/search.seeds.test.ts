@@ -91,6 +91,7 @@ describe("the search on real nodes", () => {
       "maintenance",
       "every I/O site",
       "disk errors",
+      "failed reads",
       "torn writes",
     ]);
     expect(distinct(runs, (it) => it.faults)).toEqual(

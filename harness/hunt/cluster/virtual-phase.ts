@@ -47,8 +47,9 @@ const INTERRUPTED_SHARE = 1 / 4;
 const TOUR_EPISODES = { singleNodeSystem: 40, other: 10 } as const;
 /** In a cluster, a tour costs as much as an early run. */
 const FIRST_TOUR_RUN = 8;
+const DISK_ERRORS: readonly Kind[] = ["disk errors", "failed reads"];
 /** Other nodes repair most of what a disk error does, so a cluster gives such errors less work than the other parts. */
-const DISK_ERROR_WEIGHT = 1 / 4;
+const DISK_ERROR_WEIGHT = 1 / 6;
 /** A long lag costs about as much as a run. One run in `every` of each main workload has one. */
 const LONG_LAG_RUNS = { every: 4, shareOfOthers: 1 / 3 } as const;
 /** Earlier runs get neither the additional elections nor the retries, and so stay short. */
@@ -186,8 +187,8 @@ function withoutCrashes(at: Situation): Situation {
 
 /**
  * Half of the work goes to the kind that never runs out of new states: chains of failures, or the I/O sites of a single
- * node. The other half goes to what has not been tried yet, and then to the themes in turn. Disk errors are a
- * third part, if the run has that fault.
+ * node. The other half goes to what has not been tried yet, and then to the themes in turn. Disk errors are two
+ * more parts, if the run has that fault.
  */
 function nextEpisodes(at: Situation, { choices, isUsual, number, profile }: VirtualRun) {
   const { crashShare, startCost } = profile;
@@ -196,20 +197,20 @@ function nextEpisodes(at: Situation, { choices, isUsual, number, profile }: Virt
   const themes = THEMES.filter(
     (it) =>
       it !== open &&
-      it !== "disk errors" &&
+      !DISK_ERRORS.includes(it) &&
       (it !== "every I/O site" || number >= FIRST_TOUR_RUN) &&
       canUse(it, at, choices),
   );
   const named = canUse("untried", at, choices) ? (["untried"] as const) : themes;
   const parts = [
     ...(canUse(open, at, choices) ? [open] : []),
-    ...(canUse("disk errors", at, choices) ? ["disk errors" as const] : []),
+    ...DISK_ERRORS.filter((it) => canUse(it, at, choices)),
     ...(named.length > 0 ? ["themes" as const] : []),
   ];
   if (parts.length === 0) return { chosen: [], cost: 0 };
   const topic = isAlone ? "work alone" : "work";
   const part = choices.pick(topic, parts, (it) =>
-    it === "disk errors" && !isAlone ? DISK_ERROR_WEIGHT : 1,
+    isAlone || it === open || it === "themes" ? 1 : DISK_ERROR_WEIGHT,
   );
   const kind = part === "themes" ? choices.pick(`${topic} of theme`, named) : part;
   const tour = TOUR_EPISODES[isAlone && isUsual ? "singleNodeSystem" : "other"];
