@@ -22,6 +22,9 @@ test("docs/find-a-race.md: the story names the line, the run replays, and the fi
   expect(hunt.exitCode, hunt.stderr).toBe(1);
   expect(hunt.stdout).toMatch(/stalled for [\d.]+ ms at store\.go:(18|19)/);
   expect(hunt.stdout).toContain("overtaken by write");
+  expect(readFileSync(join(cwd, "results/hunts/cache/coverage.lcov"), "utf8")).toMatch(
+    /store\.go\n[\s\S]*DA:19,1/,
+  );
   const replay = await faultline("replay", "results/latest", "--trace");
   expect(replay.exitCode, replay.stderr).toBe(1);
   expect(replay.stdout + replay.stderr).toMatch(/stall a \w+ stalled for/);

@@ -126,9 +126,15 @@ export class Races {
     const faults = [...new Set(episodes.flatMap(({ steps }) => steps.map((it) => it.fault)))];
     const phase = { fromMs: 0, untilMs, episodes };
     const plan = {
-      ...{ ...base, ...load, faults, optionalFaults: faults, phases: [phase] },
-      ...{ timeLimitMs: untilMs + RECOVERY_MS, recoveryMs: RECOVERY_MS },
-      ...{ recoveryRate: RATE.inRecovery, extendsForFailover: false },
+      ...base,
+      ...load,
+      faults,
+      optionalFaults: faults,
+      phases: [phase],
+      timeLimitMs: untilMs + RECOVERY_MS,
+      recoveryMs: RECOVERY_MS,
+      recoveryRate: RATE.inRecovery,
+      extendsForFailover: false,
     };
     const told = { theme: "races", needsBurst: false, workloads: [plan.workload], choices: [] };
     return {

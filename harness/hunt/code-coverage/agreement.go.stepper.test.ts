@@ -21,7 +21,7 @@ async function measure(name, script) {
   const run = async () => runAlone(command, 1, {}, undefined, undefined, new RunCode({}));
   hunt.add((await withCoverage(hunt.covered, run)).covered);
   const { files, gaps, lcov } = hunt.finish(project);
-  expect(files).toMatchObject([{ source: { isNewer: false } }]);
+  expect(files).toMatchObject([{ builtMs: expect.any(Number), source: { isNewer: false } }]);
   const comparable = (counts) =>
     Object.fromEntries(
       counts

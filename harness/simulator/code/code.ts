@@ -5,7 +5,6 @@ export { ASM, agentBinds, installAgent, installedAgent } from "./jvm/installatio
 export { JvmAgent, withoutAgent } from "./jvm/jvm-agent.ts";
 export {
   type CodeListener,
-  type CoverageSink,
   collectCoverage,
   coverageOf,
 } from "./loaded-code.ts";

@@ -5,9 +5,17 @@ import { KIND } from "./table.ts";
 const SITES = 40;
 const END_US = 20e6;
 const POLICY = {
-  ...{ at: "line", isOwnCodeOnly: false, isBackgroundOnly: false, budgetPercent: 90 },
-  ...{ gapUs: 10_000, armedPercent: 100, skipOdds: 1e6, maxSkips: 1, firstRunOdds: 1e6 },
-  ...{ shortestUs: 1_000, longestUs: 2_000 },
+  at: "line",
+  isOwnCodeOnly: false,
+  isBackgroundOnly: false,
+  budgetPercent: 90,
+  gapUs: 10_000,
+  armedPercent: 100,
+  skipOdds: 1e6,
+  maxSkips: 1,
+  firstRunOdds: 1e6,
+  shortestUs: 1_000,
+  longestUs: 2_000,
 };
 const column = (of) => Uint32Array.from({ length: SITES }, (_, site) => of(site));
 /** The odd sites are in a background task of a dependency, which runs a hundredth as often. */

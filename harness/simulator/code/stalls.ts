@@ -77,8 +77,13 @@ export class Stalls {
     const us = this.#affordableUs(nowUs);
     if (us === 0) return "pass";
     const stall = {
-      ...{ digest: table.digest, index: site, ...placeOf(table, site) },
-      ...{ node: machine.node, unit, atNs: nowUs * 1_000, lengthNs: us * 1_000 },
+      digest: table.digest,
+      index: site,
+      ...placeOf(table, site),
+      node: machine.node,
+      unit,
+      atNs: nowUs * 1_000,
+      lengthNs: us * 1_000,
     };
     log.push(stall);
     machine.observer.onStall?.(stall);

@@ -85,7 +85,7 @@ export class NodeCode {
       if (table.why === "unreadable" || !isExpected) this.#listener.onNoSites(table);
       return NOTHING;
     }
-    const covered = coverageOf(table);
+    const covered = coverageOf(table, root + path);
     const known = this.#tables.findIndex((it) => it.table.digest === table.digest);
     const id = known === -1 ? this.#tables.push({ table, covered }) : known + 1;
     const arm = (sites: readonly number[]): void =>

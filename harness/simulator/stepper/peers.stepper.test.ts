@@ -26,8 +26,14 @@ async function twoNodes(scenario, network = {}) {
   const [n1, n2] = [scenario, "receive"].map(
     (it, at) =>
       new SteppedNode({
-        ...{ name: `n${at + 1}`, seed: 1, tcp, observer, policy: DEFAULT_POLICY },
-        ...{ simulation: { world, fail: expect.unreachable }, dataFolder: "/data", logs: [] },
+        name: `n${at + 1}`,
+        seed: 1,
+        tcp,
+        observer,
+        policy: DEFAULT_POLICY,
+        simulation: { world, fail: expect.unreachable },
+        dataFolder: "/data",
+        logs: [],
         launch: () => ({ command: ["./program", it, "/data"], env: {}, files: {}, project }),
         onEnd() {},
         onRefusal: (message) => seen.refusals.push(message),

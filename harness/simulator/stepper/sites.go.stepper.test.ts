@@ -12,9 +12,17 @@ const library = compileScenarios("sites", "-O2", "-shared", "-fPIC");
 copyFileSync(join(library, "program"), join(project, "library.so"));
 
 const STALLS = {
-  ...{ at: "line", isOwnCodeOnly: false, isBackgroundOnly: false, budgetPercent: 80 },
-  ...{ gapUs: 2_000, armedPercent: 100, skipOdds: 2, maxSkips: 3, firstRunOdds: 4 },
-  ...{ shortestUs: 2_000, longestUs: 8_000 },
+  at: "line",
+  isOwnCodeOnly: false,
+  isBackgroundOnly: false,
+  budgetPercent: 80,
+  gapUs: 2_000,
+  armedPercent: 100,
+  skipOdds: 2,
+  maxSkips: 3,
+  firstRunOdds: 4,
+  shortestUs: 2_000,
+  longestUs: 8_000,
 };
 
 beforeEach(() => void vi.stubEnv("FAULTLINE_STEPPER_CFLAGS", CHECKED_FLAGS));

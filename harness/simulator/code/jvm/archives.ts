@@ -64,6 +64,12 @@ export function archiveAt(path: string, nested = ""): Archive | null {
   return archive;
 }
 
+/** The jar itself, or the class that was compiled last. */
+export function newestFileAt(path: string): string | undefined {
+  const timeOf = (file: string) => statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  return contentAt(path)?.files.reduce((a, b) => (timeOf(a) > timeOf(b) ? a : b), "");
+}
+
 function contentAt(path: string) {
   try {
     const isFolder = statSync(path).isDirectory();

@@ -1,9 +1,10 @@
 import { posix } from "node:path";
 import { unescape as decodeUrl } from "node:querystring";
 import type { CodeListener } from "../loaded-code.ts";
+import { coverageOf } from "../loaded-code.ts";
 import { KIND, type NoSites } from "../table.ts";
 import { tableOfArchive } from "./archive-table.ts";
-import { type Archive, archiveAt } from "./archives.ts";
+import { type Archive, archiveAt, newestFileAt } from "./archives.ts";
 import { agentFiles, INSTALL_HINT, OLDEST_JAVA } from "./installation.ts";
 import { SiteStates, type Slots } from "./site-states.ts";
 
@@ -120,6 +121,8 @@ export class JvmAgent {
         "the node has no room for them in /run",
         "Load fewer jars, or write less to /run.",
       );
+    // Tells the hunt when the archive was built.
+    coverageOf(table, newestFileAt(this.#root + posix.resolve("/", path ?? "")));
     const has = (kind: number): boolean => table.kinds.some((it) => it & kind);
     if (!has(KIND.line) && has(KIND.own))
       this.#listener.onNoSites({
