@@ -59,10 +59,11 @@ export function historySteps(data: RunData, finding: ReportFinding, faults?: Fau
   ];
 }
 
+/** If the node survived its crashes, a later fault is the more likely cause, and needs the room. */
 function firstStartSteps(history: History): readonly Step[] {
   const note = harnessNotes(history).find((it) => it.note === "first-start");
   return (
-    note?.crashes.map(({ losses, text }) => ({
+    note?.crashes.slice(note.failure ? 0 : -1).map(({ losses, text }) => ({
       ...stepAt(0, note.node, `in its first start, ${text}`, "fault", WEIGHTS.fault),
       remarks: losses.map((it) => ({ text: it, ...NO_CODE })),
     })) ?? []
