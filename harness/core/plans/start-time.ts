@@ -20,7 +20,10 @@ export function isStartDate(given: unknown): given is Date | string {
 
 /** The result is `now`, or a time in ISO 8601. */
 export const startTimeSchema = z
-  .custom<Date | string>((it) => it === "now" || isStartDate(it), `expected ${EXPECTED_START_TIME}`)
+  .custom<Date | string>(
+    (it) => it === "now" || isStartDate(it),
+    `the value must be ${EXPECTED_START_TIME}`,
+  )
   .transform((it): string => (it === "now" ? it : new Date(it).toISOString()));
 
 /** The field of a plan that is made at the time `now`. */

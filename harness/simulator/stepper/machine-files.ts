@@ -124,7 +124,11 @@ const SETTINGS: Files = {
 };
 
 const PROCESS_FILES: Files = {
-  ...{ limits: [], maps: [], smaps: [], stat: [], status: [] },
+  limits: [],
+  maps: [],
+  smaps: [],
+  stat: [],
+  status: [],
   cgroup: ["0::/"],
   io: zeros("rchar wchar syscr syscw read_bytes write_bytes cancelled_write_bytes", ": "),
   oom_score_adj: ["0"],
@@ -137,7 +141,10 @@ const SOCKETS = [
 
 /** native/interfaces.c has the same interfaces and routes. */
 const NETWORK_FILES: Files = {
-  ...{ tcp: SOCKETS, tcp6: SOCKETS, udp: SOCKETS, udp6: SOCKETS },
+  tcp: SOCKETS,
+  tcp6: SOCKETS,
+  udp: SOCKETS,
+  udp6: SOCKETS,
   unix: ["Num       RefCount Protocol Flags    Type St Inode Path"],
   dev: [
     "Inter-|   Receive                                                |  Transmit",
