@@ -69,7 +69,7 @@ test.each([
   5,
   new Date(""),
 ])("refuses the startTime %s", (startTime) => {
-  expect(() => clock.with({ startTime })).toThrow(/startTime.*expected "now", or a date/s);
+  expect(() => clock.with({ startTime })).toThrow(/startTime.*must be "now", or a date/s);
 });
 
 test("an error about a certificate's dates gets a hint, in a log, from a client and at a start", async () => {

@@ -21,6 +21,8 @@ export const stallSchema = siteSchema.extend({
   remark: z.string(),
   node: z.string(),
   unit: z.enum(["goroutine", "thread"]),
+  /** Whether it has never used a socket. */
+  isBackground: z.boolean(),
   atNs: z.number(),
   lengthNs: z.number(),
 });

@@ -28,7 +28,7 @@ const stallPolicySchema = z
     budgetPercent: z.int().min(1).max(90),
     /** Shrinking leaves only these sites. In another build, it leaves their functions. */
     only: z.array(siteSchema.readonly()).readonly().exactOptional(),
-    /** Shrinking then leaves only so many stalls, from this time of the workload on. This holds only for the same build. */
+    /** Shrinking leaves only so many stalls, from this time of the workload on. */
     window: z.object({ fromMs: z.number().nonnegative(), count }).readonly().exactOptional(),
   })
   .readonly();

@@ -134,6 +134,8 @@ const networkSchema = z.object({
     { maxBytes: 65_536, splitPercent: 30 },
   ]),
   chunkGapUs: duration(20),
+  /** What the clients send arrives together, at multiples of this time. */
+  requestBatchUs: duration(1),
   /** The send buffer of a binary's new connection. The first two are what Linux gives a connection over Ethernet. */
   firstSendBytes: choices(bufferSchema).default([46_080, 87_040, 1_048_576]),
   /** Whether datagrams overtake each other without a fault too. */

@@ -20,12 +20,14 @@ import {
 } from "./search-space.ts";
 
 /**
- * The share of such runs in a hunt. Each costs a fraction of another run. A user who names faults wants those tested, and
+ * The share of such runs in a hunt. Each costs a fraction of another run, and of a cluster's even less. A user who names faults wants those tested, and
  * one who names code or no fault wants races.
  */
-const SHARES = { namedFaults: 1 / 6, usual: 3 / 4, aimed: 7 / 8 } as const;
+const SHARES = { namedFaults: 1 / 6, alone: 3 / 4, cluster: 5 / 6, aimed: 7 / 8 } as const;
 const OPERATIONS = 1_000;
-const RATE = { least: 150, most: 400, inRecovery: 40 } as const;
+const RATE = { least: 100, most: 300, inRecovery: 40 } as const;
+/** Requests arrive in small groups. For a single one, a runtime such as tokio would leave its other workers asleep. */
+const REQUEST_BATCH_US = 8_000;
 const RECOVERY_MS = 1_000;
 
 const BRIEF: StallPolicy = {
@@ -86,7 +88,6 @@ export class Races {
   readonly #hunt: ClusterHunt;
   readonly #capabilities: Capabilities;
   readonly #usual: Plan;
-  #runs = 0;
 
   constructor(hunt: ClusterHunt, capabilities: Capabilities, usual: Plan) {
     this.#hunt = hunt;
@@ -95,16 +96,17 @@ export class Races {
     this.hasSites = usual.driver === "sim" && hasCodeSites(hunt.subject.system, usual.settings);
   }
 
-  /** Call this once for each run. The first is never one of these. */
-  isDue(): boolean {
+  /** The first run is never one of these. */
+  isDue(earlierRuns: number): boolean {
     const { focus, subject } = this.#hunt;
     const { availability, binary, faults, optionalFaults, overload, thresholds } = this.#usual;
     // Stalls would count against the user's limits on latency and outages.
     if (!this.hasSites || binary || availability || overload || thresholds) return false;
+    const size = this.#usual.nodes.length > 1 ? "cluster" : "alone";
     const isNamed = !optionalFaults || Boolean(subject.definedFaults?.length);
-    const share = focus || faults.length === 0 ? "aimed" : isNamed ? "namedFaults" : "usual";
+    const share = focus || faults.length === 0 ? "aimed" : isNamed ? "namedFaults" : size;
     const dueAfter = (runs: number): number => Math.floor(runs * SHARES[share]);
-    return dueAfter(this.#runs) < dueAfter(++this.#runs);
+    return dueAfter(earlierRuns) < dueAfter(earlierRuns + 1);
   }
 
   plan(seed: number, choices: Choices): { plan: Plan; phases: readonly PlannedPhase[] } {
@@ -115,7 +117,7 @@ export class Races {
     const [leastKeys, mostKeys] = event.keys ?? FEW_KEYS;
     const drawn = {
       workload: base.workload,
-      concurrency: Math.max(2 * base.nodes.length, spread(5, 10)),
+      concurrency: Math.max(2 * base.nodes.length, spread(6, 10)),
       keyCount: spread(leastKeys, mostKeys),
       rate: spread(RATE.least, RATE.most),
     };
@@ -217,7 +219,7 @@ export function withSites(
     // A runtime with one worker thread has nothing that could overtake a stalled task.
     threadings: [{ processors: 2, stallsAnywhere: false }],
     // Late packets would make requests overlap, and the checker would excuse their order.
-    network: { ...network, tails: network.tails.slice(0, 1) },
+    network: { ...network, tails: network.tails.slice(0, 1), requestBatchUs: REQUEST_BATCH_US },
   };
   return { ...plan, stepper: { ...stepper, policy, sites } };
 }

@@ -102,7 +102,7 @@ export class Search {
     const isFirst = this.#count === 0;
     const seed = this.#firstSeed + this.#count++;
     this.#knowledge.nextSeed = Math.max(this.#knowledge.nextSeed, seed + 1);
-    const { phases, plan } = this.#races.isDue()
+    const { phases, plan } = this.#races.isDue(seed - this.#firstSeed)
       ? this.#races.plan(
           seed,
           new Choices(this.#knowledge.choices, random(seed, "search", "races")),

@@ -78,7 +78,7 @@ test("a shrunk policy keeps its site and its time, and after a rebuild its funct
   expect(stallsOf({ only: [site], window, firstRunOdds: 1 })).toMatchObject([
     { line: 3, atNs: 5e9 },
   ]);
-  const rebuilt = stallsOf({ only: [{ ...site, digest: "older" }], window });
+  const rebuilt = stallsOf({ only: [{ ...site, digest: "older" }] });
   expect([distinct(rebuilt, "function"), distinct(rebuilt, "line").length]).toEqual([
     ["compact"],
     SITES / 2,

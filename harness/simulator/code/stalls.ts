@@ -82,6 +82,7 @@ export class Stalls {
       ...placeOf(table, site),
       node: machine.node,
       unit,
+      isBackground,
       atNs: nowUs * 1_000,
       lengthNs: us * 1_000,
     };
@@ -92,9 +93,9 @@ export class Stalls {
 
   #isAllowed(nowUs: number): boolean {
     const { log, policy } = this.#options;
-    const { only, window } = policy;
+    const { window } = policy;
     if (this.#startedUs === undefined || nowUs >= this.#untilUs) return false;
-    if (!window || !only?.some((it) => this.#loaded.has(it.digest))) return true;
+    if (!window) return true;
     return nowUs >= this.#startedUs + window.fromMs * 1_000 && log.length < window.count;
   }
 
@@ -151,11 +152,16 @@ export class Stalls {
     const wanted = KIND.stallable | KIND[at] | (needsOwn ? KIND.own : 0);
     const isInFocus = focusOn(table, focus);
     const isKept = (site: number): boolean =>
-      only?.some((it) => it.function === table.texts[table.functions[site] as number]) ?? true;
+      only?.some((it) => outerOf(it.function) === outerOf(placeOf(table, site).function)) ?? true;
     const sites: number[] = [];
     table.kinds.forEach((kinds, site) => {
       if ((kinds & wanted) === wanted && isInFocus(site) && isKept(site)) sites.push(site);
     });
     return sites;
   }
+}
+
+/** Compilers number closures, so an edit can rename them. */
+function outerOf(name: string): string {
+  return name.replace(/(\.(func|deferwrap|gowrap)\d|::\{|\$\d).*/, "");
 }

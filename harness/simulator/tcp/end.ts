@@ -214,7 +214,7 @@ export class End {
     const head = options.io?.onSent(segment);
     this.#process?.machine.contentHash?.addSent(segment);
     const { eventCount: sentIn, nowUs } = options.world;
-    let dueUs = nowUs + links.delayUs(link);
+    let dueUs = links.arrivalUs(link, nowUs);
     if (head) {
       const first = { data: data.subarray(0, head.bytes), segment: null, onRead: head.onRead };
       this.#queue.push({ kind: "data", ...first, dueUs, sentIn });

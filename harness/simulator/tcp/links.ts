@@ -88,6 +88,12 @@ export class Links {
     }
   }
 
+  /** When the data that is sent now arrives. */
+  arrivalUs(link: Link, nowUs: number): number {
+    const batchUs = link.from === CLIENT && link.to !== CLIENT ? this.policy.requestBatchUs : 1;
+    return Math.ceil((nowUs + this.delayUs(link)) / batchUs) * batchUs;
+  }
+
   /** Replaces the current partition. */
   partition(grudge: Grudge): void {
     for (const link of this.#links.values()) link.isBlocked = false;

@@ -27,7 +27,7 @@ export interface LiveFailure {
   /** The time of the first wrong result. Undefined if only the end of the run showed the failure. */
   readonly atMs: number | undefined;
   /** As {@link suspectStalls} orders them. */
-  readonly stalls: readonly Stall[];
+  readonly suspects: readonly Stall[];
   readonly plan: Plan;
   readonly folder: RunFolder;
   readonly execution: Execution;
@@ -98,8 +98,8 @@ export class LiveRunner {
           );
           const group = failedGroupOf(result?.findings ?? [], history, plan);
           const atMs = firstMomentMs(result?.findings ?? [], history);
-          const stalls = suspectStalls(result?.findings ?? [], history);
-          return { outcome: { plan, folder, execution, group, atMs, stalls }, text, injected };
+          const suspects = suspectStalls(result?.findings ?? [], history);
+          return { outcome: { plan, folder, execution, group, atMs, suspects }, text, injected };
         }
         run = { outcome, text, injected };
       }

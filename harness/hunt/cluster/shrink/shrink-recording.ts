@@ -81,22 +81,22 @@ export async function shrinkRecording(
       onSmallest: (it) =>
         printStatus(`Smallest so far: ${sizeOf(it.plan, injectedIn(it).length)}; ${rateText(it)}.`),
     };
-    const policy = replayed.stepper?.sites?.stalls;
-    const stalls = history ? suspectStalls(named?.findings ?? [], history) : [];
-    const shrunk = policy
-      ? await shrinkStalls({ ...trying, plan: replayed, policy, stalls, atMs })
-      : await shrink({
-          ...trying,
-          timelines:
-            replayed.schedule === null && history
-              ? [timelineOfPhases(replayed, history, atMs)]
-              : [scheduled(withLeaderTargets(plan, recording)), scheduled(plan)],
-          atMs,
-          failedGroup: history
-            ? failedGroupOf(named?.findings ?? [], history, replayed)?.firstKey
-            : undefined,
-          usesKeys,
-        });
+    const suspects = history ? suspectStalls(named?.findings ?? [], history) : [];
+    const shrunk =
+      history && replayed.stepper?.sites?.stalls
+        ? await shrinkStalls({ ...trying, plan: replayed, history, suspects, atMs })
+        : await shrink({
+            ...trying,
+            timelines:
+              replayed.schedule === null && history
+                ? [timelineOfPhases(replayed, history, atMs)]
+                : [scheduled(withLeaderTargets(plan, recording)), scheduled(plan)],
+            atMs,
+            failedGroup: history
+              ? failedGroupOf(named?.findings ?? [], history, replayed)?.firstKey
+              : undefined,
+            usesKeys,
+          });
     const end = interrupt.aborted ? "interrupt" : shrunk.end;
     const { failure, failures = 0, runs = 0 } = shrunk.smallest ?? {};
     const measured = isSimulated && { failureRate: { failures, runs } };

@@ -1,57 +1,53 @@
 // Shrinks a run with stalls at code sites. Removing one stall changes all that follows, so this first finds the sites
 // whose stalls fail again and again, and then looks for a run that fails with one or two stalls there.
 
+import type { History } from "../../../core/history/history.ts";
+import { stallsIn } from "../../../core/history/notes.ts";
+import { isWrite } from "../../../core/history/operation-types.ts";
 import type { Site, Stall } from "../../../core/history/stalls.ts";
 import { NS_PER_MS } from "../../../core/ids.ts";
 import type { StallPolicy } from "../../../core/plans/code-sites.ts";
 import { type Plan, withStalls } from "../../../core/plans/plan.ts";
 import { withOtherNoise } from "../../regression/similar-runs.ts";
-import type { LiveFailure } from "./runner.ts";
 import type { Shrunk } from "./shrink.ts";
 import { type Candidate, type TrialOptions, Trials } from "./trials.ts";
 
-type Evidence = Pick<LiveFailure, "atMs" | "plan" | "stalls">;
+interface Failure {
+  readonly plan: Plan;
+  readonly atMs: number | undefined;
+  readonly history: History;
+  /** Those before the wrong result, with the likeliest cause first. */
+  readonly suspects: readonly Stall[];
+}
 
-interface StallShrinkOptions extends TrialOptions, Evidence {
-  readonly policy: StallPolicy;
+interface StallShrinkOptions extends TrialOptions, Failure {
   readonly onSmallest: (candidate: Candidate) => void;
 }
 
-const FIRST_SUSPECTS = 4;
-const ROUNDS = 4;
-const WINDOW_TRIES = 80;
-/** Of those tries, for a single stall at a single site. The others have two. */
-const SINGLE_TRIES = 24;
+const FIRST_SUSPECTS = 3;
+const SITE_ROUNDS = 3;
+/** A response that was on its way when a stall began has not overtaken it. */
+const IN_FLIGHT_NS = 2e6;
+/** Only the first tries have a single stall. */
+const TRIES = { single: 24, all: 160 } as const;
 const MARGIN_MS = 300;
 const RATE_RUNS = 6;
 /** The shares of the budget that are kept for the search in time, and then for the failure rate. */
 const KEPT = { forTime: 0.45, forRate: 0.1 } as const;
 
 export async function shrinkStalls(options: StallShrinkOptions): Promise<Shrunk> {
-  const { onSmallest, plan } = options;
-  const trials = new Trials(options);
-  const budgetMs = options.leftMs();
-  trials.reservedMs = KEPT.forTime * budgetMs;
+  const search = new StallSearch(options);
+  const { trials } = search;
+  const [{ plan }, budgetMs] = [options, options.leftMs()];
   const original = trials.of(plan);
-  let smallest = null as Candidate | null;
-  /** Runs a plan until it has failed, or has had so many runs. */
-  const fails = async (tried: Plan, runs = 1): Promise<boolean> => {
-    const it = trials.of(tried);
-    while (it.failures === 0 && it.runs + it.unknowns < runs) if (!(await trials.run(it))) break;
-    if (it.failures === 0) return false;
-    smallest = it;
-    onSmallest(it);
-    return true;
-  };
-  const latest = (): Evidence => smallest?.failure ?? options;
-  const needsStalls = !(await fails(withStalls(plan, null)));
-  if (needsStalls) await narrowSites(options, latest, fails);
+  trials.reservedMs = KEPT.forTime * budgetMs;
+  if (!(await search.fails(withStalls(plan, null)))) await search.narrowSites();
   trials.reservedMs = KEPT.forRate * budgetMs;
-  if (plan.faults.length > 0) await fails(withoutFaults(latest().plan));
-  if (needsStalls && smallest) await narrowTime(latest(), fails);
-  else await fails(endingAt(latest().plan, latest().atMs));
-  await dropOne(latest(), fails);
-  const { end } = trials;
+  if (plan.faults.length > 0) await search.fails(withoutFaults(search.latest.plan));
+  await search.fails(endingAt(search.latest.plan, search.latest.atMs));
+  await search.narrowTime();
+  await search.dropOne();
+  const [{ end }, { smallest }] = [trials, search];
   trials.reservedMs = 0;
   if (smallest === null) return { original, smallest, end, runs: trials.runs };
   // The runs that measure the rate have other noise, and many stalls again.
@@ -60,83 +56,121 @@ export async function shrinkStalls(options: StallShrinkOptions): Promise<Shrunk>
   return { original, smallest: Object.assign(smallest, { failure }), end, runs: trials.runs };
 }
 
-type Fails = (plan: Plan, runs?: number) => Promise<boolean>;
+/** Each step starts from the latest failure. */
+class StallSearch {
+  readonly trials: Trials;
+  smallest: Candidate | null = null;
+  latest: Failure;
+  readonly #options: StallShrinkOptions;
 
-/** Each failure says anew which sites are likely. */
-async function narrowSites(
-  { plan, policy }: StallShrinkOptions,
-  latest: () => Evidence,
-  fails: Fails,
-) {
-  const { window: _, ...usual } = policy;
-  const shortestUs = Math.max(policy.shortestUs, Math.round(policy.longestUs / 4));
-  const failsAt = (only: readonly Site[], runs: number) => {
-    // A few sites must not use up the budget, or a rare one among them would never stall.
-    const gapUs = 2 * policy.gapUs;
-    const aimed = { only, gapUs, shortestUs, armedPercent: 100, firstRunOdds: 1, skipOdds: 4 };
-    return fails(withStalls(plan, { ...usual, ...aimed }), runs);
-  };
-  for (let round = 1, count = Infinity; round <= ROUNDS && count > 1; round++) {
-    const suspects = suspectsOf(latest());
-    for (const part of partsOf(suspects, round).filter(({ length }) => length < count)) {
-      if (!(await failsAt(part, round))) continue;
-      [round, count] = [0, part.length];
-      break;
+  constructor(options: StallShrinkOptions) {
+    this.#options = this.latest = options;
+    this.trials = new Trials(options);
+  }
+
+  /** Runs a plan until it has failed, or has had so many runs. */
+  async fails(plan: Plan, runs = 1): Promise<boolean> {
+    const it = this.trials.of(plan);
+    while (it.failures === 0 && it.runs + it.unknowns < runs)
+      if (!(await this.trials.run(it))) break;
+    if (it.failure === undefined) return false;
+    if (it !== this.smallest) this.#options.onSmallest(it);
+    this.smallest = it;
+    this.latest = { ...it.failure, history: it.failure.execution.history };
+    return true;
+  }
+
+  /** Each failure says anew which sites are likely. */
+  async narrowSites(): Promise<void> {
+    const { plan } = this.#options;
+    const { window: _, ...policy } = policyOf(plan) as StallPolicy;
+    const shortestUs = Math.max(policy.shortestUs, Math.round(policy.longestUs / 4));
+    const aimed = { ...policy, shortestUs, armedPercent: 100, firstRunOdds: 1, skipOdds: 4 };
+    for (let round = 1, count = Infinity; round <= SITE_ROUNDS && count > 1; round++)
+      for (const only of partsOf(this.latest, round)) {
+        const tried = withStalls(plan, { ...aimed, only });
+        if (only.length >= count || !(await this.fails(tried, round))) continue;
+        [round, count] = [0, only.length];
+        break;
+      }
+  }
+
+  /** The tries start just before a suspect. Without faults, most start earlier, which is cheaper. */
+  async narrowTime(): Promise<void> {
+    const { atMs = Infinity, history, plan, suspects } = this.latest;
+    const [first] = stallsIn(history) ?? [];
+    if (!first || suspects.length === 0) return;
+    const window = { fromMs: policyOf(plan)?.window?.fromMs ?? 0, count: suspects.length };
+    if (suspects.length <= 2 && (await this.fails(changed(plan, { window })))) return;
+    const likely = suspects.slice(0, FIRST_SUSPECTS);
+    const sites = policyOf(plan)?.only ?? sitesOf(likely);
+    for (let attempt = 0; attempt < TRIES.all; attempt++) {
+      const suspect = likely[attempt % likely.length] as Stall;
+      const isSingle = attempt < TRIES.single && (sites.length === 1 || attempt % 2 === 0);
+      const lateMs = startMsOf(suspect);
+      const isEarly = attempt % 4 !== 0 && plan.faults.length === 0;
+      const startMs = isEarly ? Math.min(lateMs, startMsOf(first) + MARGIN_MS) : lateMs;
+      // With other noise, a rare site runs a little earlier or later.
+      const fromMs = Math.max(0, startMs - ((attempt * 37) % MARGIN_MS));
+      const shorter = endingAt(withOtherNoise(plan, attempt), atMs - lateMs + startMs);
+      const only = isSingle ? sitesOf([suspect]) : sites;
+      if (await this.fails(stallingFrom(shorter, only, fromMs, isSingle ? 1 : 2))) return;
     }
+  }
+
+  async dropOne(): Promise<void> {
+    const { plan, suspects } = this.latest;
+    for (const it of policyOf(plan)?.window?.count === 2 ? suspects : [])
+      if (await this.fails(stallingFrom(plan, sitesOf([it]), startMsOf(it), 1))) return;
   }
 }
 
-/** The most likely first. */
-function suspectsOf({ stalls }: Evidence): readonly Site[] {
+/**
+ * Groups of sites, with the likeliest first. A stall under a lock can expose a race too, through the threads that pile up
+ * behind it. But that is rare, and points at the wrong line, so the sites at which writes can overtake a thread come first.
+ */
+function partsOf({ history, suspects }: Failure, round: number): readonly (readonly Site[])[] {
+  const writtenNs = history.operations.flatMap(({ completion, invoke }) =>
+    completion?.type === "ok" && isWrite(invoke) ? completion.time : [],
+  );
+  const stalls = [...suspects, ...(stallsIn(history) ?? [])];
+  const overtaken = stalls.filter(({ atNs, lengthNs }) =>
+    writtenNs.some((ns) => atNs + IN_FLIGHT_NS < ns && ns < atNs + lengthNs),
+  );
+  const sites = sitesOf([...overtaken, ...stalls]);
+  const parts: (readonly Site[])[] = [];
+  const first = sites.length > FIRST_SUSPECTS + 1 ? FIRST_SUSPECTS : 1;
+  for (let start = 0, end = first; start < sites.length; [start, end] = [end, 2 * end])
+    parts.push(sites.slice(start, end));
+  // Among busy sites, a background task would get few stalls.
+  const background = [overtaken, stalls].map((some) =>
+    sitesOf(some.filter((it) => it.isBackground)),
+  );
+  // A race that needs two sites may need two parts.
+  const rests = round === 1 ? [] : parts.map((part) => sites.filter((it) => !part.includes(it)));
+  const all = [...parts.slice(0, 1), ...background, ...parts.slice(1), ...rests.reverse()];
+  return all.filter(({ length }) => length > 0);
+}
+
+function policyOf({ stepper }: Plan): StallPolicy | undefined {
+  return stepper?.sites?.stalls;
+}
+
+function changed(plan: Plan, changes: Partial<StallPolicy>): Plan {
+  const policy = policyOf(plan);
+  return policy ? withStalls(plan, { ...policy, ...changes }) : plan;
+}
+
+function stallingFrom(plan: Plan, only: readonly Site[], fromMs: number, count: number): Plan {
+  return changed(plan, { only, window: { fromMs, count }, armedPercent: 100, firstRunOdds: 1 });
+}
+
+function sitesOf(stalls: readonly Stall[]): readonly Site[] {
   const sites = stalls.map(
     ({ digest, file, function: name, index }) =>
       [`${digest} ${index}`, { digest, index, file, function: name }] as const,
   );
   return [...new Map(sites).values()];
-}
-
-/** Parts that grow with the distance from the failure. A race that needs two sites may need two parts. */
-function partsOf(sites: readonly Site[], round: number): readonly (readonly Site[])[] {
-  const first = sites.length > FIRST_SUSPECTS ? FIRST_SUSPECTS : 1;
-  const parts: (readonly Site[])[] = [];
-  for (let start = 0, end = first; start < sites.length; [start, end] = [end, 2 * end])
-    parts.push(sites.slice(start, end));
-  if (round === 1 || parts.length < 3) return parts;
-  return [...parts, ...parts.map((part) => sites.filter((it) => !part.includes(it))).reverse()];
-}
-
-/** The first try keeps the time of the likeliest stall. Most others are earlier, which makes them cheaper. */
-async function narrowTime({ atMs, plan, stalls }: Evidence, fails: Fails) {
-  const policy = plan.stepper?.sites?.stalls;
-  const failedMs = atMs ?? plan.timeLimitMs - plan.recoveryMs;
-  if (!policy?.only) return;
-  const sites = policy.only.length;
-  const tryWith = (fromMs: number, count: number, endMs: number, attempt: number) => {
-    const noisy = endingAt(withOtherNoise(plan, attempt), endMs);
-    return fails(withStalls(noisy, { ...policy, window: { fromMs, count } }));
-  };
-  if (stalls.length <= 2 && (await tryWith(0, Math.max(1, stalls.length), failedMs, 0))) return;
-  const startsMs = stalls.map(startMsOf);
-  const [likelyMs, firstMs] = [startsMs[0] ?? 0, Math.min(...startsMs)];
-  for (let attempt = 0; attempt < WINDOW_TRIES; attempt++) {
-    const isEarly = attempt % 8 !== 0 && plan.faults.length === 0;
-    const fromMs = isEarly ? Math.min(likelyMs, firstMs + MARGIN_MS) : likelyMs;
-    const count = sites === 1 && attempt < SINGLE_TRIES ? 1 : 2;
-    // With other noise, a rare site runs a little earlier or later.
-    const leadMs = attempt === 0 ? 0 : Math.min(fromMs, (attempt * 37) % MARGIN_MS);
-    if (await tryWith(fromMs - leadMs, count, fromMs + failedMs - likelyMs, attempt)) return;
-  }
-}
-
-async function dropOne({ plan, stalls }: Evidence, fails: Fails): Promise<void> {
-  const policy = plan.stepper?.sites?.stalls;
-  if (policy?.window?.count !== 2) return;
-  for (const stall of stalls) {
-    const only =
-      policy.only?.filter((it) => it.digest === stall.digest && it.index === stall.index) ?? [];
-    for (const fromMs of [startMsOf(stall), policy.window.fromMs])
-      if (await fails(withStalls(plan, { ...policy, only, window: { fromMs, count: 1 } }))) return;
-  }
 }
 
 function startMsOf({ atNs }: Stall): number {
@@ -145,7 +179,7 @@ function startMsOf({ atNs }: Stall): number {
 
 function endingAt(plan: Plan, atMs = Infinity): Plan {
   const { phases, recoveryMs, timeLimitMs } = plan;
-  const untilMs = Math.min(timeLimitMs - recoveryMs, Math.ceil(atMs + MARGIN_MS));
+  const untilMs = Math.min(timeLimitMs - recoveryMs, Math.ceil(Math.max(0, atMs) + MARGIN_MS));
   const shorter = phases && { phases: phases.map((it) => ({ ...it, untilMs })) };
   return { ...plan, ...shorter, timeLimitMs: untilMs + recoveryMs };
 }
