@@ -27,7 +27,7 @@ test("docs/find-a-race.md: the story names the line, the run replays, and the fi
   );
   const replay = await faultline("replay", "results/latest", "--trace");
   expect(replay.exitCode, replay.stderr).toBe(1);
-  expect(replay.stdout + replay.stderr).toMatch(/stall a \w+ stalled for/);
+  expect(replay.stdout + replay.stderr).toMatch(/thread +a \w+ stalled for/);
 
   const [source, page] = [join(cwd, "store.go"), join(packageRoot(), "docs/find-a-race.md")];
   const [, fill, unlock] = /```go\n(.*\n)(.*\n)```/.exec(readFileSync(page, "utf8"));

@@ -4,8 +4,6 @@ import type { CrashPoint, InjectionOf } from "../../core/faults/fault-types.ts";
 import type { NodeId } from "../../core/ids.ts";
 import type { ProcessState, Verification } from "../cluster.ts";
 
-/** How long a node fault waits for the first call. Servers that sync in the background do so about once a second. */
-export const CALL_TIMEOUT_MS = 2_000;
 /** How long a server runs on after a disk error has been healed. */
 export const AFTER_ERROR_MS = 1_000;
 

@@ -94,3 +94,6 @@ export function matchesFile(pattern: string, file: string): boolean {
   const source = pattern.replaceAll(/\*\*\/?|\W/g, (it) => wildcards[it] ?? `\\${it}`);
   return new RegExp(`${pattern.includes("/") ? "^" : "(^|/)"}${source}$`).test(file);
 }
+
+/** How long a node fault waits for the first call. Servers that sync in the background do so about once a second. */
+export const CALL_TIMEOUT_MS = 2_000;

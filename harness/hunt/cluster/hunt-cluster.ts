@@ -147,7 +147,9 @@ async function followUp({ finds, hunt, usual }: ClusterOutcome, observers: Clust
   const violations = finds.filter((it) => it.isViolation);
   // Each replay of a stuck node waits long for it, which must not take the time of a violation.
   const stuck = finds.filter((it) => it.fingerprint.includes("/stuck"));
-  const shrinkable = violations.length > 0 ? violations : stuck.slice(0, 1);
+  // Only shrinking tells which stall made a node exit.
+  const stalled = finds.filter((it) => it.plan.stepper?.sites?.stalls);
+  const shrinkable = violations.length > 0 ? violations : [...stuck, ...stalled].slice(0, 1);
   const budgetMs = hunt.shrinkBudgetMs / shrinkable.length;
   for (const find of shrinkable)
     if (hunt.shrink && !interrupt.aborted)

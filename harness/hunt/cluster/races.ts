@@ -65,7 +65,7 @@ const EVENTS: readonly Event[] = [
   { name: "no fault" },
   {
     name: "a restart among stalls",
-    step: { faults: ["kill", ["terminate", "power-loss"]], delay: [0.05, 0.4] },
+    step: { faults: ["kill", ["terminate", "power-loss"]], delay: [0.1, 0.7] },
     keys: [6, 24],
   },
   { name: "maintenance among stalls", step: { faults: ["maintenance"], delay: [0.05, 0.3] } },

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { CALL_TIMEOUT_MS } from "../../cluster/server/disk-faults.ts";
 import { readEvidence } from "../../core/faults/evidence.ts";
+import { CALL_TIMEOUT_MS } from "../../core/faults/io-sites.ts";
 import { wordOption } from "../fault-options.ts";
 import { KILLING_FAULT, processFault } from "../processes/process-fault.ts";
 

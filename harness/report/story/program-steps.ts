@@ -49,6 +49,7 @@ function textOf(event: TraceEvent, index: TraceIndex): string | null {
 export function localText({ detail, of, type }: Extract<TraceEvent, { kind: "local" }>): string {
   if (of === "file") return `${type} ${detail.replace(DATA_FOLDER, "")}`;
   if (of === "timer") return `${type} of ${detail} fires`;
+  if (of === "thread") return detail;
   if (type === "connect") return `connects to ${detail}`;
   if (type === "close") return `closes its connection to ${detail}`;
   return type === "closed"

@@ -1,8 +1,9 @@
 // The faults that fail or delay the disk calls of a stepped node.
 
 import type { Verification } from "../../cluster/cluster.ts";
-import { AFTER_ERROR_MS, CALL_TIMEOUT_MS, notReached } from "../../cluster/server/disk-faults.ts";
+import { AFTER_ERROR_MS, notReached } from "../../cluster/server/disk-faults.ts";
 import type { InjectionOf } from "../../core/faults/fault-types.ts";
+import { CALL_TIMEOUT_MS } from "../../core/faults/io-sites.ts";
 import { sleep, withDeadline } from "../../core/time/waiting.ts";
 import type { Tampering } from "../stepper/disk/call-faults.ts";
 import { ENDINGS, end, restartAfter, type SteppedTarget } from "./service-faults.ts";

@@ -4,7 +4,6 @@ import { SerialQueue } from "../../../cluster/common/serial-queue.ts";
 import { STALE_MS } from "../../../cluster/server/data-files/snapshot.ts";
 import {
   AFTER_ERROR_MS,
-  CALL_TIMEOUT_MS,
   keepsMetadata,
   notReached,
   pointsText,
@@ -12,7 +11,11 @@ import {
 import { HarnessError } from "../../../core/errors.ts";
 import type { CrashPoint, InjectionOf, NodeFault } from "../../../core/faults/fault-types.ts";
 import { ONLY_SYNCS_AND_WRITES } from "../../../core/faults/fault-types.ts";
-import { isSyncOrRename, ONLY_SYNCS_AND_RENAMES } from "../../../core/faults/io-sites.ts";
+import {
+  CALL_TIMEOUT_MS,
+  isSyncOrRename,
+  ONLY_SYNCS_AND_RENAMES,
+} from "../../../core/faults/io-sites.ts";
 import type { Seed } from "../../../core/random.ts";
 import type { JsonObject } from "../../../core/values/json.ts";
 import type { DockerNode } from "../docker-node.ts";

@@ -8,6 +8,7 @@ import type { Site, Stall } from "../../../core/history/stalls.ts";
 import { NS_PER_MS } from "../../../core/ids.ts";
 import type { StallPolicy } from "../../../core/plans/code-sites.ts";
 import { type Plan, withStalls } from "../../../core/plans/plan.ts";
+import { cachedTable, KIND, placeOf } from "../../../simulator/code/code.ts";
 import { withOtherNoise } from "../../regression/similar-runs.ts";
 import type { Shrunk } from "./shrink.ts";
 import { type Candidate, type TrialOptions, Trials } from "./trials.ts";
@@ -30,6 +31,8 @@ const SITE_ROUNDS = 3;
 const IN_FLIGHT_NS = 2e6;
 /** Only the first tries have a single stall. */
 const TRIES = { single: 24, all: 160 } as const;
+/** With longer stalls at each of its sites, a task would never finish before the next crash. */
+const AMONG_FAULTS_US = 51_000;
 const MARGIN_MS = 300;
 const RATE_RUNS = 6;
 /** The shares of the budget that are kept for the search in time, and then for the failure rate. */
@@ -84,11 +87,31 @@ class StallSearch {
   async narrowSites(): Promise<void> {
     const { plan } = this.#options;
     const { window: _, ...policy } = policyOf(plan) as StallPolicy;
-    const shortestUs = Math.max(policy.shortestUs, Math.round(policy.longestUs / 4));
-    const aimed = { ...policy, shortestUs, armedPercent: 100, firstRunOdds: 1, skipOdds: 4 };
+    const longestUs = Math.min(
+      policy.longestUs,
+      plan.faults.length > 0 ? AMONG_FAULTS_US : Infinity,
+    );
+    const shortestUs = Math.round(longestUs / 4);
+    const aimed = {
+      ...policy,
+      shortestUs,
+      longestUs,
+      armedPercent: 100,
+      firstRunOdds: 1,
+      skipOdds: 4,
+    };
+    const unlocks = sitesAfterUnlocks(this.latest.suspects.slice(0, 2 * FIRST_SUSPECTS));
+    // A background task runs seldom, so it gets a second run.
+    const failsAtUnlocks = (isBackgroundOnly: boolean) =>
+      this.fails(
+        withStalls(plan, { ...aimed, isBackgroundOnly, only: unlocks }),
+        isBackgroundOnly ? 2 : 1,
+      );
+    if (unlocks.length > 0 && !(await failsAtUnlocks(true))) await failsAtUnlocks(false);
+    const { isBackgroundOnly } = policyOf(this.latest.plan) ?? policy;
     for (let round = 1, count = Infinity; round <= SITE_ROUNDS && count > 1; round++)
       for (const only of partsOf(this.latest, round)) {
-        const tried = withStalls(plan, { ...aimed, only });
+        const tried = withStalls(plan, { ...aimed, isBackgroundOnly, only });
         if (only.length >= count || !(await this.fails(tried, round))) continue;
         [round, count] = [0, only.length];
         break;
@@ -126,9 +149,23 @@ class StallSearch {
 }
 
 /**
- * Groups of sites, with the likeliest first. A stall under a lock can expose a race too, through the threads that pile up
- * behind it. But that is rare, and points at the wrong line, so the sites at which writes can overtake a thread come first.
+ * A stall under a lock can expose a race too: a thread that has queued up takes the lock at its next release. That fails
+ * seldom, and points at the wrong line, so the releases in the same files are the best guess.
  */
+function sitesAfterUnlocks(stalls: readonly Stall[]): readonly Site[] {
+  const files = new Set(stalls.map((it) => it.file));
+  const wanted = KIND.sync | KIND.stallable;
+  return [...new Set(stalls.map((it) => it.digest))].flatMap((digest) => {
+    const table = cachedTable(digest);
+    return [...(table?.kinds ?? [])].flatMap((kinds, index) => {
+      const place = table && (kinds & wanted) === wanted ? placeOf(table, index) : null;
+      const fits = place && files.has(place.file) && /^after .*unlock/i.test(place.remark);
+      return fits ? { digest, index, file: place.file, function: place.function } : [];
+    });
+  });
+}
+
+/** Groups of sites, with the likeliest first: the suspects at which writes have overtaken a thread. */
 function partsOf({ history, suspects }: Failure, round: number): readonly (readonly Site[])[] {
   const writtenNs = history.operations.flatMap(({ completion, invoke }) =>
     completion?.type === "ok" && isWrite(invoke) ? completion.time : [],
