@@ -46,7 +46,7 @@ const requestOf = (system, options) =>
 async function runsOf(
   system,
   options = {},
-  { count = 12, knowledge = noKnowledge(), observe } = {},
+  { count = 12, keepsRaces = false, knowledge = noKnowledge(), observe } = {},
 ) {
   const search = new Search(
     await requestOf(system, { on: "local", ...options }),
@@ -54,7 +54,10 @@ async function runsOf(
     knowledge,
   );
   return Array.from({ length: count }, () => {
-    const run = search.next({ leftMs: 600_000, overheadMs: 5_000 });
+    const next = () => search.next({ leftMs: 600_000, overheadMs: 5_000 });
+    let run = next();
+    // A JVM has runs with stalls only where its agent is installed.
+    while (run.plan.stepper?.sites?.stalls && !keepsRaces) run = next();
     const episodes = run.phases.flatMap(({ episodes, fromMs }, phase) =>
       episodes.map(({ steps }, position) => ({ phase, position, steps, atMs: fromMs + position })),
     );
@@ -395,6 +398,22 @@ describe("the search in the simulator", () => {
     expect(native).toHaveLength(1);
     expect(jvm).toEqual([jvm[0], jvm[0]]);
   });
+
+  it.each([
+    [{}, 0, "FRRRRRFRRRRR"],
+    [{ nodeCount: 1 }, 0, "FRRRFRRRFRRR"],
+    [{ faults: "kill" }, 0, "FFFFFRFFFFFR"],
+    [{ focus: "log" }, 0, "FRRRRRRRFRRR"],
+    [{}, undefined, "FFFFFFFFFFFF"],
+  ])(
+    "with %j and %s stalls so far, orders faults and races as %s",
+    async (given, stalls, order) => {
+      const observed = { keepsRaces: true, observe: () => ({ stalls }) };
+      const runs = await runsOf(varied, { on: "sim", ...given }, observed);
+      const plans = runs.map(({ plan }) => planSchema.parse(plan));
+      expect(plans.map((it) => (it.stepper.sites.stalls ? "R" : "F")).join("")).toBe(order);
+    },
+  );
 
   it("gives a JVM fewer crashes", async () => {
     const [native, jvm] = await Promise.all(
