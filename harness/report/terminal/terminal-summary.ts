@@ -1,5 +1,6 @@
 import { episodesIn } from "../../core/faults/episodes.ts";
 import { causeIn, outputIn } from "../../core/history/crash-cause.ts";
+import { harnessNotes } from "../../core/history/notes.ts";
 import { hasRealPrograms } from "../../core/plans/plan.ts";
 import { countText } from "../../core/text/numbers.ts";
 import { commandsOf } from "../facts/commands.ts";
@@ -52,7 +53,9 @@ function storyLinesOf(data: RunData, [finding]: readonly ReportFinding[]): reado
   const isOfOperations = finding?.nemesisOps.length === 0 && finding.operations.length > 1;
   if (data.plan === null || finding?.graph || (isOfOperations && !data.messages?.frames)) return [];
   const hasEpisodes = hasRealPrograms(data.plan) && episodesIn(data.history).length > 0;
-  const told = hasEpisodes && data.verdict.valid === false ? headlineStory(data) : null;
+  const hasRemarks = harnessNotes(data.history).some((it) => "socketRemarks" in it);
+  const told =
+    (hasEpisodes || hasRemarks) && data.verdict.valid === false ? headlineStory(data) : null;
   return laidOut(told ?? storyOf(data, STORY_ROWS));
 }
 
