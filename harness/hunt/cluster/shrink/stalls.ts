@@ -83,7 +83,7 @@ class StallSearch {
     return true;
   }
 
-  /** Each failure says anew which sites are likely. */
+  /** Ranks the sites again after each failed run. */
   async narrowSites(): Promise<void> {
     const { plan } = this.#options;
     const { window: _, ...policy } = policyOf(plan) as StallPolicy;
