@@ -2,8 +2,8 @@ import { describe, expect, test } from "vitest";
 import { modelOutcomesOf } from "../harness/checkers/run/model-outcomes.ts";
 import { parseHuntFlags } from "../harness/cli/hunt/hunt-flags.ts";
 import { random } from "../harness/core/random.ts";
+import { huntPlans } from "../harness/hunt/independent-seeds/hunt-plan.ts";
 import { isIdle } from "../harness/hunt/run-summary.ts";
-import { huntPlans } from "../harness/hunt/simulated/hunt-plan.ts";
 import { simulateBuiltIn } from "../harness/run/testing/built-in.ts";
 import { SERVICES } from "./registry.ts";
 

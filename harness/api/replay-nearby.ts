@@ -7,6 +7,7 @@ import type { Validity } from "../core/verdicts/verdict.ts";
 import type { VerdictDocument } from "../core/verdicts/verdict-document.ts";
 import { assertStartable } from "../drivers/planning.ts";
 import { huntFlagsOf } from "../hunt/hunt-request.ts";
+import { huntPlans } from "../hunt/independent-seeds/hunt-plan.ts";
 import { nearbyPlans } from "../hunt/regression/nearby.ts";
 import {
   hasFailure,
@@ -20,7 +21,6 @@ import { commandToReplay } from "../hunt/replay/command-to-replay.ts";
 import { saveSteppedRun } from "../hunt/replay/save-stepped-run.ts";
 import { simulateAndSave } from "../hunt/save-run.ts";
 import { simulate } from "../hunt/simulate.ts";
-import { huntPlans } from "../hunt/simulated/hunt-plan.ts";
 import { isInThisProcess, type Subject } from "../hunt/subject.ts";
 import { HUNT_OPTIONS } from "../options/hunt-options.ts";
 import { integer, text } from "../options/kinds.ts";

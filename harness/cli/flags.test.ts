@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import yargs from "yargs";
 import { SYSTEMS } from "../../systems-under-test/registry.ts";
-import { huntPlans } from "../hunt/simulated/hunt-plan.ts";
+import { huntPlans } from "../hunt/independent-seeds/hunt-plan.ts";
 import { HUNT_FLAGS } from "../options/hunt-options.ts";
 import { flagOf } from "../options/option.ts";
 import { RUN_FLAGS } from "../options/run-options.ts";

@@ -5,7 +5,7 @@ import { mapOptions, type ValuesOf } from "../options/option.ts";
 import type { Given } from "../options/parse-options.ts";
 import { VARIED } from "../options/run-options.ts";
 import { type RunFlags, runFlagsOf } from "../run/plan/run-request.ts";
-import type { HuntWorker } from "./simulated/hunt.ts";
+import type { HuntWorker } from "./independent-seeds/hunt.ts";
 import type { Subject } from "./subject.ts";
 
 /** In virtual time. */

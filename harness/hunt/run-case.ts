@@ -22,9 +22,9 @@ import { ALL_CAPABILITIES, planOf } from "../run/plan/plan.ts";
 import type { RunFlags } from "../run/plan/run-request.ts";
 import { serverNotes } from "../run/server-notes.ts";
 import { plantedBugDetection } from "./detection/planted-bugs.ts";
+import { afterControlRun } from "./independent-seeds/control-run.ts";
+import { assertDeterministic } from "./independent-seeds/determinism.ts";
 import { simulate, traceWithSources } from "./simulate.ts";
-import { afterControlRun } from "./simulated/control-run.ts";
-import { assertDeterministic } from "./simulated/determinism.ts";
 import { caseFor, type Subject } from "./subject.ts";
 
 const NOT_REPEATED =

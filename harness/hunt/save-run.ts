@@ -9,9 +9,9 @@ import { finish } from "../run/finish.ts";
 import { createRunFolder, type RunFolder } from "../run/folder/run-folder.ts";
 import { plantedBugDetection } from "./detection/planted-bugs.ts";
 import { groupOf } from "./fingerprint.ts";
+import { afterControlRun } from "./independent-seeds/control-run.ts";
+import { unprovokedErrors } from "./independent-seeds/unprovoked-errors.ts";
 import { simulate, traceWithSources } from "./simulate.ts";
-import { afterControlRun } from "./simulated/control-run.ts";
-import { unprovokedErrors } from "./simulated/unprovoked-errors.ts";
 import { caseFor, type Subject } from "./subject.ts";
 
 export interface SavedRun {

@@ -22,7 +22,7 @@ import {
 } from "../simulator/tracing.ts";
 import { traitsOf } from "../system/node-traits.ts";
 import { fingerprintOf, groupOf } from "./fingerprint.ts";
-import { afterControlRun } from "./simulated/control-run.ts";
+import { afterControlRun } from "./independent-seeds/control-run.ts";
 import { caseFor, type Subject } from "./subject.ts";
 
 export interface SimulatedRun {

@@ -130,7 +130,7 @@ export const SUBJECT = {
   }),
 };
 
-/** For `run`, `hunt` and suites. A hunt varies each by seed unless it is given; see `hunt/simulated/fixed-options.ts`. */
+/** For `run`, `hunt` and suites. A hunt varies each by seed unless it is given; see `hunt/independent-seeds/fixed-options.ts`. */
 export const VARIED = {
   ...inGroup("Workload", {
     concurrency: option(

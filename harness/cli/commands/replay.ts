@@ -9,13 +9,17 @@ import { countOf } from "../../core/text/numbers.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
 import { openDriver } from "../../drivers/drivers.ts";
 import { assertStartable } from "../../drivers/planning.ts";
+import {
+  type ShrinkProgress,
+  type Shrunk,
+  shrink,
+} from "../../hunt/independent-seeds/shrink/shrink.ts";
+import { shrinkBudget } from "../../hunt/independent-seeds/shrink/shrink-run.ts";
+import { withWorkers } from "../../hunt/independent-seeds/worker-pool.ts";
 import { planFileOf, type Recording, readRecording } from "../../hunt/replay/recording.ts";
 import { replayable } from "../../hunt/replay/replayable.ts";
 import { saveRun } from "../../hunt/save-run.ts";
 import { type SimulatedRun, simulate } from "../../hunt/simulate.ts";
-import { type ShrinkProgress, type Shrunk, shrink } from "../../hunt/simulated/shrink/shrink.ts";
-import { shrinkBudget } from "../../hunt/simulated/shrink/shrink-run.ts";
-import { withWorkers } from "../../hunt/simulated/worker-pool.ts";
 import { caseFor, type Subject, subjectOf } from "../../hunt/subject.ts";
 import { shellWord } from "../../options/command-line.ts";
 import { recordedSystem } from "../../run/case.ts";

@@ -4,7 +4,7 @@ import type { JobResult } from "../../core/suites/job-result.ts";
 import { counterexampleEndMs } from "../../hunt/detection/counterexample-end.ts";
 import type { TrialTask } from "../../hunt/detection/trial-queue.ts";
 import type { Trial } from "../../hunt/detection/trials.ts";
-import { startHuntWorker } from "../../hunt/simulated/hunt-worker.ts";
+import { startHuntWorker } from "../../hunt/independent-seeds/hunt-worker.ts";
 import { childProcessRunner } from "../../suite/run-job.ts";
 
 export type TrialResult = Pick<Trial, "outcome" | "reason" | "fingerprint" | "foundAfterMs">;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { HuntResult } from "../../hunt/simulated/hunt.ts";
+import type { HuntResult } from "../../hunt/independent-seeds/hunt.ts";
 import { type BugRow, bugDocument, bugTable, isAsDeclared } from "./hunt-bugs.ts";
 
 const result = {

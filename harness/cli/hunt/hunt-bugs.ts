@@ -1,7 +1,7 @@
 import { asJson } from "../../core/text/as-json.ts";
 import { plural } from "../../core/values/plural.ts";
-import type { HuntResult } from "../../hunt/simulated/hunt.ts";
-import type { SavedViolation } from "../../hunt/simulated/hunt-report.ts";
+import type { HuntResult } from "../../hunt/independent-seeds/hunt.ts";
+import type { SavedViolation } from "../../hunt/independent-seeds/hunt-report.ts";
 
 /** The result of one hunt. */
 interface Outcome {

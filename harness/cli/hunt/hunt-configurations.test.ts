@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Validity } from "../../core/verdicts/verdict.ts";
+import type { Find } from "../../hunt/independent-seeds/hunt.ts";
 import type { RunSummary } from "../../hunt/run-summary.ts";
-import type { Find } from "../../hunt/simulated/hunt.ts";
 import { Tally } from "../../hunt/tally.ts";
 import type { Configuration } from "../../system/system.ts";
 import {

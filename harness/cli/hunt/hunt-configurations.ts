@@ -3,7 +3,7 @@ import { asJson } from "../../core/text/as-json.ts";
 import { plural } from "../../core/values/plural.ts";
 import type { ClaimedModel } from "../../core/verdicts/consistency.ts";
 import type { Validity } from "../../core/verdicts/verdict.ts";
-import type { Find } from "../../hunt/simulated/hunt.ts";
+import type { Find } from "../../hunt/independent-seeds/hunt.ts";
 import type { ModelCount, Tally } from "../../hunt/tally.ts";
 import type { Configuration } from "../../system/system.ts";
 

@@ -2,7 +2,7 @@ import { NS_PER_S } from "../../core/ids.ts";
 import { countOf, countText } from "../../core/text/numbers.ts";
 import { harmless } from "../../core/text/visible.ts";
 import type { Clock } from "../../core/time/clock.ts";
-import type { ShrinkProgress } from "../../hunt/simulated/shrink/shrink.ts";
+import type { ShrinkProgress } from "../../hunt/independent-seeds/shrink/shrink.ts";
 import type { Tally } from "../../hunt/tally.ts";
 
 const TICK_MS = 1_000;

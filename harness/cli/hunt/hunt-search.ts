@@ -5,8 +5,8 @@ import {
   type HuntOutcome,
   type SaveViolation,
   searchSeeds,
-} from "../../hunt/simulated/search-seeds.ts";
-import type { WorkerPool } from "../../hunt/simulated/worker-pool.ts";
+} from "../../hunt/independent-seeds/search-seeds.ts";
+import type { WorkerPool } from "../../hunt/independent-seeds/worker-pool.ts";
 import { listenForInterrupts } from "../interrupts.ts";
 import { huntLine, shrinkLine, startHuntProgress } from "./hunt-progress.ts";
 

@@ -1,14 +1,14 @@
 import { setFlagsFromString } from "node:v8";
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
 import { FaultlineError, messageOf } from "../../core/errors.ts";
-import { lostRun } from "../../hunt/run-summary.ts";
 import {
   errorResponse,
   type WorkerRequest,
   type WorkerResponse,
-} from "../../hunt/simulated/hunt-worker.ts";
-import { REJECTED, simulateCandidate } from "../../hunt/simulated/shrink/candidate.ts";
-import { simulateAndSummarize } from "../../hunt/simulated/simulate-and-summarize.ts";
+} from "../../hunt/independent-seeds/hunt-worker.ts";
+import { REJECTED, simulateCandidate } from "../../hunt/independent-seeds/shrink/candidate.ts";
+import { simulateAndSummarize } from "../../hunt/independent-seeds/simulate-and-summarize.ts";
+import { lostRun } from "../../hunt/run-summary.ts";
 import { type Subject, subjectOf } from "../../hunt/subject.ts";
 import { exitWithParent } from "../../node/exit-with-parent.ts";
 import { keepPatches, watchActivity } from "../../simulator/simulator.ts";

@@ -1,7 +1,10 @@
 import type { Argv } from "yargs";
 import { UsageError } from "../../core/errors.ts";
 import type { Plan } from "../../core/plans/plan.ts";
-import { SERVICE_SHRINK_BUDGET, SHRINK_BUDGET } from "../../hunt/simulated/shrink/shrink-run.ts";
+import {
+  SERVICE_SHRINK_BUDGET,
+  SHRINK_BUDGET,
+} from "../../hunt/independent-seeds/shrink/shrink-run.ts";
 import { SEARCH, STEPPED_SHRINK_BUDGET_S } from "../../options/hunt-options.ts";
 import { commaSeparated, integer, oneOf, seconds, text } from "../../options/kinds.ts";
 import { inGroup, option, toggle, type ValuesOf } from "../../options/option.ts";

@@ -5,11 +5,11 @@ import { describe, expect, test } from "vitest";
 import type { History, Operation } from "../../core/history/history.ts";
 import { NEMESIS, NS_PER_MS } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
+import { shrink } from "../../hunt/independent-seeds/shrink/shrink.ts";
 import { readRecording } from "../../hunt/replay/recording.ts";
 import { replayable } from "../../hunt/replay/replayable.ts";
 import { scheduleOf } from "../../hunt/replay/schedule-of.ts";
 import type { SimulatedRun } from "../../hunt/simulate.ts";
-import { shrink } from "../../hunt/simulated/shrink/shrink.ts";
 import { BASE_PLAN } from "../../hunt/testing/base-plan.ts";
 import { simulateBuiltIn } from "../../run/testing/built-in.ts";
 

@@ -18,7 +18,7 @@ import { traitsOf } from "../../system/node-traits.ts";
 import { isBuiltIn } from "../../system/registry.ts";
 import type { System } from "../../system/system.ts";
 import { type HuntFlags, type HuntValues, huntFlagsOf } from "../hunt-request.ts";
-import { withBugDefaults } from "../simulated/hunt-plan.ts";
+import { withBugDefaults } from "../independent-seeds/hunt-plan.ts";
 import { isInThisProcess, type Subject } from "../subject.ts";
 
 /** A hunt on real nodes or on simulated binaries. Without `run.seed`, it continues after the last hunt's seeds. */

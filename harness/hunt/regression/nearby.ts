@@ -2,9 +2,9 @@ import type { Schedule, ScheduledFault } from "../../core/faults/schedule.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { random } from "../../core/random.ts";
 import { traitsOf } from "../../system/node-traits.ts";
+import { mapTimes } from "../independent-seeds/outages.ts";
+import { otherNoise } from "../independent-seeds/shrink/search.ts";
 import { simulate } from "../simulate.ts";
-import { mapTimes } from "../simulated/outages.ts";
-import { otherNoise } from "../simulated/shrink/search.ts";
 import type { Subject } from "../subject.ts";
 
 /** A plan with a fixed schedule. */

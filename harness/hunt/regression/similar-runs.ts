@@ -6,8 +6,8 @@ import { stallsIn } from "../../core/history/notes.ts";
 import { type Plan, withStalls } from "../../core/plans/plan.ts";
 import { countOf } from "../../core/text/numbers.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
+import { otherNoise } from "../independent-seeds/shrink/search.ts";
 import { simulate } from "../simulate.ts";
-import { otherNoise } from "../simulated/shrink/search.ts";
 import type { Subject } from "../subject.ts";
 
 const RUNS = { least: 10, unmeasured: 20, most: 60 } as const;

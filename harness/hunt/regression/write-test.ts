@@ -6,8 +6,8 @@ import { notedLines } from "../../core/history/notes.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { harmlessJson } from "../../core/text/visible.ts";
 import type { Given } from "../../options/parse-options.ts";
+import { mapTimes } from "../independent-seeds/outages.ts";
 import { simulate } from "../simulate.ts";
-import { mapTimes } from "../simulated/outages.ts";
 import type { Subject } from "../subject.ts";
 import {
   nearbyPlans,

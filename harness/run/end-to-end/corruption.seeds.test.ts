@@ -3,8 +3,8 @@ import { parseHuntFlags } from "../../cli/hunt/hunt-flags.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
 import { harnessNotes } from "../../core/history/notes.ts";
+import { huntPlans } from "../../hunt/independent-seeds/hunt-plan.ts";
 import { scheduleOf } from "../../hunt/replay/schedule-of.ts";
-import { huntPlans } from "../../hunt/simulated/hunt-plan.ts";
 import { simulateBuiltIn } from "../testing/built-in.ts";
 
 function plansOf(nemesis: string, unboundedDamage: boolean) {

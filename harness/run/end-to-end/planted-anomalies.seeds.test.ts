@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { TWO_PHASE_BUGS } from "../../../systems-under-test/transactions/two-phase-commit/bugs.ts";
 import { parseHuntFlags } from "../../cli/hunt/hunt-flags.ts";
+import { huntPlans } from "../../hunt/independent-seeds/hunt-plan.ts";
 import type { SimulatedRun } from "../../hunt/simulate.ts";
-import { huntPlans } from "../../hunt/simulated/hunt-plan.ts";
 import { RUN_DEFAULTS } from "../plan/run-defaults.ts";
 import { simulateBuiltIn } from "../testing/built-in.ts";
 

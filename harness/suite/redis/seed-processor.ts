@@ -3,14 +3,14 @@ import { FaultlineError, messageOf } from "../../core/errors.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import { type Plan, planSchema } from "../../core/plans/plan.ts";
 import type { Cancel, Clock } from "../../core/time/clock.ts";
-import { lostRun } from "../../hunt/run-summary.ts";
 import {
   errorResponse,
   startHuntWorker,
   type WorkerResponse,
-} from "../../hunt/simulated/hunt-worker.ts";
-import { withinSeedLimit } from "../../hunt/simulated/seed-limit.ts";
-import { WorkerPool } from "../../hunt/simulated/worker-pool.ts";
+} from "../../hunt/independent-seeds/hunt-worker.ts";
+import { withinSeedLimit } from "../../hunt/independent-seeds/seed-limit.ts";
+import { WorkerPool } from "../../hunt/independent-seeds/worker-pool.ts";
+import { lostRun } from "../../hunt/run-summary.ts";
 import { assertSameVersion } from "./job-queue.ts";
 
 const jobSchema = z.object({

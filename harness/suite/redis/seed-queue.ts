@@ -5,7 +5,7 @@ import { NS_PER_MS } from "../../core/ids.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { sleep, withDeadline } from "../../core/time/waiting.ts";
 import type { RemoteWorkers } from "../../hunt/hunt-request.ts";
-import { summaryIn } from "../../hunt/simulated/hunt-worker.ts";
+import { summaryIn } from "../../hunt/independent-seeds/hunt-worker.ts";
 import { CLOSE_MS, connectRedis } from "./job-queue.ts";
 import { redisLibraries } from "./libraries.ts";
 

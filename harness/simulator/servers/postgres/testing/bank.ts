@@ -4,8 +4,8 @@ import { postgresql } from "../../../../../systems-under-test/servers/postgresql
 import { defineWorkload } from "../../../../../workloads/define-workload.ts";
 import { definitionsIn } from "../../../../api/run-options.ts";
 import { huntFlagsOf } from "../../../../hunt/hunt-request.ts";
+import { huntPlans } from "../../../../hunt/independent-seeds/hunt-plan.ts";
 import { type SimulatedRun, simulate } from "../../../../hunt/simulate.ts";
-import { huntPlans } from "../../../../hunt/simulated/hunt-plan.ts";
 import { packageRoot } from "../../../../node/compiled-entry.ts";
 import { HUNT_OPTIONS } from "../../../../options/hunt-options.ts";
 import { parseOptions } from "../../../../options/parse-options.ts";

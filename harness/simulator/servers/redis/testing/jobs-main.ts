@@ -3,8 +3,8 @@ import { redis } from "../../../../../systems-under-test/servers/redis/system.ts
 import { defineSystem, httpClient, tasks } from "../../../../api/definitions.ts";
 import { definitionsIn } from "../../../../api/run-options.ts";
 import { huntFlagsOf } from "../../../../hunt/hunt-request.ts";
+import { huntPlans } from "../../../../hunt/independent-seeds/hunt-plan.ts";
 import { simulate } from "../../../../hunt/simulate.ts";
-import { huntPlans } from "../../../../hunt/simulated/hunt-plan.ts";
 import { packageRoot } from "../../../../node/compiled-entry.ts";
 import { HUNT_OPTIONS } from "../../../../options/hunt-options.ts";
 import { parseOptions } from "../../../../options/parse-options.ts";
