@@ -7,6 +7,8 @@
 
 #define CLOSE_RANGE_ONLY_MARKS 4
 
+static uint64_t flags_version = 1;
+
 static enum file_kind kind_of(struct descriptor *descriptor, const struct stat *status) {
   if (S_ISSOCK(status->st_mode)) descriptor->proxy = find_proxy(status->st_ino);
   if (descriptor->proxy) return PROXY;
@@ -53,6 +55,7 @@ void release_descriptor(struct descriptor *descriptor) {
   if (--descriptor->references > 0) return;
   close(descriptor->file);
   if (descriptor->proxy) release_proxy(descriptor->proxy);
+  free(descriptor->path);
   free(descriptor);
   note_close();
 }
@@ -66,7 +69,16 @@ void forget_descriptors(struct process *process, unsigned long first, unsigned l
   wake_waiters(&any_release);
 }
 
-bool is_nonblocking(const struct descriptor *descriptor) { return fcntl(descriptor->file, F_GETFL) & O_NONBLOCK; }
+int flags_of(const struct descriptor *descriptor) {
+  struct descriptor *cache = (struct descriptor *)descriptor;
+  if (cache->flags_version != flags_version) cache->flags = fcntl(cache->file, F_GETFL);
+  cache->flags_version = flags_version;
+  return cache->flags;
+}
+
+void forget_flags(void) { flags_version++; }
+
+bool is_nonblocking(const struct descriptor *descriptor) { return flags_of(descriptor) & O_NONBLOCK; }
 
 long on_close(struct thread *thread) {
   forget_descriptors(thread->process, (unsigned)thread->args.descriptor, (unsigned)thread->args.descriptor);
@@ -115,6 +127,7 @@ long on_fcntl(struct thread *thread) {
     case F_GETFL:
       return control_flags(thread);
     case F_SETFL:
+      forget_flags();
       return thread->args.control.value & O_ASYNC ? refuse(thread, UNSUPPORTED, EINVAL, "signal-driven I/O (O_ASYNC)")
                                                   : control_flags(thread);
     case F_SETLEASE:

@@ -12,6 +12,7 @@ static dev_t disk_device;
 static struct statfs initial;
 static enum holding holding;
 static bool is_full;
+static uint64_t path_version = 1;
 
 bool holds_reads(void) { return holding == HOLDS_READS_TOO; }
 
@@ -34,6 +35,16 @@ const char *path_of(int file) {
   path[MAX(size, 0)] = 0;
   return path;
 }
+
+const char *known_path(struct descriptor *descriptor) {
+  if (descriptor->path_version == path_version) return descriptor->path;
+  free(descriptor->path);
+  descriptor->path_version = path_version;
+  const char *path = path_of(descriptor->file);
+  return descriptor->path = memcpy(allocate(strlen(path) + 1), path, strlen(path) + 1);
+}
+
+void forget_paths(void) { path_version++; }
 
 int open_again(int file) { return (int)must(open(link_to(file), O_RDONLY | O_CLOEXEC), "open a data file again"); }
 

@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 
+#define SMALL_WRITE_BYTES (1 << 16)
 #define CHUNK_BYTES (1 << 20)
 
 // `buffers` is null after a copy between files, whose bytes are read back.
@@ -36,7 +37,7 @@ off_t size_of(const struct descriptor *descriptor) {
 }
 
 off_t write_offset(const struct descriptor *to, off_t offset, int own_flags) {
-  if (own_flags & RWF_APPEND || fcntl(to->file, F_GETFL) & O_APPEND) return size_of(to);
+  if (own_flags & RWF_APPEND || flags_of(to) & O_APPEND) return size_of(to);
   return offset < 0 ? lseek(to->file, 0, SEEK_CUR) : offset;
 }
 
@@ -50,7 +51,7 @@ long write_for(struct thread *thread, const struct descriptor *to, const char *b
 }
 
 long conclude_write(struct thread *thread, const struct descriptor *to, off_t offset, long size, int own_flags) {
-  long flags = fcntl(to->file, F_GETFL);
+  long flags = flags_of(to);
   bool is_full_sync = (flags & O_SYNC) == O_SYNC || own_flags & RWF_SYNC;
   thread->attempt.disk.synced = (struct disk_event){SYNC_STARTED, !is_full_sync, to->inode, offset, size, 0};
   return conclude(thread, size, is_full_sync || flags & O_DSYNC || own_flags & RWF_DSYNC ? sync_range : NULL);
@@ -73,6 +74,19 @@ static long tear(struct thread *thread, const struct descriptor *to, const struc
   return size;
 }
 
+// The stepper makes a small write itself, which saves a second stop. Only the thread's own call obeys its RLIMIT_FSIZE.
+static long perform_write(struct thread *thread, const struct descriptor *to, const struct buffers *buffers,
+                          off_t offset) {
+  static char bytes[SMALL_WRITE_BYTES];
+  bool is_plain = thread->call == SYS_write || (thread->call == SYS_pwrite64 && thread->args.transfer.offset >= 0);
+  bool is_limited = thread->process->limits[RLIMIT_FSIZE].rlim_cur != RLIM_INFINITY;
+  if (!is_plain || is_limited || !buffers || buffers->size > sizeof bytes) return perform(thread);
+  if (!gather(thread, buffers, 0, bytes, buffers->size)) return perform(thread);
+  long result = thread->call == SYS_write ? write(to->file, bytes, buffers->size)
+                                          : pwrite(to->file, bytes, buffers->size, offset);
+  return result < 0 ? -errno : result;
+}
+
 long write_to_disk(struct thread *thread, struct descriptor *descriptor, const struct buffers *buffers, off_t offset) {
   bool is_followed = is_on_disk(descriptor->device) && (!buffers || buffers->size > 0);
   int own_flags = thread->call == SYS_pwritev2 ? thread->args.transfer.flags : 0;
@@ -82,13 +96,13 @@ long write_to_disk(struct thread *thread, struct descriptor *descriptor, const s
     if (thread->attempt.disk.is_torn) return tear(thread, descriptor, buffers, offset);
     thread->attempt.disk.can_tear = count_tears(descriptor, buffers, offset) > 0;
   }
-  long result = is_followed ? announce(thread, WRITES, path_of(descriptor->file), NULL) : 0;
+  long result = is_followed ? announce(thread, WRITES, known_path(descriptor), NULL) : 0;
   if (result != 0) return result;
   note_modified(descriptor->device, descriptor->inode);
   note_file_change();
   if (!is_followed && buffers) hash_buffers(thread, buffers);
   if (!is_followed) return PASS;
-  result = perform(thread);
+  result = perform_write(thread, descriptor, buffers, offset);
   if (result <= 0) return result;
   report_written(thread, descriptor, buffers, offset, result);
   return conclude_write(thread, descriptor, offset, result, own_flags);

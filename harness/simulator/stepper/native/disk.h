@@ -12,6 +12,9 @@ const char *on_disk(const char *real_path);
 // A path in /proc, and the real path, of one of the stepper's descriptors. Valid until the next call.
 const char *link_to(int file);
 const char *path_of(int file);
+// The real path, which is kept until the next `forget_paths`.
+const char *known_path(struct descriptor *descriptor);
+void forget_paths(void);
 // Opens the file of one of those descriptors for reading.
 int open_again(int file);
 // Returns space for the bytes that follow the event.

@@ -52,6 +52,7 @@ static long open_named_pipe(struct thread *thread) {
   if (!waits || (!descriptor && number != -ENXIO)) return number;
   // A writer that has come and gone leaves a hangup.
   if (descriptor && ((flags & O_ACCMODE) == O_WRONLY || has_writer(descriptor->file) || is_ready(descriptor, 0))) {
+    forget_flags();
     fcntl(descriptor->file, F_SETFL, flags);
     return number;
   }

@@ -25,6 +25,7 @@ bool find_name_on_disk(const char *path, char real_path[PATH_MAX]) {
 }
 
 static void look_up(const struct thread *thread, struct path_at file, struct name *name) {
+  forget_paths();
   if (!resolve_path(thread, file, name->path)) name->path[0] = 0;
   name->is_on_disk = name->path[0] && find_name_on_disk(name->path, name->real);
   name->exists = name->is_on_disk && lstat(name->real, &name->status) == 0;

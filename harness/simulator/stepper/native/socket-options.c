@@ -161,6 +161,7 @@ long on_get_option(struct thread *thread) {
 
 long on_ioctl(struct thread *thread) {
   int request = thread->args.control.operation, count = 0;
+  if (request == FIONBIO) forget_flags();
   if (request != FIONREAD && request != SIOCOUTQ && request != SIOCOUTQNSD && request != SIOCATMARK)
     return control_interface(thread);
   const struct socket *socket = socket_of(thread);

@@ -477,6 +477,10 @@ struct descriptor {
   bool is_log, was_written, has_sync_error;
   struct proxy *proxy;
   bool is_netlink;
+  // Each is valid while its version is the current one.
+  int flags;
+  char *path;
+  uint64_t flags_version, path_version;
 };
 // Null if the number is not open.
 struct descriptor *descriptor_of(struct process *process, long number);
@@ -485,6 +489,10 @@ struct descriptor *held_descriptor(struct thread *thread);
 void release_descriptor(struct descriptor *descriptor);
 // Call this before the kernel closes descriptors, because the stepper's copies would keep their files open.
 void forget_descriptors(struct process *process, unsigned long first, unsigned long last);
+// The result of F_GETFL.
+int flags_of(const struct descriptor *descriptor);
+// Call this before the flags of any file change.
+void forget_flags(void);
 bool is_nonblocking(const struct descriptor *descriptor);
 
 // proxies.c

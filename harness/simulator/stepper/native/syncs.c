@@ -48,7 +48,7 @@ long sync_range(struct thread *thread) {
                                       ? descriptor_of(thread->process, thread->args.copy_file_range.to)
                                       : held_descriptor(thread);
   if (thread->call == SYS_sync) descriptor = NULL;
-  long result = announce(thread, SYNCS, descriptor ? path_of(descriptor->file) : "", NULL);
+  long result = announce(thread, SYNCS, descriptor ? known_path(descriptor) : "", NULL);
   if (result == -EIO && descriptor) fail_sync(thread, descriptor);
   if (result != 0) return result;
   if (descriptor && descriptor->has_sync_error) {
