@@ -1,14 +1,21 @@
 /**
  * Prints the members' peer URLs, once all peers that respond list this node as new. A peer that lags would give it its
  * old ID. Unlike the client port, the peer port also responds after a restart without a quorum.
+ * One process polls, and without `fetch`, because each of those starts would cost a simulation more than an election.
  */
 const LIST_MEMBERS = `
-const list = async (node) => (await fetch(node.split("=")[1] + "/members", { signal: AbortSignal.timeout(2000) })).json();
+const list = (node) => new Promise((resolve) => {
+  const request = http.get(node.split("=")[1] + "/members", { agent: false, signal: AbortSignal.timeout(2000) });
+  request.on("error", () => resolve([]));
+  request.on("response", (it) => resolve(it.toArray().then((parts) => JSON.parse(parts.join(""))).catch(() => [])));
+});
 const isNew = (it) => !it.name && it.peerURLs[0] === process.env.ETCD_INITIAL_ADVERTISE_PEER_URLS;
-Promise.allSettled(process.env.ETCD_INITIAL_CLUSTER.split(",").map(list)).then((all) => {
-  const lists = all.map((it) => it.value).filter((it) => it?.length);
-  if (lists.every((it) => it.some(isNew))) for (const it of lists[0] ?? []) fs.writeSync(1, it.peerURLs[0] + ",");
-}).finally(() => process.exit());
+(async function poll() {
+  const lists = (await Promise.all(process.env.ETCD_INITIAL_CLUSTER.split(",").map(list))).filter((it) => it?.length);
+  if (lists.length === 0 || !lists.every((it) => it.some(isNew))) return timers.promises.scheduler.wait(300).then(poll);
+  for (const it of lists[0]) fs.writeSync(1, it.peerURLs[0] + ",");
+  process.exit();
+})();
 `;
 
 /**
