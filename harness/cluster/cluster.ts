@@ -62,6 +62,10 @@ export interface Cluster {
   allowStallsFor?(ms: number): void;
   /** The stalls at code sites, on the driver's clock. Null or absent if no sites are known. */
   stalls?(): readonly Stall[] | null;
+  /** How often stepped threads have stopped so far. Unlike CPU time, this measure of work repeats. */
+  stopCount?(): number;
+  /** Stops virtual time after the current event, until `work` is done outside the simulation. */
+  suspendFor?(work: () => Promise<void>): void;
   /** Reports each I/O event just before it happens. Call this before `start`. Absent if the driver cannot see them. */
   watchIo?(listener: IoListener): void;
   /** The proxy for clients in this process. Undefined unless the plan has a fault between clients and nodes. */

@@ -7,6 +7,7 @@ import { openDriver } from "../drivers/drivers.ts";
 import { planVersionsOf, withVersions } from "../drivers/planning.ts";
 import type { RunData } from "../report/run-data.ts";
 import type { Case } from "../run/case.ts";
+import { withFirstEpisodes } from "../run/early-end.ts";
 import { execute } from "../run/execute.ts";
 import { finish, type Recorded } from "../run/finish.ts";
 import {
@@ -71,7 +72,7 @@ type Execution = Parameters<typeof execute>[0];
 /** Where the output of a run goes. */
 export interface RunObservers
   extends Pick<Execution, "interrupt" | "log">,
-    Partial<Pick<Execution, "inspection" | "onOp">> {
+    Partial<Pick<Execution, "earlyEnd" | "inspection" | "onOp">> {
   readonly onPhase?: (phase: Parameters<Execution["onPhase"]>[0] | "checking") => void;
   /** Called when the cluster has stopped, before the history is checked. */
   readonly onRecorded?: (history: History, folder: RunFolder) => void;
@@ -122,6 +123,7 @@ export async function runCase(
     log,
     messageObserver: messageLog?.messageObserver,
     inspection: observers.inspection,
+    earlyEnd: observers.earlyEnd,
     telemetry,
   })
     .finally(() => unfollow?.())
@@ -131,6 +133,7 @@ export async function runCase(
       throw thrown;
     });
   messageLog?.end();
+  testCase = asItRan(testCase, folder, observers.earlyEnd?.episodeCount);
   observers.onRecorded?.(history, folder);
   onPhase("checking");
   const rates = plantedBugDetection(folder, testCase);
@@ -142,6 +145,13 @@ export async function runCase(
   const unsent = await telemetry?.end(data.verdict, history);
   if (unsent) log(`Could not send telemetry: ${unsent}`);
   return { data, folder: openRunFolder(resolve(data.runFolder ?? folder.path)) };
+}
+
+function asItRan(testCase: Case, folder: RunFolder, episodeCount: number | undefined): Case {
+  if (episodeCount === undefined) return testCase;
+  const plan = withFirstEpisodes(testCase.plan, episodeCount);
+  writePlan(folder, plan);
+  return { ...testCase, plan };
 }
 
 export function detailedReplayOf(

@@ -56,7 +56,10 @@ export interface FaultSetting extends Omit<NemesisContext, "endangered" | "holds
 
 export interface NemesisOptions
   extends FaultSetting,
-    Pick<EpisodeOptions, "gate" | "onDone" | "onUnhealed" | "startMs" | "toleratedOutageMs">,
+    Pick<
+      EpisodeOptions,
+      "gate" | "isOverAfter" | "onDone" | "onUnhealed" | "startMs" | "toleratedOutageMs"
+    >,
     Pick<Fault, "operations">,
     Pick<Waits, "operationWaitMs">,
     Omit<SingleRunOptions, "endNs" | "failovers" | "faults" | "membersChange" | "roleNames"> {

@@ -12,6 +12,7 @@ import { traitsOf } from "../system/node-traits.ts";
 import type { Telemetry } from "../telemetry/telemetry.ts";
 import type { Case } from "./case.ts";
 import { ClientErrorWatch } from "./client-errors.ts";
+import type { EarlyEnd } from "./early-end.ts";
 import { faultEventsOf } from "./fault-events.ts";
 import type { RunFolder } from "./folder/run-folder.ts";
 import { logsOf } from "./logs/file-feed.ts";
@@ -38,11 +39,13 @@ export interface ExecuteOptions {
   readonly messageObserver?: MessageObserver | undefined;
   /** Records the trace of a simulated run in detail, so that a failure needs no second run for it. */
   readonly inspection?: Inspection | undefined;
+  readonly earlyEnd?: EarlyEnd | undefined;
   readonly telemetry?: Telemetry | null | undefined;
 }
 
 export interface Observers
   extends SessionObservers,
+    Pick<ExecuteOptions, "earlyEnd">,
     Pick<
       RunOptions,
       | "interrupt"
@@ -125,6 +128,7 @@ async function record(
     folder,
     interrupt: AbortSignal.any([interrupt, memory.exhausted, clientErrors.signal]),
     memoryShort: memory.short,
+    earlyEnd: options.earlyEnd,
     sink,
     onJournal(journal) {
       // The simulator catches the errors of its processes.
@@ -147,13 +151,13 @@ async function record(
 export function runOnCluster(
   testCase: Case,
   stage: ClusterSetup,
-  { folder, onJournal, onSession, traceparentOf, ...given }: Observers,
+  { earlyEnd, folder, onJournal, onSession, traceparentOf, ...given }: Observers,
 ): Promise<History> {
   const { clock, cluster, watch } = stage;
   const { plan, system, workload } = testCase;
   const traits = traitsOf(system);
   const logs = logsOf(testCase, stage, folder);
-  const events = faultEventsOf(testCase, stage, logs);
+  const events = { ...faultEventsOf(testCase, stage, logs), isOverAfter: earlyEnd?.isOverAfter };
   const observers = { ...given, ...stage.bridge?.(given) };
   let journal: Journal;
   const clients = clientsOf(
@@ -185,6 +189,7 @@ export function runOnCluster(
       onJournal(opened) {
         journal = opened;
         onJournal?.(opened);
+        earlyEnd?.watch(cluster, () => opened.history());
         const { idOf, source } = workload.effects ?? {};
         stage.mocks?.observe({
           record: (note) => opened.note(note),
@@ -195,9 +200,7 @@ export function runOnCluster(
       stopMs: traits.server ? longestGracePeriodMs(traits.server) : 0,
       ...observers,
       sink(op) {
-        events.writes?.onOp(op);
-        clients.onOp(op);
-        gate.onOp(op);
+        for (const it of [events.writes, clients, gate, earlyEnd]) it?.onOp(op);
         observers.sink(op);
       },
       logWatch,

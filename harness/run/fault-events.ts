@@ -36,8 +36,9 @@ export function faultEventsOf(
   const mayFailOver =
     system.hasLeaders !== false && plan.nodes.length > 1 && plan.faults.length > 0;
   return {
+    // The start of a run of binaries must not depend on its later episodes.
     triggers:
-      plan.schedule === null && wanted.length > 0
+      plan.schedule === null && (wanted.length > 0 || (plan.stepper && plan.phases))
         ? new Triggers({ clock, cluster, logs, wanted })
         : null,
     writes: isReal ? new RecentWrites(clock) : null,

@@ -8,7 +8,11 @@ import type { ClusterSetup } from "../cluster/driver.ts";
 import { UsageError } from "../core/errors.ts";
 import type { Op } from "../core/history/op.ts";
 import { NEMESIS, type NodeId, type Process, type ProcessId } from "../core/ids.ts";
-import { historyOfGroups, recoveringWorkloads } from "../core/plans/client-groups.ts";
+import {
+  groupOfProcess,
+  historyOfGroups,
+  recoveringWorkloads,
+} from "../core/plans/client-groups.ts";
 import {
   burstSizeOf,
   DEFAULT_TRANSACTION_SHAPE,
@@ -21,6 +25,7 @@ import { isBuiltIn } from "../system/registry.ts";
 import type { Telemetry } from "../telemetry/telemetry.ts";
 import { type Case, workloadsIn } from "./case.ts";
 import { claimedBy, hasFinalStateModel } from "./claims.ts";
+import { withFillers } from "./groups/fillers.ts";
 import { GroupClients } from "./groups/group-clients.ts";
 import type { Volleys } from "./groups/volleys.ts";
 import { LateResponses } from "./late-responses.ts";
@@ -83,6 +88,21 @@ export function clientsOf(
   const late = new LateResponses((note) => journal().note(note));
   // The shipped clients choose their nodes themselves, and a saved simulation must keep its requests.
   const followsLeader = traits.isOpaque && !isBuiltIn(system) && hasRealPrograms(plan);
+  const openClient = (process: Process, node: NodeId) => {
+    const { options, plan: own, workload } = partOf(process);
+    const opened = sessionFor(process, testCase, stage);
+    const session = traits.isOpaque
+      ? withContext(late.watch(opened, process), own, () => traceparentOf?.(process))
+      : opened;
+    if (process !== NEMESIS) onSession?.(process, session.id);
+    const open = (it: Session) =>
+      workload.openClient(
+        observed(it, (to) => observers.onCall(process, to)),
+        node,
+        options,
+      );
+    return followsLeader ? followingLeader(session, clientNodes, open) : open(session);
+  };
   const runOptions = {
     ...(groups &&
       !plan.schedule?.operations.length && {
@@ -91,19 +111,9 @@ export function clientsOf(
       }),
     clientNodes,
     openClient: async (process, node) => {
-      const { options, plan: own, workload } = partOf(process);
-      const opened = sessionFor(process, testCase, stage);
-      const session = traits.isOpaque
-        ? withContext(late.watch(opened, process), own, () => traceparentOf?.(process))
-        : opened;
-      if (process !== NEMESIS) onSession?.(process, session.id);
-      const open = (it: Session) =>
-        workload.openClient(
-          observed(it, (to) => observers.onCall(process, to)),
-          node,
-          options,
-        );
-      const client = followsLeader ? followingLeader(session, clientNodes, open) : open(session);
+      const own = openClient(process, node);
+      const fillers = process !== NEMESIS && groupOfProcess(plan, process)?.fillers;
+      const client = fillers ? withFillers(own, fillers, () => openClient(NEMESIS, node)) : own;
       return groups?.closingWhenDone(process, client) ?? client;
     },
     workloadOf: recoveringWorkloads(plan),

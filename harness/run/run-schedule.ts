@@ -11,6 +11,7 @@ import { deriveSeed } from "../core/random.ts";
 import type { Clock } from "../core/time/clock.ts";
 import type { Generator } from "../generator/generator.ts";
 import { mapAfter, type Spell } from "../generator/index.ts";
+import type { EpisodeOptions } from "../nemesis/episodes/interpreter.ts";
 import { CrashTours } from "../nemesis/faults/crash-point/crash-tours.ts";
 import {
   type Administered,
@@ -72,7 +73,7 @@ export function activityOf(
   { clock, cluster }: Pick<ClusterSetup, "clock" | "cluster">,
   options: WorkloadOptions,
   log: (message: string) => void,
-  events: FaultEvents & { readonly gate: RecoveryGate },
+  events: FaultEvents & Pick<EpisodeOptions, "isOverAfter"> & { readonly gate: RecoveryGate },
 ): RunActivity {
   const { plan, system } = testCase;
   const { template, ...workload } = testCase.workload;
@@ -93,7 +94,7 @@ export function activityOf(
     maxClockErrorMs: system.claimOf(plan.settings).maxClockErrorMs,
     administered: administeredBy(testCase, clock),
     seed: deriveSeed(plan.seed, "nemesis"),
-    crashTours: new CrashTours(plan.phases ? 0 : plan.crashTourMs),
+    crashTours: plan.phases ? new CrashTours(0, true) : new CrashTours(plan.crashTourMs),
     failovers:
       system.hasLeaders === false
         ? null

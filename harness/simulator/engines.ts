@@ -21,7 +21,6 @@ import { type ContainerNeed, containerNeed } from "./stepper/container-need.ts";
 import { type HostCommand, maelstromCommand, namedFiles } from "./stepper/placement.ts";
 import {
   commandsOf,
-  hasSlowRuntime,
   namesCodeSites,
   plannedStepper,
   runsJvm,
@@ -97,11 +96,6 @@ function steppedCommands({ name, nodes }: System, settings: Settings): readonly 
     // The settings have not been checked yet. Planning reports a wrong one, or else this error.
     return [];
   }
-}
-
-/** Whether the start of a stepped node costs about a second of CPU. It must not be measured, or plans would not repeat. */
-export function startsSlowly({ name, nodes }: System, settings: Settings = {}): boolean {
-  return nodes.kind === "server" && hasSlowRuntime(steppedSystem(name, nodes, settings));
 }
 
 /** Whether a program that the commands name has code sites. Reading them takes a few seconds for each new build. */

@@ -4,14 +4,21 @@ import type { WorkloadOptions } from "../workload.ts";
 
 /** The keys of a range, by weight. The first is reused at once, and the last ones change only a few times. */
 const SUFFIXES = [..."aaaabbcd"];
+const KEYS = [...new Set(SUFFIXES)];
+/** In operations. A store stays empty for several episodes. */
+const LEAST_HALF_CYCLE = 80;
 /** Ranges are short-lived, which bounds the unknown outcomes that a checker must order. */
 const OPERATIONS_PER_RANGE = 40;
 const MIX = ["read", "scan", "scan", "write", "create", "create", "delete", "delete"];
 const FALLBACKS: Readonly<Record<string, string>> = { scan: "read", create: "write" };
 
 /** The n-th operation. `keyCount` ranges are active at a time, and written values are unique. */
-export function rangeOp({ clientMethods, keyCount, seed }: WorkloadOptions, n: number): OpTemplate {
+export function rangeOp(
+  { clientMethods, keyCount, load, seed }: WorkloadOptions,
+  n: number,
+): OpTemplate {
   const stream = random(seed, "range op", n);
+  if (load?.emptiedRanges) return emptyingOp(load.emptiedRanges, n, stream);
   const firstActive = Math.floor(n / OPERATIONS_PER_RANGE);
   const isOld = firstActive > 0 && stream.chance(1, 5);
   const range = firstActive + (isOld ? -ageUpTo(firstActive, stream) : stream.below(keyCount));
@@ -20,6 +27,17 @@ export function rangeOp({ clientMethods, keyCount, seed }: WorkloadOptions, n: n
   const f = clientMethods?.includes(drawn) ? drawn : (FALLBACKS[drawn] ?? drawn);
   const key = `r${range}-${f === "scan" ? "" : stream.pick(SUFFIXES)}`;
   return { f, key, value: f === "write" || f === "create" ? n + 1 : null };
+}
+
+/** The keys are written for a while, and then deleted in turn, again and again, because a delete can fail. */
+function emptyingOp(rangeCount: number, n: number, stream: Random): OpTemplate {
+  const keyCount = rangeCount * KEYS.length;
+  const half = Math.max(LEAST_HALF_CYCLE, 4 * keyCount);
+  const isFilling = Math.floor(n / half) % 2 === 0;
+  const f = n % 2 === 1 ? "read" : isFilling ? "write" : "delete";
+  const at = f === "delete" ? (n / 2) % keyCount : stream.below(keyCount);
+  const key = `r${Math.floor(at / KEYS.length)}-${KEYS[at % KEYS.length]}`;
+  return { f, key, value: f === "write" ? n + 1 : null };
 }
 
 /** About log-uniform: data moves to snapshots and older files at every time scale. */

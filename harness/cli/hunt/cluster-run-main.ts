@@ -1,6 +1,7 @@
 // The process that executes and checks the runs of a hunt on real nodes, one at a time.
 
 import { SYSTEMS } from "../../../systems-under-test/registry.ts";
+import { endRedirects } from "../../cluster/proxy/redirect.ts";
 import { trialResults } from "../../drivers/drivers.ts";
 import { checkRemains, runClusterJob, unfinishedRun } from "../../hunt/cluster/cluster-run.ts";
 import type { RunRequest, RunResponse } from "../../hunt/cluster/run-processes.ts";
@@ -34,5 +35,6 @@ process.on("message", async (request: RunRequest) => {
           }),
     unfinishedRun,
   );
+  endRedirects();
   send({ kind: "checked", run });
 });

@@ -5,7 +5,7 @@ import { MODEL_VERSION } from "../../simulator/stepper/stepped-roles.ts";
 import { steppedProject } from "./testing/stepped-project.ts";
 
 /** Never edit a hash. If stored plans now give other runs, raise MODEL_VERSION, and add its hash. */
-const HASHES = { 2: "59d6b9dafe1482c7", 3: "9e116e98556bd654" };
+const HASHES = { 2: "59d6b9dafe1482c7", 3: "9e116e98556bd654", 4: "4d78341ba33a4d84" };
 
 async function replayed(change = () => {}) {
   const { cwd, faultline, read } = steppedProject("bare");

@@ -21,7 +21,7 @@ test("docs/find-a-race.md: the story names the line, the run replays, and the fi
   const hunt = await faultline("hunt", "cache", ...flags.split(" "));
   expect(hunt.exitCode, hunt.stderr).toBe(1);
   expect(hunt.stdout).toMatch(/stalled for [\d.]+ ms at store\.go:(18|19)/);
-  expect(hunt.stdout).toContain("overtaken by write");
+  expect(hunt.stdout).toMatch(/overtaken by [\s\S]*write \d+ \d+ → ok/);
   expect(readFileSync(join(cwd, "results/hunts/cache/coverage.lcov"), "utf8")).toMatch(
     /store\.go\n[\s\S]*DA:19,1/,
   );

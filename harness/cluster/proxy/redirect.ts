@@ -26,6 +26,11 @@ export function withRedirects<T>(redirects: Redirects, work: () => T): T {
   return current.run(redirects, work);
 }
 
+/** Node.js slows down every promise of the process until then. No client may use a proxy meanwhile. */
+export function endRedirects(): void {
+  current.disable();
+}
+
 function redirected(given: readonly unknown[]): readonly unknown[] | null {
   const redirects = current.getStore();
   if (redirects === undefined) return null;

@@ -47,6 +47,9 @@ export const burstSchema = z
     firstKey: z.int().nonnegative(),
     operations: z.int().positive(),
     rate: z.number().positive(),
+    endsAtCrash: z.literal(true).exactOptional(),
+    /** When all nodes are back, the next episode waits for this many volleys. */
+    volleysAfter: z.int().positive().exactOptional(),
   })
   .readonly();
 export type Burst = z.infer<typeof burstSchema>;

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Seed } from "../random.ts";
-import { DISK_CALLS } from "./io-sites.ts";
+import { DISK_CALLS, type DiskCall } from "./io-sites.ts";
 
 /** The faults between clients and nodes. */
 export const CLIENT_FAULTS = ["lost-response", "late-request"] as const;
@@ -177,6 +177,8 @@ export interface CrashPoint {
   readonly file?: string;
   /** Only under a stepper: calls count from the injection, but none reaches the point before this time. Default: 0. */
   readonly afterMs?: number;
+  /** Only under a stepper: all calls count, but only the first after a call of this kind reaches the point. */
+  readonly follows?: DiskCall;
   /** Only under a stepper, with `before-write`: only writes that a kill can tear count, and a part of the last one is made. */
   readonly tears?: boolean;
 }

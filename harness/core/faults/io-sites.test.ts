@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { filePatternOf, matchesFile } from "./io-sites.ts";
+import { CallOrder, filePatternOf, matchesFile } from "./io-sites.ts";
 
 test.each([
   ["wal/0000000000000000-00000000000001af.wal", "wal/*.wal"],
@@ -30,4 +30,16 @@ test.each([
   [".", "a", false],
 ])("%s matches %s: %s", (pattern, file, expected) => {
   expect(matchesFile(pattern, file)).toBe(expected);
+});
+
+test("only the first write and sync of each file follow a rare call", () => {
+  const order = new CallOrder();
+  const calls = ["fsync db", "truncate db", "write db", "fsync db", "fsync db", "fsync log"];
+  const follows = calls.map((it) => order.next(...it.split(" ")) ?? "-");
+  expect(follows.join(" ")).toBe("- - truncate truncate - truncate");
+});
+
+test("a name of random letters is no site of its own", () => {
+  const names = ["S-R3F-xKqTbWzP/tav.idx", "acceptedEpoch", "MANIFEST", "RaftLog/WALFile"];
+  expect(names.map(filePatternOf)).toEqual(["S-R*F-*/tav.idx", ...names.slice(1)]);
 });

@@ -19,6 +19,8 @@ export const ioSiteSchema = z.object({
   nodes: z.array(z.string()).readonly(),
   /** The number of calls before a node was first ready, before it was ready after a restart, and while it was ready. */
   calls: z.object({ firstStart: z.number(), restart: z.number(), running: z.number() }).readonly(),
+  /** The rarer kinds of calls that have come just before one of these. See {@link CallOrder}. */
+  follows: z.array(z.enum(DISK_CALLS)).readonly().exactOptional(),
   /** How many crash points were at this site. */
   crashes: z.number(),
 });
@@ -44,10 +46,18 @@ export class IoSites {
       .map(([, it]) => ({ ...it, calls: { ...it.calls } }));
   }
 
-  countCall(call: DiskCall, file: string, node: string, phase: StartPhase): void {
+  countCall(
+    call: DiskCall,
+    file: string,
+    node: string,
+    phase: StartPhase,
+    follows?: DiskCall,
+  ): void {
     // A first start can create hundreds of files, which must leave room for the later sites.
     const site = this.#siteOf(call, file, phase === "firstStart" ? MAX_SITES / 2 : MAX_SITES);
     site.calls[phase]++;
+    if (follows && phase !== "firstStart" && !site.follows?.includes(follows))
+      site.follows = [...(site.follows ?? []), follows];
     if (!site.nodes.includes(node)) site.nodes = [...site.nodes, node].sort();
   }
 
@@ -76,6 +86,27 @@ export class IoSites {
   }
 }
 
+/**
+ * Tells the writes and syncs of one node apart by the call that led to them. The first sync of a file after a truncation
+ * comes from other code than its thousands of other syncs.
+ */
+export class CallOrder {
+  #rare: DiskCall | undefined;
+  /** The writes and syncs since that call. */
+  readonly #since = new Set<string>();
+
+  /** Returns the kind of the latest rare call, if this is the first such write or sync since then. */
+  next(call: DiskCall, file: string): DiskCall | undefined {
+    if (call !== "write" && call !== "fsync") {
+      this.#rare = call;
+      this.#since.clear();
+      return undefined;
+    }
+    const { size } = this.#since;
+    return this.#since.add(call + file).size > size ? this.#rare : undefined;
+  }
+}
+
 /** Replaces numbers, hashes and random names with `*`, and also the separators of a fault list. */
 export function filePatternOf(file: string): string {
   return file
@@ -85,7 +116,10 @@ export function filePatternOf(file: string): string {
 
 function isGenerated(word: string): boolean {
   const isHex = /^[a-f\d]+$/i.test(word);
-  return isHex ? /\d/.test(word) || word.length >= 8 : word.length >= 6 && /\d[a-z]/i.test(word);
+  if (isHex) return /\d/.test(word) || word.length >= 8;
+  const hasRandomCase =
+    /[a-z]/.test(word) && !/^[A-Z]*[a-z]{2,}([A-Z][a-z]{2,})*[A-Z]*\d*$/.test(word);
+  return word.length >= 6 && (/\d[a-z]/i.test(word) || (word.length >= 8 && hasRandomCase));
 }
 
 /** `*` matches within a name, and `**` across folders. A pattern without a slash matches the name in any folder. */

@@ -252,6 +252,8 @@ const noteSchema = z.discriminatedUnion("note", [
     ioSites: z.array(ioSiteSchema).readonly().exactOptional(),
     /** Present if the programs had code sites. */
     stalls: z.array(stallSchema).readonly().exactOptional(),
+    /** See `Cluster.stopCount`. The start lasts until all nodes are ready. */
+    stops: z.object({ start: z.number(), total: z.number() }).exactOptional(),
     /** A hash of all events of the run, if the driver is deterministic. */
     hash: z.string().exactOptional(),
   }),

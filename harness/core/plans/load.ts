@@ -14,6 +14,8 @@ export type Load = {
   readonly burstMs?: number;
   /** The number of rows that the workload `rows` starts with. Default: 5,000. */
   readonly rowCount?: number;
+  /** The workload `ranges` fills this many ranges, deletes all their keys, and starts again. Default: its data only grows. */
+  readonly emptiedRanges?: number;
 };
 
 const size = z.int().positive().exactOptional();
@@ -21,5 +23,6 @@ export const loadSchema: z.ZodType<Load> = z.object({
   statementPauseMs: size,
   valueSize: size,
   burstMs: size,
+  emptiedRanges: size,
   rowCount: z.int().nonnegative().exactOptional(),
 });

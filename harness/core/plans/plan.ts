@@ -62,7 +62,7 @@ const auditSchema = z
     repairsOnRequest: z.boolean(),
     /** Whether the replicas are also compared after each episode. */
     betweenEpisodes: z.literal(true).exactOptional(),
-    /** Whether the last episode restarts all nodes, so that the audit need not. */
+    /** Whether this audit restarts no node, because the last episode or other runs of its hunt do. */
     followsRestart: z.literal(true).exactOptional(),
   })
   .readonly();
@@ -91,6 +91,8 @@ const clientGroupSchema = z
     isAudited: z.literal(true).exactOptional(),
     /** The mean number of operations in each of the plan's `volleys`. Default: they arrive steadily, at `rate`. */
     perVolley: z.number().nonnegative().exactOptional(),
+    /** The number of unrecorded writes that go with each operation. */
+    fillers: z.int().min(1).max(100).exactOptional(),
   })
   .readonly();
 
@@ -376,4 +378,9 @@ export function withStalls(plan: Plan, stalls: StallPolicy | null): Plan {
   if (plan.stepper === undefined) return plan;
   const { stalls: _, ...sites } = plan.stepper.sites ?? {};
   return { ...plan, stepper: { ...plan.stepper, sites: { ...sites, ...(stalls && { stalls }) } } };
+}
+
+/** The mean time until a node handles a message. */
+export function delayMsOf({ latency, stepper }: Plan): number {
+  return latency.meanMs + Math.floor((stepper?.policy?.turnGridUs ?? 0) / 2_000);
 }

@@ -196,6 +196,13 @@ export const stepperPolicySchema = z
       ...Array.from({ length: 5 }, () => PLAIN_THREADING),
       ...[1, 2, 2].map((processors) => ({ processors, stallsAnywhere: true })),
     ]),
+    /**
+     * Nodes get turns only at multiples of this time, and so work in batches. That saves most turns, but no fault falls
+     * inside one. `kernel.turnNs` should be as long.
+     */
+    turnGridUs: duration(1),
+    /** Unless the definition sets these variables itself. */
+    env: z.record(z.string(), z.string()).readonly().default({}),
     /** The time until a process runs. Its own start then takes as long as its calls and waits do. */
     fastestStartUs: duration(1_000),
     startSpreadUs: duration(20_000),
@@ -207,3 +214,15 @@ export const stepperPolicySchema = z
 export type StepperPolicy = z.infer<typeof stepperPolicySchema>;
 
 export const DEFAULT_POLICY: StepperPolicy = stepperPolicySchema.parse({});
+
+/** Trades the fine interleavings of threads and packets for speed. */
+export function inBatches(policy: StepperPolicy, turnGridUs: number): StepperPolicy {
+  return {
+    ...policy,
+    turnGridUs,
+    kernel: { ...policy.kernel, turnNs: 1_000 * turnGridUs, maxWatcherOversleepNs: 400_000_000 },
+    threadings: [PLAIN_THREADING],
+    // With its small heap, a Go program would collect garbage all the time.
+    env: { GOGC: "800", GOMEMLIMIT: "1GiB" },
+  };
+}

@@ -78,13 +78,11 @@ function secondsOf(ms: number): string {
   return `${String(Math.round(ms / 1_000)).padStart(3)} s`;
 }
 
-function describe({ phases, plan }: PlannedRun): string {
+function describe({ kind, phases, plan }: PlannedRun): string {
+  const nodes = countOf(plan.nodes.length, "node");
+  if (kind) return `${nodes}: ${kind.name}`;
   const faults = plan.faults.map(displayFaultName).join(", ") || "no faults";
-  const [first] = phases;
-  const parts = first?.endsRun
-    ? countOf(first.episodes.length, "episode")
-    : countOf(phases.length, "phase");
-  return `${countOf(plan.nodes.length, "node")}, ${parts}: ${faults}`;
+  return `${nodes}, ${countOf(phases.length, "phase")}: ${faults}`;
 }
 
 export function progressLine({ search, tally }: ClusterOutcome, planned: PlannedRun, atMs: number) {
@@ -103,6 +101,7 @@ export function runLine(
   // A failure is printed with its story.
   const why = ownFailure ?? (valid === "unknown" && failures.length === 0 && gap + summary.reason);
   const size = [
+    ...(planned.kind ? [planned.kind.name] : []),
     countOf(planned.plan.nodes.length, "node"),
     countOf(operationCount, "operation"),
     countOf(faultCount, "fault"),

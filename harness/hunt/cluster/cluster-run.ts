@@ -11,6 +11,7 @@ import { openDriver } from "../../drivers/drivers.ts";
 import { readHistory } from "../../history/histories.ts";
 import type { RunData } from "../../report/run-data.ts";
 import { serverStoryOf, storyDocument, storyLines } from "../../report/stories.ts";
+import { EarlyEnd } from "../../run/early-end.ts";
 import { finish } from "../../run/finish.ts";
 import { openRunFolder, readPlan, runPath } from "../../run/folder/run-folder.ts";
 import { traitsOf } from "../../system/node-traits.ts";
@@ -35,6 +36,8 @@ export interface ClusterJob {
   readonly prune?: boolean | undefined;
   /** The code sites that earlier runs have covered. Default: the run collects no coverage. */
   readonly covered?: CoveredSites | undefined;
+  /** Default: the run executes its whole plan. */
+  readonly endsAtFailure?: boolean | undefined;
   readonly context?: string | undefined;
   readonly registry?: string | undefined;
 }
@@ -60,6 +63,8 @@ export const clusterRunSchema = z.object({
   failedWorkload: z.string().optional(),
   ops: z.object({ ok: z.number(), info: z.number() }).optional(),
   covered: coveredSitesSchema.optional(),
+  /** Set if the run ended before its last episode. */
+  episodeCount: z.int().optional(),
   wasInterrupted: z.boolean().optional(),
   /** Whether an error outside the system spoiled the run, such as a broken client or a full disk. */
   hasProblems: z.boolean().optional(),
@@ -99,8 +104,11 @@ export async function runClusterJob(
       (plan.driver === "local" || plan.driver === "docker") &&
       !traitsOf(subject.system).server?.existing;
     const driver = isRemovable ? withInterruptibleStart(opened, interrupt) : opened;
+    const testCase = caseFor(plan, subject);
+    const earlyEnd = job.endsAtFailure ? new EarlyEnd(testCase) : undefined;
     const { covered, data } = await withCoverage(job.covered, () =>
-      runCase(caseFor(plan, subject), driver, job, {
+      runCase(testCase, driver, job, {
+        earlyEnd,
         interrupt,
         log() {},
         skipsDetails: true,
@@ -110,7 +118,7 @@ export async function runClusterJob(
         },
       }),
     );
-    return { ...checkedRun(data, observation), covered };
+    return { ...checkedRun(data, observation), covered, episodeCount: earlyEnd?.episodeCount };
   } catch (thrown) {
     const run = await checkRemains(job, subject, thrown);
     if (!(thrown instanceof SpinError) || run.summary.valid === false) return run;

@@ -11,7 +11,7 @@ import type { Plan } from "../../core/plans/plan.ts";
 import { ANY_CRASH } from "../../nemesis/episodes/catalog/steps.ts";
 import { drawStep, type Setting } from "../../nemesis/episodes/draw.ts";
 import type { Observation } from "./observe.ts";
-import type { PlannedPhase, Situation } from "./phases.ts";
+import { needsBurst, type PlannedPhase, type Situation } from "./phases.ts";
 import type { KeptEpisode, Knowledge } from "./store.ts";
 import { itemsOf, TRIED } from "./untried.ts";
 
@@ -45,7 +45,7 @@ export function learnFrom(
   const fresh = seen.filter(({ name }) => !(name in behaviors)).slice(0, room);
   for (const { name } of seen) if (name in behaviors) behaviors[name] = 1 + (behaviors[name] ?? 0);
   for (const { name } of fresh) behaviors[name] = 1;
-  for (const [phase, { choices, episodes, needsBurst, ...window }] of phases.entries())
+  for (const [phase, { choices, episodes, ...window }] of phases.entries())
     for (const [position, episode] of episodes.entries()) {
       const at = observation.episodes.findIndex(
         (it) => it.phase === phase && it.position === position,
@@ -53,7 +53,7 @@ export function learnFrom(
       const fromMs = observation.episodes[at]?.atMs;
       // If the last episode is long and began late in its phase, the run probably ended before it did.
       const isCutOff =
-        (needsBurst || episode.steps.length > 1) &&
+        (needsBurst(episode) || episode.steps.length > 1) &&
         at === observation.episodes.length - 1 &&
         2 * (fromMs ?? 0) > window.fromMs + window.untilMs;
       if (fromMs === undefined || isCutOff) {
@@ -71,17 +71,14 @@ export function learnFrom(
       if (effective.length > 0 && reached.length > 0)
         knowledge.kept.push({
           episode,
-          needsBurst,
+          needsBurst: needsBurst(episode),
           nodeCount,
           reached: reached.slice(0, MOST.reached),
           variations: 0,
         });
     }
   knowledge.kept = byPromise(knowledge).slice(0, MOST.kept);
-  knowledge.sites[nodeCount] = mergedSites([
-    ...(knowledge.sites[nodeCount] ?? []),
-    ...observation.sites,
-  ]);
+  knowledge.sites[nodeCount] = mergedSites(knowledge.sites[nodeCount] ?? [], observation.sites);
   knowledge.runs++;
   return fresh.map(({ atMs }) => atMs).sort((a, b) => a - b);
 }
@@ -106,7 +103,7 @@ export function variation(
     const moment = awaits ? { targets: [SAME_NODE], awaits } : ({ start: "after" } as const);
     const crash = drawStep("variation", { faults: ANY_CRASH, ...moment }, setting, choices);
     const steps = [...kept.episode.steps.slice(0, MOST.steps), ...crash];
-    return { ...kept, episode: { ...kept.episode, steps } };
+    return { ...kept.episode, steps };
   };
 }
 
@@ -140,16 +137,24 @@ function triggerFor(behavior: string): readonly string[] {
     .map((it) => `/${it}/`);
 }
 
-function mergedSites(sites: readonly IoSite[]): IoSite[] {
-  const merged = new Map<string, IoSite>();
-  for (const site of sites) {
-    const { restart = 0, running = 0 } = merged.get(site.call + site.file)?.calls ?? {};
-    const calls = {
-      ...site.calls,
-      restart: Math.max(restart, site.calls.restart),
-      running: Math.max(running, site.calls.running),
+/** The counts of earlier runs fade, so that no fault waits for a call that was made once, or on a file with a random name. */
+function mergedSites(earlier: readonly IoSite[], latest: readonly IoSite[]): IoSite[] {
+  const faded = (it: IoSite, now?: IoSite): IoSite => {
+    const count = (phase: keyof IoSite["calls"]): number =>
+      Math.max(now?.calls[phase] ?? 0, Math.floor(it.calls[phase] / 2));
+    return {
+      ...it,
+      ...now,
+      calls: {
+        firstStart: count("firstStart"),
+        restart: count("restart"),
+        running: count("running"),
+      },
     };
-    merged.set(site.call + site.file, { ...site, calls });
-  }
-  return [...merged.values()].slice(0, MOST.sites);
+  };
+  const merged = new Map(latest.map((it) => [it.call + it.file, it]));
+  for (const it of earlier) merged.set(it.call + it.file, faded(it, merged.get(it.call + it.file)));
+  return [...merged.values()]
+    .filter((it) => Object.values(it.calls).some(Boolean))
+    .slice(0, MOST.sites);
 }

@@ -9,6 +9,7 @@ import { NS_PER_MS } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import type { Clock } from "../../core/time/clock.ts";
 import { createRealClock } from "../../core/time/real-clock.ts";
+import { withFirstEpisodes } from "../../run/early-end.ts";
 import { namedAfter, pointLatestAt } from "../../run/folder/run-folder.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import { HuntCoverage } from "../code-coverage/hunt-coverage.ts";
@@ -28,7 +29,7 @@ import { type ClusterHunt, staysInThisProcess } from "./cluster-request.ts";
 import { type ClusterRun, type ClusterRunner, runClusterJob } from "./cluster-run.ts";
 import { explainFinds } from "./explain-finds.ts";
 import { huntRuns, type RunsOptions } from "./hunt-runs.ts";
-import type { ClusterOutcome } from "./outcome.ts";
+import { addRun, type ClusterOutcome } from "./outcome.ts";
 import { Pruner } from "./pruning.ts";
 import { RunProcesses } from "./run-processes.ts";
 import { huntRunsInOrder } from "./runs-in-order.ts";
@@ -36,6 +37,8 @@ import { type PlannedRun, Search } from "./search.ts";
 import { usualPlan } from "./search-space.ts";
 import { shrinkFind } from "./shrink/finding.ts";
 import { openStore } from "./store.ts";
+
+const PAGE_INTERVAL_MS = 30_000;
 
 export interface ClusterHuntObservers {
   /** Ends the runs in progress. What was found is kept. */
@@ -72,6 +75,7 @@ export async function huntCluster(
     folder,
     tally: new Tally(),
     runs: [],
+    seen: new Set(),
     skipped: [],
     finds: [],
     elapsedMs: 0,
@@ -85,8 +89,9 @@ export async function huntCluster(
   const clock = createRealClock();
   const startedNs = clock.now();
   const elapsedMs = (): number => Math.round((clock.now() - startedNs) / NS_PER_MS);
-  const save = (): void => {
-    store.save();
+  let pageMs = 0;
+  const savePage = (): void => {
+    pageMs = elapsedMs();
     writeWhole(join(folder, "index.html"), pageOf(outcome));
   };
   const pruner = hunt.prune ? new Pruner(printStatus) : null;
@@ -101,8 +106,11 @@ export async function huntCluster(
     elapsedMs,
     interrupt,
     printStatus,
-    runner: (plan, its) =>
-      runner({ plan, out, context, registry, prune: hunt.prune, covered: code?.covered }, its),
+    runner: ({ endsAtFailure, plan }, its) =>
+      runner(
+        { plan, endsAtFailure, out, context, registry, prune: hunt.prune, covered: code?.covered },
+        its,
+      ),
     onStart: (planned) => show?.(() => progressLine(outcome, planned, elapsedMs())),
     onResult(planned, { covered, ...run }) {
       outcome.elapsedMs = elapsedMs();
@@ -112,7 +120,9 @@ export async function huntCluster(
         printStatus(`  To test the other faults, the next runs leave out: ${resting}.`);
       pruner?.add(run);
       code?.add(covered);
-      save();
+      store.save();
+      // The page grows with the runs.
+      if (outcome.elapsedMs > pageMs + PAGE_INTERVAL_MS) savePage();
     },
   };
   await executeRuns(options, usual, clock).finally(() => processes.close());
@@ -122,7 +132,8 @@ export async function huntCluster(
   await followUp(outcome, observers);
   const latest = latestFolderOf(outcome);
   if (latest) pointLatestAt(resolve(out), resolve(latest));
-  save();
+  store.save();
+  savePage();
   return clusterReport(outcome);
 }
 
@@ -180,7 +191,7 @@ function record(
   printStatus: (message: string) => void,
 ): void {
   const { elapsedMs: foundAfterMs, finds, hunt } = outcome;
-  const plan = namedAfter(planned.plan, run.failedWorkload);
+  const plan = namedAfter(withFirstEpisodes(planned.plan, run.episodeCount), run.failedWorkload);
   const { folder } = run;
   if (run.isSkipped) {
     outcome.skipped.push({ seed: plan.seed, reason: run.summary.reason });
@@ -188,7 +199,7 @@ function record(
     return;
   }
   outcome.tally.add(plan.seed, run.summary);
-  outcome.runs.push({ ...run, planned: { ...planned, plan } });
+  addRun(outcome, run, { ...planned, plan });
   printStatus(runLine(planned, run, foundAfterMs));
   if (folder === null) return;
   for (const failure of run.failures) {

@@ -15,7 +15,7 @@ async function eventsOf(resultOf, options = {}) {
     interrupt: new AbortController().signal,
     onStart: ({ plan }) => events.push(`start ${plan.seed}`),
     onResult: ({ plan }, { summary }) => events.push(`${summary.valid} ${plan.seed}`),
-    async runner({ seed }, { interrupt, onStopped }) {
+    async runner({ plan: { seed } }, { interrupt, onStopped }) {
       const valid = resultOf(seed);
       await setImmediate().then(setImmediate);
       if (valid instanceof Error) return unfinishedRun(valid);

@@ -1,5 +1,4 @@
 import { HarnessError, UsageError } from "../../core/errors.ts";
-import type { Plan } from "../../core/plans/plan.ts";
 import { median } from "../../core/values/statistics.ts";
 import type { ClusterHunt } from "./cluster-request.ts";
 import type { ClusterRun, ClusterRunner } from "./cluster-run.ts";
@@ -9,7 +8,10 @@ import type { PlannedRun, Search } from "./search.ts";
 export interface RunsOptions
   extends Pick<ClusterHunt, "jobs" | "keepGoing" | "seedCount" | "timeLimitMs"> {
   readonly search: Pick<Search, "learn" | "next">;
-  readonly runner: (plan: Plan, observers: Parameters<ClusterRunner>[1]) => Promise<ClusterRun>;
+  readonly runner: (
+    planned: PlannedRun,
+    observers: Parameters<ClusterRunner>[1],
+  ) => Promise<ClusterRun>;
   readonly elapsedMs: () => number;
   readonly interrupt: AbortSignal;
   readonly onStart: (planned: PlannedRun) => void;
@@ -48,7 +50,7 @@ export async function huntRuns(options: RunsOptions): Promise<void> {
       search.learn(planned, observation, elapsedMs());
     };
     options.onStart(planned);
-    const run = await runner(planned.plan, {
+    const run = await runner(planned, {
       interrupt,
       onStopped(observation) {
         onStopped(observation);

@@ -61,21 +61,24 @@ export function nextTableScale(
   return Math.max(LEAST_SCALE, Math.min(1, 2 * scale, (filled * PRELOAD_MS) / preloadMs));
 }
 
-/** The first workload of a run. One that cannot share its keys or its cluster can run only in this place. */
-export function mainWorkload(at: LoadSituation, mayShare: boolean): Workload {
+/**
+ * The first workload of a run. One that cannot share its keys or its cluster can run only in this place.
+ * @param kind one with so few runs that it needs turns of its own.
+ */
+export function mainWorkload(at: LoadSituation, mayShare: boolean, kind?: string): Workload {
   const host = at.workloads.find((it) => it.keys === "own") ?? at.workloads.find((it) => it.keys);
   const options = at.workloads.filter((it) => !mayShare || it.keys !== "any" || it === host);
-  return inTurn(at, "main workload", options);
+  return inTurn(at, kind ? `main workload of ${kind}` : "main workload", options);
 }
 
 /**
  * The loads that last for the whole run, starting with that of the main workload.
- * @param isRare whether a hunt has too few such runs for the workloads with lasting state to take turns.
+ * @param isWide whether it has all workloads with lasting state. Otherwise they take turns with the others.
  */
 export function steadyLoads(
   at: LoadSituation,
   main: Workload,
-  isRare = true,
+  isWide = true,
 ): readonly GroupLoad[] {
   const { audited = main, nodeCount, rate } = at;
   const shared = at.workloads.filter((it) => it.keys === "any");
@@ -84,10 +87,9 @@ export function steadyLoads(
   const chosen = new Set([main, audited, arriving ?? main]);
   // Any fault can bring a deleted key back, long after its delete.
   const lasting = shared.filter((it) => it.keepsSessions).concat(ranges, rows);
-  for (const workload of isRare ? lasting : []) if (shared.includes(workload)) chosen.add(workload);
+  for (const workload of isWide ? lasting : []) if (shared.includes(workload)) chosen.add(workload);
   const left = () => shared.filter((it) => !chosen.has(it));
-  // In the simulator, they would take their requests from the lasting ones.
-  const rotating = isRare && at.isSimulated ? 0 : ROTATING_WORKLOADS;
+  const rotating = at.isSimulated ? 1 : ROTATING_WORKLOADS;
   for (let count = 0; count < rotating && left().length > 0; count++)
     chosen.add(inTurn(at, "steady workload", left()));
   return [...chosen].map((workload) => {
@@ -127,6 +129,12 @@ export function loneLoad(at: LoadSituation, workload: Workload, plan: Plan): Gro
   const drawn = isUsual ? usual : extremeLoad(at, workload);
   const load = { ...drawn, concurrency: Math.max(concurrency, drawn.concurrency) };
   return isStateless(workload) ? withSpares(at, load) : load;
+}
+
+/** No other workload may keep keys in the store. */
+export function emptyingLoad(at: LoadSituation): GroupLoad {
+  const load = { emptiedRanges: spread(at, 1, 16) };
+  return { workload: ranges.name, concurrency: 3 * at.nodeCount, keyCount: 1, rate: at.rate, load };
 }
 
 /** Large tables take too long to fill for one phase, and maintenance needs them. */
@@ -197,7 +205,7 @@ function withLargeValues(at: LoadSituation, load: GroupLoad): GroupLoad {
 }
 
 /** Each workload gets a turn. After that, half of the turns go to the system's first, which is its best test. */
-function inTurn(at: LoadSituation, topic: string, options: readonly Workload[]): Workload {
+export function inTurn(at: LoadSituation, topic: string, options: readonly Workload[]): Workload {
   const untried = options.filter((it) => at.choices.countOf(topic, it.name) === 0);
   return at.choices.pickNamed(topic, untried.length > 0 ? untried : options, (it) =>
     it === at.workloads[0] ? Math.max(1, options.length - 1) : 1,

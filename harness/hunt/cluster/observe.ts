@@ -56,6 +56,9 @@ export const observationSchema = z.object({
   sites: z.array(ioSiteSchema).readonly(),
   /** The number of stalls at code sites. Absent if the programs have no sites. */
   stalls: z.number().optional(),
+  /** With the operations, these measure the cost of a simulated run. */
+  stops: z.object({ start: z.number(), total: z.number() }).optional(),
+  operations: z.number().optional(),
   /** For how long the clients ran the workloads, without the final reads. */
   workMs: z.number(),
 });
@@ -131,6 +134,8 @@ export function observe(history: History, folder: RunFolder | null, plan: Plan):
   return {
     behaviors: [...behaviors.values()],
     faults,
+    operations: columns.count,
+    stops: harnessNotes(history).find((it) => it.note === "finished")?.stops,
     servedShare: columns.count === 0 ? undefined : servedCount / columns.count,
     preloadMs: preloadNs / NS_PER_MS,
     maintenance: records.flatMap(({ op }) => maintenanceEvent(op) ?? []),

@@ -36,12 +36,27 @@ export interface ClusterOutcome {
   readonly folder: string;
   readonly tally: Tally;
   readonly runs: (ClusterRun & { readonly planned: PlannedRun })[];
+  /** The behaviors and I/O sites that some entry of `runs` has. */
+  readonly seen: Set<string>;
   /** The simulated seeds in which a thread spun. They are not among the runs. */
   readonly skipped: UnknownRun[];
   readonly finds: ClusterFind[];
   elapsedMs: number;
   /** Set when the search is over. */
   code?: CodeCoverage | null | undefined;
+}
+
+/** Keeps only what the reports need, because a hunt can have many thousands of runs. */
+export function addRun({ runs, seen }: ClusterOutcome, run: ClusterRun, planned: PlannedRun): void {
+  const isNew = (name: string): boolean => seen.size < seen.add(name).size;
+  const behaviors = run.observation.behaviors.filter((it) => isNew(it.kind + it.text));
+  const sites = run.observation.sites.filter((it) =>
+    isNew(`${it.call} ${it.file} ${it.crashes > 0}`),
+  );
+  const { phases: _, stepper: _stepper, ...plan } = planned.plan;
+  const phases = planned.phases.map((it) => ({ ...it, episodes: [], choices: [] }));
+  const observation = { ...run.observation, behaviors, sites };
+  runs.push({ ...run, failures: [], observation, planned: { ...planned, phases, plan } });
 }
 
 export function verdictOf(outcome: ClusterOutcome): { valid: Validity; reason: string } {
@@ -96,7 +111,10 @@ export function notTestedOf({ runs, tally }: ClusterOutcome) {
       if (kind === "fault-not-injected" && message.endsWith("never started.")) continue;
       // Counts and times vary between runs, but the names of assertions and programs have numbers too.
       const key =
-        subject ?? (kind === "assertion" ? message : message.replaceAll(/\b\d+| \(.*|\. .*/gs, ""));
+        subject ??
+        (kind === "assertion"
+          ? message
+          : message.replaceAll(/\bn?\d+| \(.*|\. .*| did not reach .*/gs, ""));
       const entry = kinds.get(key) ?? { kind, message, seeds: new Set() };
       entry.seeds.add(planned.plan.seed);
       kinds.set(key, entry);

@@ -1,194 +1,207 @@
-// Chooses the faults of each phase: the basics first, and then first tries, generated episodes and the themes.
+// Draws the episodes of a kind of run: by number for the simulator, and by time for a phase on real nodes.
 
 import type { Episode, EpisodeStep, Phase } from "../../core/faults/episodes.ts";
 import { isClientFault } from "../../core/faults/fault-types.ts";
 import { CALL_EPISODES } from "../../nemesis/episodes/catalog/disk-calls.ts";
-import { CATALOG, TEMPLATES, type Theme } from "../../nemesis/episodes/catalog.ts";
+import { CATALOG, type EpisodeId, TEMPLATES, type Theme } from "../../nemesis/episodes/catalog.ts";
 import {
   draw,
   type EpisodeTemplate,
   isPossible,
   type Setting,
 } from "../../nemesis/episodes/draw.ts";
-import { canGenerate, generate } from "../../nemesis/episodes/generate.ts";
+import {
+  canGenerate,
+  canInterruptElections,
+  generate,
+  interruptElections,
+} from "../../nemesis/episodes/generate.ts";
 import { MS_PER_WRITE, USUAL_FAILOVER_MS } from "../../nemesis/episodes/timing.ts";
 import { hasTrait } from "../../nemesis/faults/registry.ts";
 import type { Choices } from "./choices.ts";
-import { itemsOf, operationsIn, TRIED, untriedIn } from "./untried.ts";
+import type { RunKind, Source } from "./kinds.ts";
+import { itemsOf, TRIED, untriedIn } from "./untried.ts";
 
 /** The cluster of a run, and what the hunt has learned about the system. */
 export interface Situation extends Setting {
+  /** Null while it is not chosen. */
+  readonly mainWorkload: string | null;
   readonly nodeCount: number;
   readonly failoverMs: number;
   readonly restartMs: number;
   readonly rejoinMs: number;
-  /** Whether what has never been tried comes before the basics. */
-  readonly isUntriedFirst?: boolean;
   /** Repeats an episode that reached something new. Null if there is none. */
-  readonly vary: ((choices: Choices) => Drawn) | null;
-}
-
-export interface Drawn {
-  readonly episode: Episode;
-  readonly needsBurst: boolean;
+  readonly vary: Drawing | null;
 }
 
 /** A part of a run with its own faults and load. */
 export interface PlannedPhase extends Phase {
+  /** The kind of a simulated run, or the source of a phase on real nodes. */
   readonly theme: string;
-  readonly needsBurst: boolean;
   readonly workloads: readonly string[];
   /** Those that led to each episode. */
   readonly choices: readonly Choices[];
 }
 
-export const PHASE_MS = 5_000;
-/** Estimates are rough, so this many generated episodes wait for any time that a phase has left. */
-const SPARE_EPISODES = 4;
-/** More maintenance operations than these get no more time, so that faults keep most of it. */
-const MOST_OPERATIONS = 5;
+export interface Chosen {
+  readonly episode: Episode;
+  readonly choices: Choices;
+}
 
-export type Kind = Exclude<Theme, "basics"> | "generated" | "no fault" | "untried" | "variations";
-export const THEMES = [
-  ...Object.keys(CATALOG).filter((it) => it !== "basics"),
-  "variations",
-] as readonly Kind[];
-/** Only a simulated hunt can afford the other themes. Faults starve the load that a race needs, so one theme has none. */
-const REAL_THEMES: readonly Kind[] = [
-  ...THEMES.filter(
-    (it) => it !== "every I/O site" && it !== "bare majorities" && !(it in CALL_EPISODES),
-  ),
-  "no fault",
+type Drawing = (choices: Choices) => Episode | undefined;
+
+export const PHASE_MS = 5_000;
+/** Estimates are rough, so this many chains wait for any time that a phase has left. */
+const SPARE_EPISODES = 4;
+/** Real faults are too slow or too coarse for these. */
+const ONLY_SIMULATED: readonly string[] = [
+  ...Object.keys({ ...CALL_EPISODES, ...CATALOG["bare majorities"], ...CATALOG["brief events"] }),
+  ...["bare majorities", "every I/O site", "interrupted elections"],
+];
+const ONLY_IN_CLUSTERS: readonly Source[] = ["chains", "stale leaders", "late messages"];
+/** Most replicated systems have quorums, transfers and snapshots. In virtual time, their tests are cheap enough to be basics. */
+const SIMULATED_BASICS: readonly EpisodeId[] = [
+  "leader-isolated",
+  "leader-paused",
+  "leader-resumes-isolated",
+  "catch-up-from-snapshot",
+  "leader-killed",
+  "laggard-needed-for-election",
+  "transfer-to-failed-node",
+  "all-restart",
 ];
 
-/** @param workload the run's main workload. */
-export function choosePhase(at: Situation, workload: string, choices: Choices) {
-  if (at.isUntriedFirst && canUse("untried", at, choices))
-    return filled("untried", at, choices, PHASE_MS, (own, n) => episodeOf("untried", n, at, own));
-  const basics = possibleIn("basics", at).filter(
-    ({ name }) => choices.countOf("basics", name) <= 0,
-  );
-  if (basics.length > 0)
-    return filled("basics", at, choices, Infinity, (own, n) => {
-      const basic = basics[n];
-      return basic && drawn(own.pick("basics", [basic.name]), basic.template, at, own);
-    });
-  const retries = dueRetries(at, workload, choices);
-  if (retries.length > 0)
-    return filled("retries", at, choices, Infinity, (own, n) => retries[n]?.(own));
-  const topic = `theme with ${at.nodeCount}`;
-  const themes = REAL_THEMES.filter((it) => canUse(it, at, choices));
-  const open = (["untried", "generated"] as const).filter((it) => canUse(it, at, choices));
-  // Each maintenance operation counts as a theme, because a race hits only some of its runs.
-  const turnsOf = (theme: Kind): number =>
-    theme === "maintenance" ? Math.min(MOST_OPERATIONS, operationsIn(at).length) : 1;
-  // First tries and generated episodes always reach new states, so each gets as much time as all themes.
-  const kind = choices.pick(topic, [...open, ...themes], (it) =>
-    themes.includes(it) ? turnsOf(it) : REAL_THEMES.length,
-  );
-  const phase = filled(kind, at, choices, PHASE_MS, (own, n) => episodeOf(kind, n, at, own));
-  choices.add(topic, kind, phase.lengthMs / PHASE_MS - 1);
-  return phase;
+/** Empty if the kind is not possible now. */
+export function sourcesOf(
+  { mainEpisode, sources }: RunKind,
+  at: Situation,
+  choices: Choices,
+): readonly Source[] {
+  if (mainEpisode && !drawingOf(mainEpisode, at, choices)) return [];
+  return (Object.keys(sources) as Source[]).filter((it) => drawingOf(it, at, choices));
+}
+
+export function nextSource(kind: RunKind, at: Situation, choices: Choices): Source {
+  const sources = sourcesOf(kind, at, choices);
+  if (sources.length === 0) return "no fault";
+  return choices.pick(`source of ${kind.name}`, sources, (it) => kind.sources[it] ?? 0);
 }
 
 /**
- * A client fault tests only the requests that it meets, and costs no recovery, so each workload gets all of them early.
- * @returns a function that draws the episode, for each fault that the workload has not had.
+ * Empty if the source has no more episodes.
+ * @param choices must be the episode's own.
+ * @param avoidsRestarts whether crashes are left out, where another fault can take their place.
  */
-export function dueRetries(at: Situation, workload: string, choices: Choices) {
-  const topic = `retries of ${workload}`;
-  return at.faults
-    .filter(({ name }) => isClientFault(name) && choices.countOf(topic, name) <= 0)
-    .map((fault) => (own: Choices): Drawn => {
-      const faults = [own.pickNamed(topic, [fault], () => 1)];
-      return drawn("client-retries", TEMPLATES["client-retries"], { ...at, faults }, own);
-    });
-}
-
-export function canUse(kind: Kind, at: Situation, choices: Choices): boolean {
-  if (kind === "untried") return untriedIn(at, at.nodeCount, choices).length > 0;
-  if (kind === "no fault") return true;
-  if (kind === "variations") return at.vary !== null;
-  if (kind === "generated") return at.nodeCount > 1 && canGenerate(at);
-  return possibleIn(kind, at).length > 0;
-}
-
-export function episodeOf(
-  kind: Kind,
-  n: number,
+export function nextEpisode(
+  source: Source,
   at: Situation,
   choices: Choices,
-): Drawn | undefined {
-  if (kind === "no fault") return undefined;
-  if (kind === "untried") {
-    const [trial] = choices.stream.shuffle(untriedIn(at, at.nodeCount, choices));
-    return trial && drawn(trial.id, TEMPLATES[trial.id], { ...at, faults: trial.faults }, choices);
+  avoidsRestarts = false,
+): readonly Chosen[] {
+  const episode = drawingOf(source, at, choices, avoidsRestarts)?.(choices);
+  if (episode === undefined) return [];
+  for (const item of itemsOf(episode, at.nodeCount).keys()) choices.pick(TRIED, [item]);
+  return [{ episode, choices }];
+}
+
+/** The episodes of a phase on real nodes, and how long they should take. */
+export function timedEpisodes(source: Source, at: Situation, choices: Choices) {
+  const wantedMs = source === "basics" || source === "untried retries" ? Infinity : PHASE_MS;
+  const all: Chosen[] = [];
+  while (estimatedMs(all, at) < wantedMs) {
+    const [next] = nextEpisode(source, at, choices.fork());
+    if (next === undefined) break;
+    all.push(next);
   }
-  if (kind === "variations") return n === 0 ? at.vary?.(choices) : undefined;
-  if (kind === "generated") return { episode: generate(at, choices), needsBurst: false };
-  const { name, template } = choices.pickNamed(
-    `${kind} with ${at.nodeCount}`,
-    possibleIn(kind, at),
-    () => 1,
-  );
-  return drawn(name, template, at, choices);
-}
-
-/** Choices count each template under its `name`, which is the episode's id. */
-export function possibleIn(theme: Theme, at: Situation) {
-  if (at.nodeCount === 1 && (theme === "stale leaders" || theme === "late messages")) return [];
-  const all = Object.entries<EpisodeTemplate>(CATALOG[theme]);
-  return all.flatMap(([id, template]) => (isPossible(template, at) ? { name: id, template } : []));
-}
-
-export function drawn(
-  id: string,
-  template: EpisodeTemplate,
-  at: Situation,
-  choices: Choices,
-): Drawn {
-  return { episode: draw(id, template, at, choices), needsBurst: template.needsBurst === true };
-}
-
-/** Adds episodes until they should take `wantedMs`. */
-function filled(
-  theme: string,
-  at: Situation,
-  parent: Choices,
-  wantedMs: number,
-  next: (choices: Choices, n: number) => Drawn | undefined,
-) {
-  const all: (Drawn & { readonly choices: Choices })[] = [];
-  let totalMs = 0;
-  while (totalMs < wantedMs) {
-    const choices = parent.fork();
-    const one = next(choices, all.length);
-    if (one === undefined) break;
-    for (const item of itemsOf(one.episode, at.nodeCount).keys()) choices.pick(TRIED, [item]);
-    all.push({ ...one, choices });
-    totalMs += estimatedMs(one.episode, at);
-  }
+  const lengthMs = Math.round(Math.max(PHASE_MS, estimatedMs(all, at)));
   // With slow failovers, a spare episode would take the whole next phase.
-  const hasSpares =
-    all.length > 0 &&
-    theme !== "maintenance" &&
-    at.failoverMs <= USUAL_FAILOVER_MS &&
-    canUse("generated", at, parent);
-  for (let n = 0; hasSpares && n < SPARE_EPISODES; n++) {
-    const choices = parent.fork();
-    all.push({ episode: generate(at, choices), needsBurst: false, choices });
+  if (all.length > 0 && source !== "maintenance" && at.failoverMs <= USUAL_FAILOVER_MS)
+    for (let n = 0; n < SPARE_EPISODES; n++) all.push(...nextEpisode("chains", at, choices.fork()));
+  return { all, lengthMs };
+}
+
+/** Null if the source is not possible, or has run out. */
+function drawingOf(
+  source: Source,
+  at: Situation,
+  counts: Choices,
+  avoidsRestarts = false,
+): Drawing | null {
+  if (!at.isSimulated && ONLY_SIMULATED.includes(source)) return null;
+  if (at.nodeCount === 1 && ONLY_IN_CLUSTERS.includes(source)) return null;
+  const named = (id: EpisodeId, own: Choices, setting: Setting = at): Episode =>
+    draw(id, avoidsRestarts ? withFewerRestarts(TEMPLATES[id]) : TEMPLATES[id], setting, own);
+  switch (source) {
+    case "no fault":
+      return () => undefined;
+    case "variations":
+      return at.vary;
+    case "chains": {
+      const gentle = { ...at, faults: at.faults.filter((it) => !restarts(it.name)) };
+      const setting = avoidsRestarts && canGenerate(gentle) ? gentle : at;
+      return canGenerate(setting) ? (own) => generate(setting, own) : null;
+    }
+    case "interrupted elections":
+      return canInterruptElections(at) ? (own) => interruptElections(at, own) : null;
+    case "basics": {
+      const ids = at.isSimulated ? SIMULATED_BASICS : idsOf(source);
+      const id = ids.find((it) => counts.countOf(source, it) <= 0 && isPossible(TEMPLATES[it], at));
+      return id ? (own) => named(own.pick(source, [id]), own) : null;
+    }
+    case "untried": {
+      const trials = untriedIn(at, at.nodeCount, counts);
+      if (trials.length === 0) return null;
+      return (own) => {
+        const { faults, id } = own.stream.pick(trials);
+        return named(id, own, { ...at, faults });
+      };
+    }
+    case "untried retries": {
+      // A client fault tests only the requests that it meets, so each workload gets all of them.
+      const topic = `retries of ${at.mainWorkload}`;
+      const fault = at.faults.find(
+        ({ name }) => isClientFault(name) && counts.countOf(topic, name) <= 0,
+      );
+      if (fault === undefined || at.mainWorkload === null) return null;
+      return (own) =>
+        named("client-retries", own, { ...at, faults: [own.pickNamed(topic, [fault], () => 1)] });
+    }
+    default: {
+      const ids = idsOf(source).filter((it) => isPossible(TEMPLATES[it], at));
+      const topic = `${source} with ${at.nodeCount}`;
+      return ids.length > 0 ? (own) => named(own.pick(topic, ids), own) : null;
+    }
   }
-  return {
-    theme,
-    lengthMs: Math.round(Math.max(PHASE_MS, totalMs)),
-    episodes: all.map((it) => it.episode),
-    choices: all.map((it) => it.choices),
-    needsBurst: all.some((it) => it.needsBurst),
-  };
+}
+
+/** Leaves out the optional restarts, and those for which the template likes another fault as well. */
+function withFewerRestarts(template: EpisodeTemplate): EpisodeTemplate {
+  const steps = template.steps.flatMap((step) => {
+    const others = [step.faults[0] ?? []].flat().filter((it) => !restarts(it));
+    if (others.length > 0) return { ...step, faults: [others, ...step.faults] };
+    return step.use === "half of the time" ? [] : step;
+  });
+  return { ...template, steps };
+}
+
+function restarts(fault: string): boolean {
+  return hasTrait(fault, "isCrash") || fault === "terminate";
+}
+
+function idsOf(source: Theme | EpisodeId): readonly EpisodeId[] {
+  return (source in CATALOG ? Object.keys(CATALOG[source as Theme]) : [source]) as EpisodeId[];
+}
+
+export function needsBurst({ id }: Episode): boolean {
+  return TEMPLATES[id as EpisodeId]?.needsBurst === true;
+}
+
+export function estimatedMs(all: readonly Chosen[], at: Situation): number {
+  return all.reduce((sum, it) => sum + episodeMs(it.episode, at), 0);
 }
 
 /** Includes the time until all nodes are back. */
-export function estimatedMs(
+function episodeMs(
   { steps, unitMs }: Episode,
   { failoverMs, rejoinMs, restartMs }: Situation,
 ): number {

@@ -106,7 +106,12 @@ export class RunProcesses {
       // What a configuration prints must not end up in the output of --json.
       stdio: ["ignore", 2, 2, "ipc"],
       // Most objects live for one request, and the servers need the other cores.
-      execArgv: ["--min-semi-space-size=16", "--single-threaded-gc", ...LATER_OPTIMIZATION],
+      execArgv: [
+        "--min-semi-space-size=16",
+        "--initial-old-space-size=256",
+        "--single-threaded-gc",
+        ...LATER_OPTIMIZATION,
+      ],
       // Ctrl-C in a terminal would also end the tools with which the run heals its faults.
       detached: true,
     });

@@ -29,13 +29,18 @@ async function hunted({ resultOf = (_) => true, turnsOf = (_) => 1, ...options }
     onStart: ({ plan }) => plan.seed === options.lastSeed && budget.abort(),
     onResult: ({ plan }, { summary, wasInterrupted }) =>
       events.push(`${summary.valid} ${plan.seed}${wasInterrupted ? " cut" : ""}`),
-    async runner({ seed }, { interrupt }) {
+    async runner({ plan: { seed } }, { interrupt }) {
       mostRunning = Math.max(mostRunning, ++running);
       for (let turn = 0; turn < turnsOf(seed); turn++, turns++) await setImmediate();
       running--;
       const valid = resultOf(seed);
-      if (typeof valid === "object") return valid;
-      return { summary: { valid }, observation: { workMs: 1 }, wasInterrupted: interrupt.aborted };
+      if (typeof valid === "object") return { failures: [], ...valid };
+      return {
+        summary: { valid },
+        failures: [],
+        observation: { workMs: 1 },
+        wasInterrupted: interrupt.aborted,
+      };
     },
   });
   const results = events.filter((it) => !/^(plan|learn)/.test(it)).join(", ");
@@ -52,7 +57,7 @@ test("plans and learns in one order, whichever run is faster", async () => {
 
 test("after its first runs, it plans further ahead, unless it has only one job", async () => {
   const eventsOf = async (jobs) => (await hunted({ jobs, seedCount: 12 })).events.join();
-  expect(await eventsOf(2)).toContain("true 4,plan 7,plan 8,plan 9,learn 5");
+  expect(await eventsOf(2)).toContain("true 4,plan 7,plan 8,plan 9,plan 10,plan 11,learn 5");
   expect(await eventsOf(1)).toContain("true 8,plan 9,learn 9");
 });
 

@@ -4,7 +4,7 @@ import { errorOf, MAX_SPOILED_RUNS, type RunsOptions } from "./hunt-runs.ts";
 import type { PlannedRun, Search } from "./search.ts";
 
 export interface OrderedRunsOptions extends Omit<RunsOptions, "search" | "timeLimitMs"> {
-  readonly search: Pick<Search, "abandon" | "learn" | "next">;
+  readonly search: Pick<Search, "abandon" | "hasFailed" | "learn" | "next">;
   /** Fires when the budget is spent. */
   readonly budget: AbortSignal;
   readonly printStatus: (line: string) => void;
@@ -49,7 +49,7 @@ export async function huntRunsInOrder(options: OrderedRunsOptions): Promise<void
   };
   const planAhead = (): void => {
     const ahead = plansAhead(jobs, plannedCount - tasks.length);
-    while (workOf(tasks) < ahead && plannedCount < (seedCount ?? Infinity)) {
+    while (tasks.length < ahead && plannedCount < (seedCount ?? Infinity)) {
       if (interrupt.aborted || (budget.aborted && plannedCount > 0)) return;
       const planned = search.next(NO_DEADLINE);
       const result = inTurn(() => simulate(planned, { ...options, interrupt })).then((run) =>
@@ -74,6 +74,7 @@ export async function huntRunsInOrder(options: OrderedRunsOptions): Promise<void
       spoiledRuns = error || run.hasProblems ? spoiledRuns + 1 : 0;
       const isOver = spoiledRuns >= MAX_SPOILED_RUNS && !(isSkipped && hasResult);
       if (error && !hasResult && (isOver || !isSkipped)) throw errorOf(error);
+      search.hasFailed ||= run.failures.length > 0;
       hasResult ||= !isSkipped;
       if (run.observation.workMs > 0) search.learn(planned, run.observation, elapsedMs());
       else search.abandon(planned);
@@ -92,12 +93,7 @@ export async function huntRunsInOrder(options: OrderedRunsOptions): Promise<void
  * teach the search most, and differ least in length.
  */
 function plansAhead(jobs: number, finishedCount: number): number {
-  return 1 + (jobs - 1) * (finishedCount < 2 * jobs ? 2 : 4);
-}
-
-/** In usual runs. A run that looks for races is much shorter. */
-function workOf(tasks: readonly Task[]): number {
-  return tasks.reduce((sum, it) => sum + (it.planned.plan.stepper?.sites?.stalls ? 1 / 4 : 1), 0);
+  return 1 + (jobs - 1) * (finishedCount < 2 * jobs ? 2 : 6);
 }
 
 async function simulate(
@@ -108,7 +104,7 @@ async function simulate(
   if (ending.aborted) return null;
   onStart(planned);
   const startedMs = elapsedMs();
-  const run = await runner(planned.plan, { interrupt: ending });
+  const run = await runner(planned, { interrupt: ending });
   if (!ending.aborted || !(run.wasInterrupted || run.error)) return run;
   const hasFailed = run.summary.valid === false;
   if (hasFailed && interrupt.aborted) return run;
@@ -120,7 +116,7 @@ async function simulate(
     );
   else discard(run);
   // A replay executes the whole plan, so it must find the whole run's history and hash.
-  return hasFailed ? runner(planned.plan, { interrupt }) : null;
+  return hasFailed ? runner(planned, { interrupt }) : null;
 }
 
 function discard(run: ClusterRun | null): void {

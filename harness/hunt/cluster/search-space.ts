@@ -19,6 +19,7 @@ import type { System } from "../../system/system.ts";
 import { caseFor, listedWorkloads } from "../subject.ts";
 import type { Choices } from "./choices.ts";
 import type { ClusterHunt } from "./cluster-request.ts";
+import type { RunKind } from "./kinds.ts";
 import type { GroupLoad } from "./loads.ts";
 
 /** A burst makes responses slow. Each timeout then opens a new connection, which makes them slower still. */
@@ -82,23 +83,29 @@ export function faultsFor(plan: Plan, system: System): Setting {
 /**
  * Most runs have all stress values, which bring a system to its rare paths sooner. Some keep the defaults, because
  * frequent snapshots and the like also repair damage.
- * @param isBasic whether the stress values must be used.
  */
 export function chooseCluster(
   hunt: ClusterHunt,
   choices: Choices,
-  isBasic: boolean,
+  { name, size }: Pick<RunKind, "name" | "size">,
 ): Partial<RunFlags> {
   const [{ run }, { system }] = [hunt, hunt.subject];
   if (traitsOf(system).server?.existing) return {};
   const nodeCounts = system.nodeCounts?.(run.settings);
+  const isSmallest = size === "smallest" && choices.share(`smallest cluster for ${name}`, 3 / 4);
+  const sizes = (nodeCounts ?? []).filter((it, _, all) => {
+    if (isSmallest) return it === Math.min(...all);
+    return size === "any" || (size === "varied" ? it > 1 : it === system.nodeCount);
+  });
+  const isCounted = run.on !== "sim" || size === "varied";
   const nodeCount =
-    run.nodeCount ?? (nodeCounts && nextSize(nodeCounts, system.nodeCount, choices));
-  const isStressed = isBasic || choices.share("stress", 7 / 8);
+    run.nodeCount ??
+    (isCounted && sizes[0] ? nextSize(sizes, system.nodeCount, choices) : sizes[0]);
+  const isStressed = size === "usual" || choices.share(`stress in ${name}`, 7 / 8);
   return { nodeCount, ...(isStressed && stressedSettings(hunt, choices)) };
 }
 
-export function stressedSettings({ run, subject: { system } }: ClusterHunt, choices: Choices) {
+function stressedSettings({ run, subject: { system } }: ClusterHunt, choices: Choices) {
   const stressed = system.settings.flatMap((it) => {
     const stress = stressOf(it, run.on);
     return stress.length > 0 ? [[it.name, choices.pick(it.name, stress)]] : [];
@@ -205,4 +212,9 @@ export function withGivenLoad<Load extends GroupLoad>(
     ...(isGiven("minTxnLength", "maxTxnLength", "maxWritesPerKey", "keyDist") && { transactions }),
     ...(usual.load && { load: { ...load.load, ...usual.load } }),
   };
+}
+
+/** Stalls and batches would count against the user's limits on latency and outages. */
+export function hasLimits({ availability, overload, thresholds }: Plan): boolean {
+  return (availability ?? overload ?? thresholds) !== undefined;
 }

@@ -15,6 +15,7 @@ import { defineSystem } from "../../system/define-system.ts";
 import { Tally } from "../tally.ts";
 import { clusterHuntOf } from "./cluster-request.ts";
 import { adviceOf, coverageLines } from "./coverage.ts";
+import { KINDS } from "./kinds.ts";
 import { NOTHING_OBSERVED } from "./observe.ts";
 import { Search } from "./search.ts";
 import { noKnowledge, openStore } from "./store.ts";
@@ -46,7 +47,7 @@ const requestOf = (system, options) =>
 async function runsOf(
   system,
   options = {},
-  { count = 12, keepsRaces = false, knowledge = noKnowledge(), observe } = {},
+  { count = 12, knowledge = noKnowledge(), observe } = {},
 ) {
   const search = new Search(
     await requestOf(system, { on: "local", ...options }),
@@ -54,10 +55,7 @@ async function runsOf(
     knowledge,
   );
   return Array.from({ length: count }, () => {
-    const next = () => search.next({ leftMs: 600_000, overheadMs: 5_000 });
-    let run = next();
-    // A JVM has runs with stalls only where its agent is installed.
-    while (run.plan.stepper?.sites?.stalls && !keepsRaces) run = next();
+    const run = search.next({ leftMs: 600_000, overheadMs: 5_000 });
     const episodes = run.phases.flatMap(({ episodes, fromMs }, phase) =>
       episodes.map(({ steps }, position) => ({ phase, position, steps, atMs: fromMs + position })),
     );
@@ -96,6 +94,8 @@ describe("the search on real nodes", () => {
       "disk errors",
       "failed reads",
       "torn writes",
+      "changing members",
+      "brief events",
     ]);
     expect(distinct(runs, (it) => it.faults)).toEqual(
       expect.arrayContaining(["clock", "clog", "disk-full", "packet", "reset"]),
@@ -115,7 +115,7 @@ describe("the search on real nodes", () => {
     const has = (fault) => runs.map((it) => it.plan.faults.includes(fault));
     expect(has("partition").slice(0, 5)).toEqual([true, false, false, false, true]);
     expect(has("partition").slice(5)).not.toContain(true);
-    expect(runs[1].phases[0].theme).toBe("untried");
+    expect(runs[1].phases[0].theme).toMatch(/^untried/);
     const alone = await runsOf(
       varied,
       { nodeCount: 3, faults: "partition" },
@@ -299,21 +299,10 @@ describe("the search in the simulator", () => {
   it("is the default for a binary, starts with only the basics, and paces every load", async () => {
     const runs = await simulated(varied);
     expect(distinct(runs, (it) => it.driver)).toEqual(["sim"]);
-    expect(runs[0].plan.phases).toMatchObject([{ endsRun: true, episodes: { length: 8 } }]);
+    expect(runs[0].plan.phases).toMatchObject([{ endsRun: true, episodes: { length: 7 } }]);
     expect(distinct(runs, (it) => it.groups.map((group) => "perVolley" in group))).toEqual([true]);
     expect(distinct(runs, (it) => it.latency.kind)).toEqual(["exponential", "uniform"]);
     for (const { plan } of runs) expect(planSchema.parse(plan).audit.betweenEpisodes).toBe(true);
-  });
-
-  it("repeats two basics in its second run, has each client fault in its third, and varies the partitions", async () => {
-    const runs = await simulated(varied, { nodeCount: 3 });
-    const [, second, third] = runs.map(({ plan }) => plan.phases[0].episodes.slice(0, 2));
-    expect(second.map((it) => it.id)).toEqual([
-      "leader-resumes-isolated",
-      "catch-up-from-snapshot",
-    ]);
-    expect(third.map((it) => it.steps[0].fault)).toEqual(["lost-response", "late-request"]);
-    expect(distinct(runs, (it) => it.holdsPackets ?? false)).toEqual([false, true]);
   });
 
   it("keeps a given rate and latency", async () => {
@@ -329,30 +318,87 @@ describe("the search in the simulator", () => {
       expect(Math.max(...plan.groups.map((it) => it.rate))).toBeLessThanOrEqual(plan.rate);
   });
 
-  it("gives each long lag a burst with enough writes, from a group of its run", async () => {
-    const lags = (await simulated(varied, {}, 12)).flatMap(({ plan }) =>
-      plan.phases[0].episodes.flatMap((it) => (it.steps[0].until > 50 ? { ...it, plan } : [])),
+  const full = varied.with({
+    client: class extends Client {
+      async delete() {}
+    },
+    workloads: ["register", "ranges"],
+    administration: { maintenance: { merge() {} }, members() {}, changeMembers() {} },
+  });
+  const hunted = (options, count, observe) =>
+    runsOf(
+      full,
+      { on: "sim", ...options },
+      { count, observe: (run) => ({ stalls: 0, ...observe?.(run) }) },
     );
-    expect(lags.length).toBeGreaterThan(2);
-    for (const { burst, plan, steps } of lags) {
-      expect(burst.operations).toBeGreaterThan(steps[0].until);
-      expect(plan.groups.map((it) => it.firstKey)).toContain(burst.firstKey);
-    }
+  const ofKind = (runs, name) => runs.filter((it) => it.kind.name === name).map((it) => it.plan);
+
+  it("gives each kind a turn, with plans that can be stored", async () => {
+    const behaviors = [{ kind: "log", text: "a rare line", atMs: 1 }];
+    const runs = await hunted({}, 70, () => ({ behaviors }));
+    expect(
+      KINDS.filter(({ name, shares }) => shares[0] > 0 && ofKind(runs, name).length === 0),
+    ).toEqual([]);
+    for (const { plan } of runs)
+      expect(planSchema.parse(JSON.parse(JSON.stringify(plan)))).toEqual(plan);
+    expect(ofKind(runs, "basics")).toHaveLength(1);
+    expect(distinct(runs, (it) => it.stepper.policy.turnGridUs > 1)).toEqual([false, true]);
+    expect(distinct(runs, (it) => it.holdsPackets ?? false)).toEqual([false, true]);
+
+    const [empty] = ofKind(runs, "empty store");
+    expect(empty.groups).toMatchObject([
+      { workload: "ranges", load: { emptiedRanges: expect.any(Number) } },
+    ]);
+    expect(empty.audit).toBeUndefined();
+
+    const [{ groups, phases }] = ofKind(runs, "long lag");
+    const [, { burst, steps }] = phases[0].episodes;
+    const { fillers } = groups.find((it) => it.firstKey === burst.firstKey);
+    expect(steps[0].until * (1 + fillers)).toBeGreaterThan(5_000);
+    expect(burst.operations).toBeGreaterThan(steps[0].until);
   });
 
-  it("ends a few runs with a lag of thousands of writes, in the usual cluster and without a crash", async () => {
-    const plans = (await simulated(varied, {}, 12)).map((it) => it.plan);
-    const long = plans.filter((it) =>
-      it.phases[0].episodes.some(({ steps }) => steps[0].until > 2_000),
-    );
-    expect(long.length).toBeGreaterThan(0);
-    expect(long.length).toBeLessThan(4);
-    for (const { nodes, phases } of long) {
-      expect(nodes).toEqual(plans[0].nodes);
-      const { steps } = phases[0].episodes.at(-1);
-      expect(steps[0].until).toBe(6_000);
-      expect(steps.map((it) => it.fault)).not.toContain("kill");
-    }
+  it("gives fewer runs to a kind that costs more", async () => {
+    const countAt = async (total) => {
+      const observe = ({ kind }) => ({
+        stops: { start: 1, total: kind.name === "elections" ? total : 1e5 },
+      });
+      return ofKind(await hunted({}, 30, observe), "elections").length;
+    };
+    expect(await countAt(1e6)).toBeLessThan((await countAt(1e5)) / 2);
+  });
+
+  it("gives longer runs to a system whose start it has counted as slow", async () => {
+    const shortestAt = async (start) => {
+      const observe = () => ({ stops: { start, total: start + 1e5 } });
+      const [, ...runs] = await runsOf(varied, { on: "sim" }, { count: 6, observe });
+      return Math.min(...runs.map(({ plan }) => plan.phases[0].episodes.length));
+    };
+    expect(await shortestAt(1_000)).toBeLessThan(6);
+    expect(await shortestAt(50_000)).toBeGreaterThan(20);
+  });
+
+  it("looks for races more with a focus, less with named faults, and never without sites", async () => {
+    const racesWith = async (options, stalls) =>
+      (await hunted(options, 24, () => ({ stalls }))).filter((it) => it.plan.stepper.sites.stalls)
+        .length;
+    const usual = await racesWith({}, 0);
+    expect(await racesWith({ focus: "log" }, 0)).toBeGreaterThan(2 * usual);
+    expect(await racesWith({ faults: "kill" }, 0)).toBeLessThan(usual);
+    expect(await racesWith({}, undefined)).toBe(0);
+  });
+
+  it("ends a run at its failure, unless a known one would end most runs", async () => {
+    const [[usual], [accepting]] = [await hunted({}, 1), await hunted({ knownFailures: ["x"] }, 1)];
+    expect([usual.endsAtFailure, accepting.endsAtFailure]).toEqual([true, false]);
+  });
+
+  it("forgets an I/O site that only one run had", async () => {
+    const knowledge = noKnowledge();
+    const once = { ...SITE, file: "once", calls: { firstStart: 0, restart: 1, running: 0 } };
+    const observe = ({ isFirst }) => ({ sites: isFirst ? [SITE, once] : [SITE] });
+    await runsOf(plain, { on: "sim" }, { count: 2, knowledge, observe });
+    expect(knowledge.sites[3]).toEqual([SITE]);
   });
 
   it("prefers the stress values for the simulator, which real nodes do not get", async () => {
@@ -362,15 +408,6 @@ describe("the search in the simulator", () => {
     expect(runs.map(({ plan }) => plan.settings.tick)).toEqual(["40", "10"]);
   });
 
-  it("restarts a JVM only for the basics that are about crashes, and not again for the audit", async () => {
-    const [first, second] = await simulated(varied.with({ command: ["java", "Store"] }), {}, 2);
-    const crashing = first.plan.phases[0].episodes.filter(({ steps }) =>
-      steps.some((it) => faultNamed(it.fault).isCrash),
-    );
-    expect(crashing.map((it) => it.id)).toEqual(["leader-killed", "all-restart"]);
-    expect([first, second].map((it) => it.plan.audit.followsRestart)).toEqual([true, undefined]);
-  });
-
   it("does not restart the node that gets the first snapshot", async () => {
     for (const seed of [1, 2, 3, 4, 5, 6]) {
       const [{ plan }] = await simulated(varied, { seed }, 1);
@@ -378,51 +415,6 @@ describe("the search in the simulator", () => {
       expect(steps.filter((it) => faultNamed(it.fault).isCrash)).toEqual([]);
       expect(steps[0].duration).toBeGreaterThan(1);
     }
-  });
-
-  it("gives a JVM's lagging nodes more elections than the one of the basics", async () => {
-    const runs = await simulated(varied.with({ command: ["java", "Store"] }), { nodeCount: 3 }, 3);
-    const { episodes } = runs[2].plan.phases[0];
-    expect(episodes.filter((it) => it.id === "laggard-needed-for-election")).toHaveLength(3);
-  });
-
-  it("cuts the power of a JVM's shared node twice, so that it also leads once", async () => {
-    const [native, jvm] = await Promise.all(
-      [varied, varied.with({ command: ["java", "Store"] })].map(async (system) => {
-        const [, second] = await simulated(system, { nodeCount: 3 }, 2);
-        return second.plan.phases[0].episodes
-          .filter((it) => it.id === "shared-node-loses-power")
-          .map(({ steps }) => steps.find((it) => it.fault === "power-loss").target);
-      }),
-    );
-    expect(native).toHaveLength(1);
-    expect(jvm).toEqual([jvm[0], jvm[0]]);
-  });
-
-  it.each([
-    [{}, 0, "FRRRRRFRRRRR"],
-    [{ nodeCount: 1 }, 0, "FRRRFRRRFRRR"],
-    [{ faults: "kill" }, 0, "FFFFFRFFFFFR"],
-    [{ focus: "log" }, 0, "FRRRRRRRFRRR"],
-    [{}, undefined, "FFFFFFFFFFFF"],
-  ])(
-    "with %j and %s stalls so far, orders faults and races as %s",
-    async (given, stalls, order) => {
-      const observed = { keepsRaces: true, observe: () => ({ stalls }) };
-      const runs = await runsOf(varied, { on: "sim", ...given }, observed);
-      const plans = runs.map(({ plan }) => planSchema.parse(plan));
-      expect(plans.map((it) => (it.stepper.sites.stalls ? "R" : "F")).join("")).toBe(order);
-    },
-  );
-
-  it("gives a JVM fewer crashes", async () => {
-    const [native, jvm] = await Promise.all(
-      [varied, varied.with({ command: ["java", "Store"] })].map(async (system) => {
-        const steps = stepsOf(await simulated(system, { nodeCount: 3 }, 10));
-        return steps.filter((it) => it.fault === "kill").length / steps.length;
-      }),
-    );
-    expect(jvm).toBeLessThan(0.7 * native);
   });
 });
 

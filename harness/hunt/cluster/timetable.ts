@@ -1,19 +1,29 @@
 import type { Plan } from "../../core/plans/plan.ts";
-import { random } from "../../core/random.ts";
+import { logUniform, random } from "../../core/random.ts";
 import { median } from "../../core/values/statistics.ts";
 import { assumedFailoverMs } from "../../nemesis/episodes/timing.ts";
 import { replicasOf } from "../../run/system-shape.ts";
-import { startsSlowly } from "../../simulator/engines.ts";
 import { Choices } from "./choices.ts";
 import type { ClusterHunt } from "./cluster-request.ts";
-import { type CostProfile, QUICK_STARTS, SLOW_STARTS } from "./cost-profiles.ts";
 import { variation } from "./feedback.ts";
+import { KINDS, MIXED, type RunKind } from "./kinds.ts";
 import type { Observation } from "./observe.ts";
-import { choosePhase, PHASE_MS, type PlannedPhase, type Situation } from "./phases.ts";
+import {
+  type Chosen,
+  estimatedMs,
+  nextEpisode,
+  nextSource,
+  PHASE_MS,
+  type PlannedPhase,
+  type Situation,
+  sourcesOf,
+  timedEpisodes,
+} from "./phases.ts";
 import { RestingFaults } from "./resting-faults.ts";
 import { faultsFor } from "./search-space.ts";
+import { payingEpisodes } from "./shares.ts";
 import type { Knowledge } from "./store.ts";
-import { virtualPhase } from "./virtual-phase.ts";
+import { withLag } from "./virtual-load.ts";
 
 export interface TimeLeft {
   readonly leftMs: number;
@@ -24,8 +34,11 @@ export interface TimeLeft {
 /** The first run is short, because it finds the easy bugs and the I/O sites. Later runs are long enough to pay for their start. */
 const RUN_MS = { least: 3_000, usual: 40_000, most: 110_000, perOverhead: 5 } as const;
 /** A simulated run that has no episodes, and so a steady load. */
-const STEADY_RUN_MS = 12_000;
+const STEADY_RUN_MS = 6_000;
 const RECOVERY_MS = 1_000;
+const MOST_SAMPLES = 200;
+/** The run ends with its last episode, so this only bounds episodes that take far longer than expected. */
+const WINDOW = { factor: 4, extraMs: 30_000 } as const;
 
 /** Divides each run into phases, at the pace that the hunt has measured. */
 export class Timetable {
@@ -38,14 +51,10 @@ export class Timetable {
   readonly #leaderHits: boolean[] = [];
   /** A fault that has left a node down ends its run, so it comes only in a last phase from then on. */
   readonly #fatal = new Set<string>();
-  readonly #profile: CostProfile;
-  #plannedRuns = 0;
 
   constructor(hunt: ClusterHunt, knowledge: Knowledge) {
     this.#hunt = hunt;
     this.#knowledge = knowledge;
-    const isSlow = hunt.run.on === "sim" && startsSlowly(hunt.subject.system, hunt.run.settings);
-    this.#profile = isSlow ? SLOW_STARTS : QUICK_STARTS;
   }
 
   learn(plan: Plan, observation: Observation): void {
@@ -55,6 +64,8 @@ export class Timetable {
     this.#failoversOf(plan).push(...observation.failoversMs);
     this.#restartsMs.push(...observation.restartsMs);
     this.#leaderHits.push(...observation.leaderHits);
+    for (const samples of [...this.#failoversMs, this.#restartsMs, this.#leaderHits])
+      samples.splice(0, samples.length - MOST_SAMPLES);
   }
 
   /** Null until a run with or without stress values, like this one, has shown a failover. */
@@ -88,17 +99,31 @@ export class Timetable {
     );
   }
 
-  /** @returns `base` with its faults and its time limit. */
+  /** The kinds that can have episodes in this cluster, or need none. A user who has timed the faults gets no others. */
+  possibleKinds(plan: Plan, choices: Choices): readonly RunKind[] {
+    const faults = this.#isTimedByUser(plan) ? [] : plan.faults;
+    const at = this.#situationOf({ ...plan, faults }, null, choices, false);
+    return KINDS.filter((it) => it === MIXED || sourcesOf(it, at, choices).length > 0);
+  }
+
+  #isTimedByUser({ aimedFaults, flipFlops, overload }: Plan): boolean {
+    return Boolean(
+      aimedFaults || flipFlops || overload || this.#hunt.subject.definedFaults?.length,
+    );
+  }
+
+  /**
+   * @param kind null on real nodes, where each phase has its own.
+   * @returns `base` with its faults and its time limit.
+   */
   fill(
     base: Plan,
-    mainWorkload: string,
+    { kind, mainWorkload }: { readonly kind: RunKind | null; readonly mainWorkload: string },
     time: TimeLeft,
     isFirst: boolean,
   ): { faulty: Plan; phases: readonly PlannedPhase[] } {
     const [{ leftMs }, runMs] = [time, this.#runMsOf(time, base)];
-    const { definedFaults = [] } = this.#hunt.subject;
-    const isTimedByUser =
-      base.aimedFaults || base.flipFlops || base.overload || definedFaults.length > 0;
+    const isTimedByUser = this.#isTimedByUser(base) && kind?.load !== "steady";
     const timeLimitMs = Math.max(
       runMs + RECOVERY_MS,
       isTimedByUser && this.#hunt.runTimeMs === null
@@ -109,13 +134,12 @@ export class Timetable {
       ? base
       : { ...base, timeLimitMs, recoveryMs: RECOVERY_MS, extendsForFailover: false };
     if (isTimedByUser) {
-      const whole = { fromMs: 0, untilMs: timed.timeLimitMs, theme: "given", needsBurst: false };
+      const whole = { fromMs: 0, untilMs: timed.timeLimitMs, theme: "given" };
       return { faulty: timed, phases: [{ ...whole, episodes: [], choices: [], workloads: [] }] };
     }
-    const phases =
-      this.#virtualPhases(base, mainWorkload) ??
-      this.#timedPhases(base, mainWorkload, runMs, leftMs);
-    this.#plannedRuns++;
+    const phases = kind
+      ? [this.#virtualPhase(kind, base, mainWorkload, runMs)]
+      : this.#timedPhases(base, mainWorkload, runMs, leftMs);
     const stored = phases.map(({ endsRun, episodes, fromMs, untilMs }) => ({
       fromMs,
       untilMs,
@@ -124,7 +148,8 @@ export class Timetable {
     }));
     const steps = phases.flatMap((it) => it.episodes).flatMap((it) => it.steps);
     const faults = base.faults.filter((it) => steps.some(({ fault }) => fault === it));
-    const optionalFaults = base.optionalFaults ? faults : [];
+    // A simulated run can end early, so only the whole hunt must test a fault that the user named.
+    const optionalFaults = base.optionalFaults || kind ? faults : [];
     const endMs = (phases.at(-1)?.untilMs ?? 0) + RECOVERY_MS;
     return {
       faulty: { ...timed, phases: stored, faults, optionalFaults, timeLimitMs: endMs },
@@ -132,21 +157,28 @@ export class Timetable {
     };
   }
 
-  /** Null unless the run is simulated and has episodes. */
-  #virtualPhases(base: Plan, mainWorkload: string): readonly PlannedPhase[] | null {
-    if (base.driver !== "sim") return null;
+  /** @param steadyMs the length of a run without episodes. */
+  #virtualPhase(kind: RunKind, base: Plan, workload: string, steadyMs: number): PlannedPhase {
+    const { runTimeMs } = this.#hunt;
     const choices = new Choices(this.#knowledge.choices, random(base.seed, "search", "episodes"));
-    const isUntriedFirst = this.resting.names.length > 0;
-    const phase = virtualPhase({
-      choices,
-      mainWorkload,
-      isUsual: !this.#isReduced(base),
-      situationOf: (isLast) => ({ ...this.#situationOf(base, choices, isLast), isUntriedFirst }),
-      number: this.#plannedRuns,
-      profile: this.#profile,
-      runMs: this.#hunt.runTimeMs,
-    });
-    return phase.episodes.length > 0 ? [phase] : null;
+    const drawn = (of: RunKind, length: number): Chosen[] =>
+      Array.from({ length }).flatMap((_, n) => {
+        const own = choices.fork();
+        const at = this.#situationOf(base, workload, own, n === length - 1);
+        const source = (n === 1 && of.mainEpisode) || nextSource(of, at, own);
+        const avoidsRestarts = !own.share(`restarts in ${of.name}`, of.restarts ?? 1);
+        const next = nextEpisode(source, at, own, avoidsRestarts);
+        return next.map((it) => ({ ...it, episode: withLag(it.episode, of, own.stream) }));
+      });
+    const parts = kind.size === "smallest" ? base.nodes.length : 1;
+    const own = drawn(kind, Math.ceil(logUniform(choices.stream, ...kind.episodes) / parts));
+    const least = kind.load === "steady" ? 0 : Math.max(1, payingEpisodes(choices));
+    const all = [...own, ...drawn(MIXED, least - own.length)];
+    if (runTimeMs !== null || all.length === 0 || kind.load === "steady")
+      return phaseOf(kind.name, all, 0, steadyMs);
+    const totalMs = estimatedMs(all, this.#situationOf(base, workload, choices, false));
+    const untilMs = Math.round(WINDOW.factor * totalMs + WINDOW.extraMs);
+    return { ...phaseOf(kind.name, all, 0, untilMs), endsRun: true };
   }
 
   #timedPhases(base: Plan, mainWorkload: string, runMs: number, leftMs: number) {
@@ -157,19 +189,31 @@ export class Timetable {
         this.#knowledge.choices,
         random(base.seed, "search", phases.length),
       );
-      const situation = this.#situationOf(base, choices, runMs - fromMs < 2 * PHASE_MS);
+      const at = this.#situationOf(base, mainWorkload, choices, runMs - fromMs < 2 * PHASE_MS);
       // Another of the basics may leave the cluster stuck in the same way, and end this run too.
       const isUntriedFirst = this.resting.names.length > 0 && fromMs < runMs / 2;
-      const phase = choosePhase({ ...situation, isUntriedFirst }, mainWorkload, choices);
+      const possible = KINDS.filter((it) => sourcesOf(it, at, choices).length > 0);
+      const untried = possible.filter((it) => isUntriedFirst && it.sources.untried);
+      const kinds = untried.length > 0 ? untried : possible;
+      const topic = `kind with ${at.nodeCount}`;
+      const kind = choices.pickNamed(topic, kinds, ({ shares: [, , real] }) => real);
+      const source = nextSource(kind, at, choices);
+      const { all, lengthMs } = timedEpisodes(source, at, choices);
+      choices.add(topic, kind.name, lengthMs / PHASE_MS - 1);
       // A phase that is cut short is wasted, so the last one may overrun, within the user's time and budget.
-      const untilMs = Math.min(fromMs + phase.lengthMs, this.#hunt.runTimeMs ?? fittingMs);
-      phases.push({ ...phase, fromMs, untilMs, workloads: [] });
+      const untilMs = Math.min(fromMs + lengthMs, this.#hunt.runTimeMs ?? fittingMs);
+      phases.push(phaseOf(source, all, fromMs, untilMs));
       fromMs = untilMs;
     }
     return phases;
   }
 
-  #situationOf(plan: Plan, choices: Choices, isLast: boolean): Situation {
+  #situationOf(
+    plan: Plan,
+    mainWorkload: string | null,
+    choices: Choices,
+    isLast: boolean,
+  ): Situation {
     const [{ feedback }, { system }] = [this.#hunt, this.#hunt.subject];
     const { length: nodeCount } = plan.nodes;
     const known = this.#knowledge.sites;
@@ -189,6 +233,8 @@ export class Timetable {
     const failoverMs = this.measuredFailoverMs(plan) ?? assumedFailoverMs(system);
     return {
       ...setting,
+      isSimulated: plan.driver === "sim",
+      mainWorkload,
       nodeCount,
       failoverMs: Math.max(100, failoverMs),
       restartMs: median(this.#restartsMs) ?? failoverMs,
@@ -202,4 +248,14 @@ export class Timetable {
       Object.keys(settings).every((it) => it in this.#hunt.run.settings) ? 0 : 1
     ];
   }
+}
+
+function phaseOf(
+  theme: string,
+  all: readonly Chosen[],
+  fromMs: number,
+  untilMs: number,
+): PlannedPhase {
+  const [episodes, choices] = [all.map((it) => it.episode), all.map((it) => it.choices)];
+  return { theme, fromMs, untilMs, episodes, choices, workloads: [] };
 }

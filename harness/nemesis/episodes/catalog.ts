@@ -1,5 +1,6 @@
 // All named episodes. Each describes what is hard for a class of systems.
 
+import { CHANGE_EPISODES } from "./catalog/changes.ts";
 import { CRASH_EPISODES } from "./catalog/crashes.ts";
 import { CALL_EPISODES } from "./catalog/disk-calls.ts";
 import { FAILOVER_EPISODES } from "./catalog/failovers.ts";
@@ -15,6 +16,7 @@ export const CATALOG = {
   ...CRASH_EPISODES,
   ...REPAIR_EPISODES,
   ...CALL_EPISODES,
+  ...CHANGE_EPISODES,
 };
 
 export type Theme = keyof typeof CATALOG;

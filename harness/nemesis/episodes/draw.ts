@@ -55,6 +55,8 @@ export interface Setting {
   readonly replicas?: readonly NodeId[] | undefined;
   /** Whether crash points must only kill. */
   readonly keepsPower?: boolean;
+  /** Whether a crash point chooses among the sites of its own run, which it is sure to reach. */
+  readonly isSimulated?: boolean;
   readonly sites?: readonly IoSite[];
 }
 
@@ -146,7 +148,7 @@ function firstUsable<T extends string>(
 
 function faultsFor(template: StepTemplate, setting: Setting): readonly FaultName[] {
   if (nodesOf(template, setting)?.length === 0) return [];
-  if (template.site && sitesFor(template, setting).length === 0) return [];
+  if (namesSite(template, setting) && sitesFor(template, setting).length === 0) return [];
   const hasLeaders = setting.faults.some(({ targets }) => targets.some(takesOutLeader));
   if (template.options?.during?.includes("failover") && !hasLeaders) return [];
   return firstUsable(template.faults, (name) => targetsFor(name, template, setting).length > 0);
@@ -173,6 +175,10 @@ function nodesOf({ allButMinority, minority }: StepTemplate, { replicas = [] }: 
   return minority ? own : replicas.filter((node) => !own.includes(node));
 }
 
+function namesSite({ faults, site }: StepTemplate, { isSimulated }: Setting): boolean {
+  return site !== undefined && !(isSimulated && faults[0] === "crash-point");
+}
+
 /** A call that a running node made only a few times would probably not come within an episode. A disk error waits under a burst and with maintenance. */
 function sitesFor(
   { faults, site = "running" }: StepTemplate,
@@ -185,7 +191,7 @@ function sitesFor(
 
 /** Data is at risk before its sync, and a rename commits whatever was written before it. */
 function optionsOf(topic: string, template: StepTemplate, setting: Setting, chooser: Chooser) {
-  const sites = template.site ? sitesFor(template, setting) : [];
+  const sites = namesSite(template, setting) ? sitesFor(template, setting) : [];
   const names = sites.map(({ call, file }) => `${call} ${file}`);
   const name = sites.length > 0 ? chooser.pick(`site of ${topic}`, names) : "";
   const site = sites[names.indexOf(name)];

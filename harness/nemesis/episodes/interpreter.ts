@@ -39,6 +39,8 @@ export interface EpisodeOptions extends TimingOptions {
   readonly gate?: { heldUntilNs(nowNs: TimeNs): TimeNs | null };
   /** If set, no fault follows a heal that has failed, because more faults could exceed what the system tolerates. */
   readonly onUnhealed?: ((nowNs: TimeNs) => void) | undefined;
+  /** Whether no episode follows this many. Default: the source decides. */
+  readonly isOverAfter?: ((count: number) => boolean) | undefined;
   /** Called when the source has no more episodes. */
   readonly onDone?: ((nowNs: TimeNs) => void) | undefined;
 }
@@ -64,7 +66,8 @@ class Interpreter implements Policy {
       onUnhealed(nowNs);
       return { kind: "done" };
     }
-    const turn = this.#source.next(nowNs, last);
+    const isOver = this.#options.isOverAfter?.(this.#progress.number);
+    const turn = isOver ? ({ kind: "done" } as const) : this.#source.next(nowNs, last);
     if (turn.kind === "done") this.#options.onDone?.(nowNs);
     if (turn.kind !== "episode") return turn;
     const untilNs = this.#options.gate?.heldUntilNs(nowNs);

@@ -144,6 +144,10 @@ export class GroupClients {
   /** One for each node. Convergence means that two clients agree, even on a single node. */
   #fewestReadersOf(group: ClientGroup): number {
     const options = this.#parts.get(group)?.options;
+    const { audit, volleys } = this.#plan;
+    // The audit reads each node anyway, and such groups have many keys, which would cost a short simulated run much CPU.
+    const isLarge = group.isAudited || group.hasSpares || group.perVolley === 0;
+    if (audit && volleys && isLarge && !options?.awaitsConvergence) return 1;
     return Math.max(options?.awaitsConvergence ? 2 : 1, options?.nodes.length ?? 1);
   }
 

@@ -14,8 +14,7 @@ const episodes = [{ burst }, { burst: { ...burst, firstKey: 1 } }, { burst }, {}
 const PLAN = { noiseSeed: 1, latency: { meanMs: 2 }, phases: [{ episodes }] };
 
 /** @param ops by their millisecond. @returns a function that counts the operations of a period. */
-function sent(perVolley, gapMs, ops) {
-  const volleys = new Volleys(PLAN, { gapMs });
+function sent(perVolley, gapMs, ops, volleys = new Volleys(PLAN, { gapMs })) {
   const table = new ThreadTable([0]);
   const reads = emitEach(() => ({ f: "read" }));
   let g = paced({ volleys, firstKey: 0, perVolley, seed: 1 }, reads);
@@ -114,4 +113,35 @@ test("an episode waits for the recovery, and most then start during a volley", (
   });
   expect(loaded.length).toBeGreaterThan(24);
   expect(loaded.length).toBeLessThan(40);
+});
+
+const withBurst = (own) =>
+  new Volleys(
+    { ...PLAN, phases: [{ episodes: [{ burst: { ...burst, ...own } }] }] },
+    { gapMs: 400 },
+  );
+
+test("the first burst waits until a write has succeeded", () => {
+  const between = sent(
+    0,
+    0,
+    { 900: WRITTEN },
+    new Volleys(PLAN, { gapMs: 400, firstBurst: burst }),
+  );
+  expect([between(0, 900), between(900, 4_000)]).toEqual([0, 50]);
+});
+
+test("a burst for a crash ends with that crash", () => {
+  const between = sent(0, 0, { 0: episode(0), 100: KILLED }, withBurst({ endsAtCrash: true }));
+  expect([between(0, 100) > 0, between(100, 4_000)]).toEqual([true, 0]);
+});
+
+test("the episode after a lag waits for its volleys, which come quickly", () => {
+  const volleys = withBurst({ volleysAfter: 10 });
+  const gate = volleys.after({ heldUntilNs: () => null });
+  volleys.onOp({ ...episode(0), time: 0 });
+  let ms = 0;
+  while (ms < 9_000 && gate.heldUntilNs(ms * 1e6) !== null) ms++;
+  expect(ms).toBeGreaterThan(500);
+  expect(ms).toBeLessThan(2_000);
 });

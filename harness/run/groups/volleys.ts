@@ -6,12 +6,18 @@ import { faultRecord } from "../../core/faults/faults.ts";
 import type { Op } from "../../core/history/op.ts";
 import { isWrite } from "../../core/history/operation-types.ts";
 import { NS_PER_MS, NS_PER_S, type TimeNs } from "../../core/ids.ts";
-import type { Plan } from "../../core/plans/plan.ts";
+import { delayMsOf, type Plan } from "../../core/plans/plan.ts";
 import { logUniform, type Random, random } from "../../core/random.ts";
 import { membersOf } from "../../core/values/json.ts";
 import type { EpisodeOptions } from "../../nemesis/episodes/interpreter.ts";
+import { hasTrait } from "../../nemesis/faults/registry.ts";
 
 type Gate = NonNullable<EpisodeOptions["gate"]>;
+
+interface GateState {
+  readonly isComparing: boolean;
+  readonly isFinishing: boolean;
+}
 
 export interface Volley {
   readonly startNs: TimeNs;
@@ -26,7 +32,7 @@ export interface Volley {
 /** In message delays. Narrow volleys are batched, and wide ones meet the earlier requests half done. */
 const WIDTH = { least: 1, most: 12 } as const;
 /** A long wait without any fault or heal gets up to this many times fewer volleys. That starts sooner while all writes fail. */
-const CALM = { afterNs: 4 * NS_PER_S, afterStalledGaps: 3, most: 5 } as const;
+const CALM = { afterNs: 4 * NS_PER_S, afterStalledGaps: 3, most: 8 } as const;
 /** While all writes fail, a few requests test as much as many. Each that fails can also cost a new connection. */
 const STALLED_SHARE = 1 / 3;
 /** The other groups' keys must change during a burst too. */
@@ -35,12 +41,17 @@ const IN_BURST = { requestsBetween: 20, mostVolleys: 120 } as const;
 const QUIET_ODDS = 5;
 /** An episode that starts idle gets no volley until one gap after its first fault, or for this many gaps. */
 const IDLE_GAPS = 12;
+/** Where a run only waits for requests, its volleys come this many times as often. */
+const HASTE = 4;
 const TICK_NS = 1_000;
 
 /** Starts a volley before most episodes, after each injection, heal and election, when writes resume, and now and then. */
 export class Volleys {
   /** That of the current episode. Each episode that starts gives a new object. */
-  burst: Burst | null;
+  burst: Burst | null = null;
+  /** It waits for the first write to succeed, because a new cluster may have no leader yet. */
+  #firstBurst: Burst | undefined;
+  #firstEpisodeNs: TimeNs = 0;
   readonly #plan: Plan;
   readonly #gapNs: number;
   readonly #random: Random;
@@ -49,8 +60,10 @@ export class Volleys {
   #episode = 0;
   #isQuiet = false;
   #idleUntilNs: TimeNs = 0;
-  /** New writes could hide a difference between replicas. */
-  #isPaused = (): boolean => false;
+  #gate: GateState = { isComparing: false, isFinishing: false };
+  /** The volleys that must come before the next episode, and whether only they are still awaited. */
+  #owed = 0;
+  #isOwing = false;
   #changedNs: TimeNs = 0;
   /** The time of the latest fault or heal, until a write succeeds well after it. */
   #stalledNs: TimeNs | null = null;
@@ -58,7 +71,7 @@ export class Volleys {
   #cueNs: TimeNs | null = null;
 
   constructor(plan: Plan, { firstBurst, gapMs }: NonNullable<Plan["volleys"]>) {
-    this.burst = firstBurst ?? null;
+    this.#firstBurst = firstBurst;
     this.#plan = plan;
     this.#gapNs = gapMs * NS_PER_MS;
     this.#random = random(plan.noiseSeed, "volleys");
@@ -66,18 +79,22 @@ export class Volleys {
 
   at(nowNs: TimeNs): Volley {
     if (nowNs < this.#latest.nextNs) return this.#latest;
-    if (this.#isPaused()) this.#latest = { ...this.#latest, nextNs: nowNs + this.#gapNs };
+    // New writes could hide a difference between replicas.
+    if (this.#gate.isComparing) this.#latest = { ...this.#latest, nextNs: nowNs + this.#gapNs };
     else this.#start(nowNs, this.#stalledNs === null ? 1 : STALLED_SHARE);
     return this.#latest;
   }
 
   /** Holds each episode back until `gate` opens, and then until requests are in flight. */
-  after(gate: Gate & { readonly isComparing: boolean }): Gate {
-    this.#isPaused = () => gate.isComparing;
+  after(gate: Gate & GateState): Gate {
+    this.#gate = gate;
     return { heldUntilNs: (nowNs) => gate.heldUntilNs(nowNs) ?? this.#heldUntilNs(nowNs) };
   }
 
   #heldUntilNs(nowNs: TimeNs): TimeNs | null {
+    if (nowNs < this.#firstEpisodeNs) return this.#firstEpisodeNs;
+    this.#isOwing = this.#owed > 0;
+    if (this.#isOwing) return this.at(nowNs).nextNs;
     if (this.#cueNs !== null) return nowNs < this.#cueNs ? this.#cueNs : null;
     if (this.#plan.phases?.[0]?.episodes[this.#episode]?.startsIdle)
       this.#idleUntil(nowNs + IDLE_GAPS * this.#gapNs);
@@ -96,6 +113,11 @@ export class Volleys {
   }
 
   #onRequest(op: Op): void {
+    if (this.#firstBurst && this.#episode === 0 && op.type === "ok" && isWrite(op)) {
+      const { operations, rate } = this.#firstBurst;
+      [this.burst, this.#firstBurst] = [this.#firstBurst, undefined];
+      this.#firstEpisodeNs = op.time + Math.round((1_000 * operations) / rate) * NS_PER_MS;
+    }
     const { mostVolleys, requestsBetween } = IN_BURST;
     const between = Math.max(requestsBetween, (this.burst?.operations ?? 0) / mostVolleys);
     if (op.type === "invoke" && ++this.#requests >= between) this.#start(op.time);
@@ -110,7 +132,11 @@ export class Volleys {
     if (number !== this.#episode) {
       [this.#episode, this.#cueNs] = [number, null];
       this.burst = episode?.burst ? { ...episode.burst } : null;
+      this.#owed = episode?.burst?.volleysAfter ?? 0;
     }
+    // The rest of the burst would mostly fail.
+    if (this.burst?.endsAtCrash && hasTrait(faultRecord(op)?.fault ?? "", "isCrash"))
+      this.burst = null;
     if (!faultRecord(op)?.nodes.length) return;
     const share = this.#stalledNs === null ? 1 : this.#latest.share;
     this.#changedNs = this.#stalledNs = op.time;
@@ -125,7 +151,7 @@ export class Volleys {
   }
 
   get #delayNs(): number {
-    return Math.round((1 + this.#plan.latency.meanMs) * NS_PER_MS);
+    return Math.round((1 + delayMsOf(this.#plan)) * NS_PER_MS);
   }
 
   /** Events at nearly the same moment share a volley. */
@@ -136,7 +162,9 @@ export class Volleys {
     const widthNs = this.#delayNs * logUniform(this.#random, WIDTH.least, WIDTH.most);
     const afterNs = this.#stalledNs === null ? CALM.afterNs : CALM.afterStalledGaps * this.#gapNs;
     const calm = Math.min(CALM.most, Math.max(1, (startNs - this.#changedNs) / afterNs));
-    const gapNs = (calm * this.#gapNs * this.#random.between(50, 150)) / 100;
+    if (this.#isOwing) this.#owed--;
+    const pace = this.#isOwing || this.#gate.isFinishing ? 1 / HASTE : calm;
+    const gapNs = (pace * this.#gapNs * this.#random.between(50, 150)) / 100;
     this.#latest = { startNs, widthNs, share, nextNs: startNs + widthNs + Math.round(gapNs) };
     this.#requests = 0;
   }

@@ -47,10 +47,12 @@ export async function runPlan(given: RunOptions): Promise<History> {
 
   let messages: MessageCounts | null = null;
   let logs: LogsRead = {};
+  let start = 0;
   try {
     options.onPhase("starting");
     if (programs) await programs.open();
     await cluster.start();
+    start = cluster.stopCount?.() ?? 0;
     const firstStart = cluster.firstStart?.();
     const isPrepared =
       !firstStart?.failure &&
@@ -81,6 +83,13 @@ export async function runPlan(given: RunOptions): Promise<History> {
     logs = logWatch?.close() ?? {};
   }
   noteBlocked(options, journal);
+  const stops = start > 0 && { stops: { start, total: cluster.stopCount?.() ?? 0 } };
+  const hash = watch && { hash: watch.hash() };
+  journal.note({ note: "finished", messages, ...logs, ...factsOf(options), ...stops, ...hash });
+  return journal.history();
+}
+
+function factsOf({ clock, cluster }: { clock: RunClock; cluster: Cluster }) {
   const remarks = (cluster.socketRemarks?.() ?? []).map((it) => ({
     ...it,
     atNs: clock.inRun(it.atNs),
@@ -88,17 +97,12 @@ export async function runPlan(given: RunOptions): Promise<History> {
   const limits = cluster.limits?.().map(({ kind: _, ...limit }) => limit) ?? [];
   const ioSites = cluster.ioSites?.();
   const stalls = cluster.stalls?.()?.map((it) => ({ ...it, atNs: clock.inRun(it.atNs) }));
-  journal.note({
-    note: "finished",
-    messages,
-    ...logs,
+  return {
     ...(remarks.length > 0 && { socketRemarks: remarks }),
     ...(limits.length > 0 && { limits }),
     ...(ioSites && { ioSites }),
     ...(stalls && { stalls }),
-    ...(watch ? { hash: watch.hash() } : {}),
-  });
-  return journal.history();
+  };
 }
 
 function noteBlocked({ clock, cluster }: { clock: RunClock; cluster: Cluster }, journal: Journal) {

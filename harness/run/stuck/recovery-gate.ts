@@ -24,6 +24,8 @@ const TIMEOUT_MS = 60_000;
 const BRIEF_MS = 8_000;
 /** The markers need this long before the first fault, to show how healthy nodes answer. */
 const LEARNING_NS = 300 * NS_PER_MS;
+/** The longest time between two probes, where each costs CPU. */
+const STEPPED_PAUSE_S = 4;
 const POLL_NS = 10 * NS_PER_MS;
 
 type Options = Access & { clock: Clock; journal(): Journal; log(message: string): void };
@@ -37,6 +39,8 @@ export class RecoveryGate {
   /** The waits of a single run, until each fault was tried. All waits of a simulated built-in system. */
   extensionNs = 0;
   wait: { readonly fromNs: TimeNs; lastNs: TimeNs; isAnnounced?: true } | null = null;
+  /** Whether the faults are over and all nodes are back, so that only types of operations have yet to succeed. */
+  isFinishing = false;
   readonly awaited: AwaitedOperations;
   #probeNs = 0;
   /** The simulator ends the run of a service with a much longer wait for each node. */
@@ -125,9 +129,11 @@ export class RecoveryGate {
     const isCheap = plan.driver === "sim" && !plan.phases && !this.#hasOwnCheck;
     if (isCheap || this.#untried.size > 0) this.extensionNs += nowNs - wait.lastNs;
     wait.lastNs = nowNs;
+    this.isFinishing = isLast && missing.every((it) => it.type !== undefined);
     this.wait = missing.length > 0 ? wait : null;
     if (missing.length === 0) return this.#startComparison() ? nowNs + POLL_NS : null;
-    if (!this.#probe(nowNs, Math.min(NS_PER_S, (nowNs - wait.fromNs) / 4), missing))
+    const longestPauseNs = (plan.volleys ? STEPPED_PAUSE_S : 1) * NS_PER_S;
+    if (!this.#probe(nowNs, Math.min(longestPauseNs, (nowNs - wait.fromNs) / 4), missing))
       return nowNs + POLL_NS;
     const slowMs = (system.failoverMs ?? 0) + (system.rejoinMs ?? 0);
     const mostMs = this.#hasOwnCheck && !plan.audit ? TIMEOUT_MS : Infinity;

@@ -235,6 +235,15 @@ export class ServiceCluster extends BaseCluster<ServiceMember> {
     return this.#options.code?.hasSites ? this.#options.code.stalls : null;
   }
 
+  suspendFor(work: () => Promise<void>): void {
+    this.#loop.suspendFor(work);
+  }
+
+  stopCount(): number {
+    const nodes = [...this.members.values()].map(({ node }) => node);
+    return nodes.reduce((sum, it) => sum + ("stopCount" in it ? it.stopCount : 0), 0);
+  }
+
   ioSites(): readonly IoSite[] | null {
     return this.isStepped ? this.#sites.all : null;
   }

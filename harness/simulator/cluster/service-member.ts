@@ -54,10 +54,10 @@ export class ServiceMember {
       onEnd: (ending) => this.#onEnd(ending),
       onRefusal: incident("refusal"),
       reportDeparture: incident("departure"),
-      onDiskCall: ({ call, path }) => {
+      onDiskCall: ({ call, follows, path }) => {
         const start = this.#wasReady ? "restart" : "firstStart";
         if (call !== "read")
-          shared.sites.countCall(call, path, name, this.isReady ? "running" : start);
+          shared.sites.countCall(call, path, name, this.isReady ? "running" : start, follows);
       },
     });
     this.node = node;

@@ -68,6 +68,11 @@ export function hashOf({ data }: Report): number {
   return data.readUInt32LE(8);
 }
 
+/** How often threads have stopped since the previous `idle` report. */
+export function stopsOf({ data }: Report): number {
+  return data.readUInt32LE(12);
+}
+
 /** When an `idle` report wants the next turn. */
 export function dueUsOf({ data }: Report): number {
   const nextNs = Number(data.readBigInt64LE());

@@ -101,6 +101,10 @@ export class SteppedNode {
     return this.#stepper?.state ?? "down";
   }
 
+  get stopCount(): number {
+    return this.#stepper?.stopCount ?? 0;
+  }
+
   get disk(): SteppedDisk {
     assert(this.#stepper !== null, `${this.name} is prepared`);
     return this.#stepper.disk;
@@ -216,7 +220,7 @@ export class SteppedNode {
 
   #command() {
     const launch = this.#options.launch();
-    const env = { ...launch.env, ...sdkVariables(STEPPER_FOLDER) };
+    const env = { ...this.#options.policy.env, ...launch.env, ...sdkVariables(STEPPER_FOLDER) };
     try {
       return placedCommand({ ...launch, env }, this.#options.dataFolder);
     } catch (thrown) {

@@ -27,13 +27,12 @@ import { findProgram, type HostCommand, namedFiles, placedText } from "./placeme
  * The version of our model of Linux. Raise it with any change that gives a stored plan of binaries another run.
  * model.stepper.test.ts pins a hash to it.
  */
-export const MODEL_VERSION = 3;
+export const MODEL_VERSION = 4;
 
 /** A folder with more files than this is no build's output. */
 const MAX_DIGESTED_FILES = 5_000;
 const MAX_SCRIPT_BYTES = 50_000;
 const JVM = /\bjava\b|\$\{?JAVA|\.jar\b|-Xm[sx]\d/;
-const ERLANG = /\b(erl|erts)\b/;
 
 export interface SteppedSystem {
   readonly name: string;
@@ -59,11 +58,6 @@ export function plannedStepper(system: SteppedSystem): Plan["stepper"] {
   const commands = commandsOf(system);
   if (commands.size === 0 && !rolesOf(system.server).some(hasClientProgram)) return undefined;
   return { roles: [...commands.keys()], ...stepperFacts([...commands.values()]) };
-}
-
-/** Whether a role runs on the JVM or on Erlang's VM, as far as its command and its start scripts show. */
-export function hasSlowRuntime(system: SteppedSystem): boolean {
-  return [...commandsOf(system).values()].some((it) => runsJvm(it) || mentions(it, ERLANG));
 }
 
 /** As far as the command and its start scripts show. */

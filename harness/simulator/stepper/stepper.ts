@@ -15,7 +15,16 @@ import { Channel } from "./channel.ts";
 import { Connections } from "./connections.ts";
 import { type Debuggee, debuggeeOf } from "./debuggee.ts";
 import { SteppedDisk } from "./disk/stepped-disk.ts";
-import { bootOf, callsIn, dueUsOf, endingOf, hashOf, interruptionOf, turnOf } from "./layouts.ts";
+import {
+  bootOf,
+  callsIn,
+  dueUsOf,
+  endingOf,
+  hashOf,
+  interruptionOf,
+  stopsOf,
+  turnOf,
+} from "./layouts.ts";
 import { LIMITS } from "./limits.ts";
 import type { PlacedCommand } from "./placement.ts";
 import { limitProblem, outsideHostProblem, problemOf } from "./problems.ts";
@@ -41,6 +50,7 @@ export class Stepper {
   readonly disk: SteppedDisk;
   /** Until when threads are stalled, if there is a `threading`. */
   stallsUntilUs = 0;
+  stopCount = 0;
   readonly #options: StepperOptions;
   readonly #channel: Channel;
   readonly #label: EventLabel;
@@ -50,6 +60,7 @@ export class Stepper {
   /** When the programs need their next turn. */
   #dueUs = Number.POSITIVE_INFINITY;
   #cancelTurn: Cancel | null = null;
+  #lastTurnUs = -1;
   #outputBytes = 0;
   #bootCount = 0;
   /** Null while the machine is up. */
@@ -222,12 +233,15 @@ export class Stepper {
     this.#wakeAt(this.#options.world.nowUs);
   }
 
-  #wakeAt(atUs: number): void {
+  #wakeAt(wantedUs: number): void {
+    const { policy, world } = this.#options;
+    const gridUs = policy.turnGridUs;
+    const earliestUs = Math.max(wantedUs, world.nowUs, this.#lastTurnUs + 1);
+    const atUs = gridUs > 1 ? Math.ceil(earliestUs / gridUs) * gridUs : wantedUs;
     if (atUs >= this.#dueUs || this.#life === null) return;
     this.#clearTurn();
     this.#dueUs = atUs;
-    if (!this.#life.isPaused)
-      this.#cancelTurn = this.#options.world.at(atUs, this.#label, this.#turn);
+    if (!this.#life.isPaused) this.#cancelTurn = world.at(atUs, this.#label, this.#turn);
   }
 
   #clearTurn(): void {
@@ -243,6 +257,7 @@ export class Stepper {
     life.connections?.postChanges();
     this.#options.code?.stalls?.onTurn(this.stallsUntilUs);
     this.#clearTurn();
+    this.#lastTurnUs = this.#options.world.nowUs;
     this.#postTurn(0);
     let reports = suspendFor ? this.#channel.ask(PATIENCE_MS) : this.#ask();
     const finish = (): void => this.#finishTurn(life, reports ?? []);
@@ -273,6 +288,7 @@ export class Stepper {
         onOutput(STREAMS[id] as Stream, data);
       } else if (type === "idle") {
         world.addToHash(hashOf(report));
+        this.stopCount += stopsOf(report);
         this.#wakeAt(dueUsOf(report));
       } else if (type === "exited") ending = endingOf(id);
       else if (type === "problem") onProblem(problemOf(report, this.#name, hostPathOf));

@@ -179,6 +179,15 @@ export const REPAIR_EPISODES = {
         },
       ],
     },
+    // Many calls come only when a file fills up, or in a compaction.
+    "busy-crash-at-next-site": {
+      name: "a crash at the next I/O site of a busy node",
+      ...UNDER_BURST,
+      steps: [
+        { faults: ["crash-point"], targets: ["one"], duration: [0.01, 0.05] },
+        { faults: ["maintenance"], targets: ALL, use: "half of the time" },
+      ],
+    },
   },
   retries: {
     "client-retries": {

@@ -91,7 +91,7 @@ export function selectEpisode(given: Situation, n: number): Episode {
       canDraw(it) &&
       !TEMPLATES[it].unitMs &&
       !TEMPLATES[it].startsIdle &&
-      !(it in CATALOG["bare majorities"]),
+      !(it in CATALOG["bare majorities"] || it in CATALOG["changing members"]),
   );
   // The other episodes can be long, and leave a fault no time to be tested.
   if (

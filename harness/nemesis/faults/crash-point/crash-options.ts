@@ -5,6 +5,7 @@ import {
   CRASH_PHASES,
   type CrashPoint,
 } from "../../../core/faults/fault-types.ts";
+import { DISK_CALLS } from "../../../core/faults/io-sites.ts";
 import { random, type Seed } from "../../../core/random.ts";
 import { durationOption, numberOption, wordOption } from "../../fault-options.ts";
 
@@ -43,6 +44,7 @@ export const reachedSchema = z.object({
   at: z.enum(CRASH_MOMENTS),
   nth: z.number(),
   file: z.string().exactOptional(),
+  follows: z.enum(DISK_CALLS).exactOptional(),
   call: z.string(),
   stallMs: z.number().optional(),
 });

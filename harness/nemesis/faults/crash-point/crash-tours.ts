@@ -7,6 +7,7 @@ import type { Random } from "../../../core/random.ts";
 const MAX_NTH = 8;
 /** A running node that has made a call this often will probably make it again soon. */
 const USUAL_CALLS = 12;
+const HEAD_START_MS = 700;
 
 /** The tours of one run: one for running nodes, and one for their recoveries. */
 export class CrashTours {
@@ -14,11 +15,13 @@ export class CrashTours {
   readonly starting = new SiteTour(({ calls }) => calls.restart > 0);
   /** The time of the crashes that left a point without its turn. */
   extensionMs = 0;
+  readonly headStartMs: number;
   readonly #mostMs: number;
   #lastNs: TimeNs | null = null;
 
   /** @param mostMs the most time that the run may add. */
-  constructor(mostMs = 0) {
+  constructor(mostMs = 0, isOfHunt = false) {
+    this.headStartMs = isOfHunt ? HEAD_START_MS : 0;
     this.#mostMs = mostMs;
   }
 
@@ -49,23 +52,37 @@ class SiteTour {
     return pointsAt(sites).every((it) => this.#turnsOf(it) > 0);
   }
 
-  /** One point at a usual call, and all those at rare calls, whose turn it is. With all points, the early calls would always win. */
-  next(sites: readonly IoSite[], stream: Random): readonly CrashPoint[] {
+  /**
+   * One point at a usual call, and all those at rare calls, whose turn it is. With all points, the early calls would always win.
+   * @param headStartMs for how long half of the crashes wait for a rare call.
+   */
+  next(sites: readonly IoSite[], stream: Random, headStartMs = 0): readonly CrashPoint[] {
     const least = Math.min(...pointsAt(sites).map((it) => this.#turnsOf(it)));
     const due = (own: readonly IoSite[]) =>
       stream.shuffle(pointsAt(own).filter((it) => this.#turnsOf(it) === least));
     const usual = sites.filter(this.#isUsual);
-    return [...due(sites.filter((it) => !usual.includes(it))), ...due(usual).slice(0, 1)].map(
-      (it) => ({
-        ...it,
-        nth: stream.between(1, Math.min(least + 1, MAX_NTH)),
-      }),
-    );
+    const withNth = (it: Omit<CrashPoint, "nth">) => ({
+      ...it,
+      nth: stream.between(1, Math.min(least + 1, MAX_NTH)),
+    });
+    const rare = due(sites.filter((it) => !usual.includes(it))).map(withNth);
+    const common = due(usual).slice(0, 1).map(withNth);
+    const following = usual
+      .flatMap((it) =>
+        (it.follows ?? []).flatMap((follows) =>
+          pointsAt([it]).map((point) => ({ ...point, follows, nth: 1 })),
+        ),
+      )
+      .filter((it) => this.#turnsOf(it) <= least);
+    if (headStartMs === 0 || stream.chance(1, 2)) return [...rare, ...following, ...common];
+    // A short tour would otherwise end before the later calls of a compaction have had a turn.
+    const some = [...rare, ...following].filter(() => stream.chance(1, 4));
+    return [...some, ...common.map((it) => ({ ...it, afterMs: headStartMs }))];
   }
 
   /** If the node reached none of the points, all have had their turn. Otherwise a call that never comes again would stop the tour. */
   record(points: readonly CrashPoint[], reached: Omit<CrashPoint, "nth"> | undefined): void {
-    const hit = points.filter(({ at, file }) => at === reached?.at && file === reached.file);
+    const hit = points.filter((it) => reached && keyOf(it) === keyOf(reached));
     for (const it of hit.length > 0 ? hit : points)
       this.#turns.set(keyOf(it), this.#turnsOf(it) + 1);
   }
@@ -81,6 +98,6 @@ function pointsAt(sites: readonly IoSite[]) {
   );
 }
 
-function keyOf({ at, file }: Omit<CrashPoint, "nth">): string {
-  return `${at} ${file}`;
+function keyOf({ at, file, follows }: Omit<CrashPoint, "nth">): string {
+  return `${at} ${file} ${follows}`;
 }

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { random } from "../../../core/random.ts";
 import { CrashTours } from "./crash-tours.ts";
 import { NodeCrashes } from "./node-crashes.ts";
 
@@ -80,4 +81,16 @@ test("a restart that fails between two crashes is the result of the next heal", 
   expect((await crashes.crash("n1", 1, { again: "any" }, RUNNING)).holds).toBe(true);
   expect(crashes.takeFailedStart("n1")).toMatchObject({ evidence: { error: "n1 did not start" } });
   expect(crashes.takeFailedStart("n1")).toBeUndefined();
+});
+
+test("a sync that follows a rare call has turns of its own, and in a hunt a head start", () => {
+  const sites = [{ ...site("fsync", "db", 500), follows: ["truncate"] }];
+  const { headStartMs, running } = new CrashTours(0, true);
+  const next = (seed, ms) => running.next(sites, random(seed), ms);
+  const following = () => next(1).filter((it) => it.follows);
+  expect(following()).toHaveLength(2);
+  running.record(next(1), following()[0]);
+  expect(following()).toEqual([{ at: "after-fsync", file: "db", follows: "truncate", nth: 1 }]);
+  const waits = [1, 2, 3, 4, 5, 6].map((seed) => next(seed, headStartMs).at(-1).afterMs);
+  expect(new Set(waits)).toEqual(new Set([undefined, headStartMs]));
 });

@@ -109,6 +109,7 @@ export class NodeCrashes {
         sites().filter(({ nodes }) => nodes.includes(node)),
       ),
       stream,
+      startsNode ? 0 : this.#tours.headStartMs,
     );
     const anyCall = DISK_CALLS.map((call) => ({
       at: `before-${call}` as const,

@@ -101,3 +101,16 @@ test("changes and leadership transfers can be shrunk, and drop unknown nodes", (
   expect(on(handOver, ["n1"])).toBeNull();
   expect(faultNamed("hand-over").shrinking.smaller(handOver)).toEqual([]);
 });
+
+test("removes the named member, even if it is down", () => {
+  const nodes = ["n1", "n2", "n3", "n4", "n5"];
+  const at = {
+    nodes,
+    members: nodes,
+    running: new Set(nodes.slice(0, 4)),
+    asked: "n1",
+    leaving: ["n5"],
+  };
+  for (const seed of [1, 2, 3])
+    expect(randomMembershipChange("leave", at, random(seed)).remove).toEqual(["n5"]);
+});

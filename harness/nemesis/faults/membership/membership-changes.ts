@@ -32,6 +32,8 @@ export interface MemberSituation {
   /** The members according to the node that gets the request. */
   readonly members: readonly NodeId[];
   readonly asked: NodeId;
+  /** The nodes of which `leave` removes one, even if it is down. Default: any member. */
+  readonly leaving?: readonly NodeId[] | undefined;
 }
 
 /** The minimum number of members. In clusters of this size or smaller, at most one node is removed. */
@@ -107,13 +109,13 @@ export function changeText({ ask, add, remove }: RequestedChange): string {
 
 function wantedMembers(
   kind: ChangeKind,
-  { asked, members, nodes, running }: MemberSituation,
+  { asked, members, leaving = members, nodes, running }: MemberSituation,
   stream: Random,
 ): readonly NodeId[] | string {
   const outsiders = nodes.filter((node) => !members.includes(node));
   switch (kind) {
     case "leave": {
-      const gone = stream.pick(members);
+      const gone = stream.pick(leaving);
       return members.filter((node) => node !== gone);
     }
     case "leader-leaves":

@@ -1,4 +1,4 @@
-import type { Cluster } from "../../../cluster/cluster.ts";
+import { type Cluster, runsRealPrograms } from "../../../cluster/cluster.ts";
 import { EXPLICIT, explicitChangesSchema } from "../../../core/faults/explicit-values.ts";
 import type { FaultRecord } from "../../../core/faults/faults.ts";
 import { type NodeId, NS_PER_MS, type TimeNs } from "../../../core/ids.ts";
@@ -85,9 +85,11 @@ export class MembershipNemesis extends FaultNemesis<MembershipTarget, ExplicitCh
     this.#target = spec.target;
     try {
       if (spec.kind === "explicit") return await this.#explicit(spec.explicit.changes);
+      // The stored runs of built-in systems ignore `among`.
+      const leaving = runsRealPrograms(this.cluster) ? spec.among : undefined;
       return await (spec.target === "rivals"
         ? this.#rivals(start)
-        : this.#randomChanges(spec.target, start));
+        : this.#randomChanges(spec.target, start, leaving));
     } finally {
       this.#requests.forget();
     }
@@ -109,14 +111,22 @@ export class MembershipNemesis extends FaultNemesis<MembershipTarget, ExplicitCh
     );
   }
 
-  async #randomChanges(target: MembershipTarget, start: number): Promise<FaultRecord> {
+  /** @param leaving as in `MemberSituation`. Such a member stays out until the heal. */
+  async #randomChanges(
+    target: MembershipTarget,
+    start: number,
+    leaving?: readonly NodeId[],
+  ): Promise<FaultRecord> {
     await this.#leaders(start);
     const views = await viewsOf(this.cluster);
     const asked = this.#recipients(views, start).map(async (node) => {
-      const change = this.#pickChange(target, start, node, views);
+      const change = this.#pickChange(target, start, node, views, leaving);
       return typeof change === "string" ? change : this.#requestNow(change);
     });
-    return this.#recordAndRevertIfUnsafe(target, start, await Promise.all(asked));
+    const results = await Promise.all(asked);
+    return leaving
+      ? this.#recorded(target, results)
+      : this.#recordAndRevertIfUnsafe(target, start, results);
   }
 
   /** Sends a change now. Any time spent waiting for a leader is recorded as `afterMs`, for replay. */
@@ -180,6 +190,7 @@ export class MembershipNemesis extends FaultNemesis<MembershipTarget, ExplicitCh
     start: number,
     asked: NodeId,
     views: Views,
+    leaving?: readonly NodeId[],
   ): RequestedChange | string {
     const members = this.#requests.membersBy(views.get(asked));
     if (members === null) return `${asked} does not report its members`;
@@ -189,6 +200,7 @@ export class MembershipNemesis extends FaultNemesis<MembershipTarget, ExplicitCh
       endangered: this.#endangered,
       members,
       asked,
+      leaving,
     };
     return randomMembershipChange(target, situation, random(this.seed, "membership", start, asked));
   }

@@ -156,6 +156,7 @@ export class CallFaults {
     return [...counts].flatMap(([point, count]) => {
       if (!this.#isAt(point, call)) return [];
       counts.set(point, count + 1);
+      if (point.follows && point.follows !== call.follows) return [];
       const { afterMs = 0, ...plain } = point;
       return count + 1 >= point.nth && waitedMs >= afterMs ? [{ ...plain, nth: count + 1 }] : [];
     });

@@ -2,6 +2,7 @@
 
 import { assertNever } from "../../../core/assert.ts";
 import { FAILING_CALLS, type FailingCall } from "../../../core/faults/fault-types.ts";
+import type { DiskCall } from "../../../core/faults/io-sites.ts";
 
 const KINDS = [
   "called",
@@ -33,6 +34,8 @@ export interface Call {
   readonly oldPath: string;
   /** Whether a kill can end this write after a part of its bytes. */
   readonly canTear: boolean;
+  /** As `CallOrder` gives it. */
+  readonly follows?: DiskCall | undefined;
 }
 
 export interface ByteRange {

@@ -1,5 +1,6 @@
 import { statfsSync } from "node:fs";
 import { posix } from "node:path";
+import { CallOrder } from "../../../core/faults/io-sites.ts";
 import type { StepperPolicy } from "../../../core/plans/stepper-policy.ts";
 import type { Seed } from "../../../core/random.ts";
 import { countOf } from "../../../core/text/numbers.ts";
@@ -49,6 +50,7 @@ export class SteppedDisk {
   readonly #syncs = new Map<number, (() => void)[]>();
   /** Cancels the late answer for each thread. After a reboot, another thread can have its id. */
   readonly #delays = new Map<number, () => void>();
+  readonly #order = new CallOrder();
   #holding: Holding = "nothing";
   readonly #remarks = new Set<string>();
 
@@ -94,10 +96,13 @@ export class SteppedDisk {
     const event = diskEventOf(data);
     switch (event.kind) {
       case "called":
-      case "heldBefore":
-        for (const it of this.listeners) it.onCall?.(event);
-        if (event.kind === "heldBefore") this.calls.onHeldBefore(thread, event);
+      case "heldBefore": {
+        const follows = event.call !== "read" && this.#order.next(event.call, event.path);
+        const call = follows ? { ...event, follows } : event;
+        for (const it of this.listeners) it.onCall?.(call);
+        if (event.kind === "heldBefore") this.calls.onHeldBefore(thread, call);
         break;
+      }
       case "heldAfter":
         this.calls.onHeldAfter(thread);
         break;

@@ -1,0 +1,16 @@
+import { expect, test } from "vitest";
+import { rangeOp } from "./generator.ts";
+
+test.each([1, 16])(
+  "%i emptied ranges become empty again and again, although some operations fail",
+  (emptiedRanges) => {
+    const stored = new Set();
+    const sizes = Array.from({ length: 2_000 }, (_, n) => {
+      const { f, key } = rangeOp({ seed: 1, load: { emptiedRanges } }, n);
+      if (n % 7 !== 0 && f !== "read") stored[f === "write" ? "add" : "delete"](key);
+      return stored.size;
+    });
+    expect(Math.max(...sizes)).toBeGreaterThan(2 * emptiedRanges);
+    expect(sizes.filter((it, at) => it === 0 && sizes[at - 1] > 0).length).toBeGreaterThan(2);
+  },
+);
