@@ -393,6 +393,11 @@ describe("the search in the simulator", () => {
     expect([usual.endsAtFailure, accepting.endsAtFailure]).toEqual([true, false]);
   });
 
+  it("goes on with crashes after one has left a node down", async () => {
+    const runs = await hunted({ faults: "kill,pause" }, 12, () => ({ unhealed: ["kill"] }));
+    expect(ofKind(runs, "busy crashes")).not.toEqual([]);
+  });
+
   it("forgets an I/O site that only one run had", async () => {
     const knowledge = noKnowledge();
     const once = { ...SITE, file: "once", calls: { firstStart: 0, restart: 1, running: 0 } };

@@ -49,7 +49,7 @@ export class Timetable {
   /** For runs with and without stress values, which can shorten timeouts. */
   readonly #failoversMs: readonly [number[], number[]] = [[], []];
   readonly #leaderHits: boolean[] = [];
-  /** A fault that has left a node down ends its run, so it comes only in a last phase from then on. */
+  /** A fault that has left a node down ends its run. A real run is costly, so there it comes only in a last phase from then on. */
   readonly #fatal = new Set<string>();
 
   constructor(hunt: ClusterHunt, knowledge: Knowledge) {
@@ -58,7 +58,7 @@ export class Timetable {
   }
 
   learn(plan: Plan, observation: Observation): void {
-    for (const fault of observation.unhealed)
+    for (const fault of plan.driver === "sim" ? [] : observation.unhealed)
       this.#fatal.add(fault === "crash-point" ? "power-loss" : fault);
     this.resting.learn(observation);
     this.#failoversOf(plan).push(...observation.failoversMs);
@@ -102,7 +102,7 @@ export class Timetable {
   /** The kinds that can have episodes in this cluster, or need none. A user who has timed the faults gets no others. */
   possibleKinds(plan: Plan, choices: Choices): readonly RunKind[] {
     const faults = this.#isTimedByUser(plan) ? [] : plan.faults;
-    const at = this.#situationOf({ ...plan, faults }, null, choices, false);
+    const at = this.#situationOf({ ...plan, faults }, null, choices);
     return KINDS.filter((it) => it === MIXED || sourcesOf(it, at, choices).length > 0);
   }
 
@@ -164,7 +164,7 @@ export class Timetable {
     const drawn = (of: RunKind, length: number): Chosen[] =>
       Array.from({ length }).flatMap((_, n) => {
         const own = choices.fork();
-        const at = this.#situationOf(base, workload, own, n === length - 1);
+        const at = this.#situationOf(base, workload, own);
         const source = (n === 1 && of.mainEpisode) || nextSource(of, at, own);
         const avoidsRestarts = !own.share(`restarts in ${of.name}`, of.restarts ?? 1);
         const next = nextEpisode(source, at, own, avoidsRestarts);
@@ -176,7 +176,7 @@ export class Timetable {
     const all = [...own, ...drawn(MIXED, least - own.length)];
     if (runTimeMs !== null || all.length === 0 || kind.load === "steady")
       return phaseOf(kind.name, all, 0, steadyMs);
-    const totalMs = estimatedMs(all, this.#situationOf(base, workload, choices, false));
+    const totalMs = estimatedMs(all, this.#situationOf(base, workload, choices));
     const untilMs = Math.round(WINDOW.factor * totalMs + WINDOW.extraMs);
     return { ...phaseOf(kind.name, all, 0, untilMs), endsRun: true };
   }
@@ -212,7 +212,7 @@ export class Timetable {
     plan: Plan,
     mainWorkload: string | null,
     choices: Choices,
-    isLast: boolean,
+    isLast = false,
   ): Situation {
     const [{ feedback }, { system }] = [this.#hunt, this.#hunt.subject];
     const { length: nodeCount } = plan.nodes;
