@@ -4,6 +4,7 @@
 import type { History } from "../core/history/history.ts";
 import { type HarnessNote, harnessNotes } from "../core/history/notes.ts";
 import { NS_PER_MS } from "../core/ids.ts";
+import { historyOfGroups } from "../core/plans/client-groups.ts";
 import { CHECKER_MEMORY_MB } from "../core/plans/limits.ts";
 import { plural } from "../core/values/plural.ts";
 import { broadEntries, groupName } from "../core/verdicts/failure-groups.ts";
@@ -72,6 +73,23 @@ export async function verdictOf(history: History, run: CheckedRun): Promise<Verd
   const reason = isFirst ? rest : `A known failure occurred (${known.join("; ")}). ${rest}`;
   const warnings = broadEntries(plan.knownFailures ?? [], known);
   return { ...verdict, reason: [reason, ...warnings].join(" "), knownFailures: known };
+}
+
+/** Runs only the checkers of the groups' workloads, so the run need not be over. */
+export async function hasViolatedGroup(
+  history: History,
+  { groups = [], plan }: CheckedRun,
+  timeoutMs: number,
+): Promise<boolean> {
+  for (const { checkers, group } of groups) {
+    const own = historyOfGroups(history, plan, (it) => it === group);
+    const results = await composeCheckers(checkers, own, {
+      timeoutMs,
+      memoryMb: CHECKER_MEMORY_MB,
+    });
+    if (overall(results) === false) return true;
+  }
+  return false;
 }
 
 /** A broken client interrupts its run, whose first few operations may well be valid. */

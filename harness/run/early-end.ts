@@ -1,11 +1,10 @@
 // Ends a simulated run after the episode in which a workload has a violation, or a node exits. The run is then exactly
 // that of the plan without the later episodes, so a replay needs no such checks.
 
-import { composeCheckers } from "../checkers/compose.ts";
+import { hasViolatedGroup } from "../checkers/check-run.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { History } from "../core/history/history.ts";
 import type { Op } from "../core/history/op.ts";
-import { historyOfGroups } from "../core/plans/client-groups.ts";
 import type { Plan } from "../core/plans/plan.ts";
 import { membersOf } from "../core/values/json.ts";
 import { checkedRunOf } from "./analyze.ts";
@@ -13,7 +12,7 @@ import type { Case } from "./case.ts";
 
 /** All checks together then cost a few times as much as the last one. */
 const GROWTH_BETWEEN_CHECKS = 1.3;
-const CHECK_BUDGET = { timeoutMs: 10_000, memoryMb: 512 };
+const CHECK_TIMEOUT_MS = 10_000;
 
 export class EarlyEnd {
   readonly #case: Case;
@@ -44,8 +43,13 @@ export class EarlyEnd {
     if (!phase || index < GROWTH_BETWEEN_CHECKS * this.#checkedLines) return;
     this.#checkedLines = index;
     const watched = this.#watched;
+    // A wrong answer only changes the length of the run, which is checked again at its end.
     watched?.cluster.suspendFor?.(async () => {
-      this.#hasFailed ||= await hasViolation(watched.history(), this.#case);
+      this.#hasFailed ||= await hasViolatedGroup(
+        watched.history(),
+        checkedRunOf(this.#case),
+        CHECK_TIMEOUT_MS,
+      );
     });
   }
 
@@ -61,14 +65,4 @@ export function withFirstEpisodes(plan: Plan, count: number | undefined): Plan {
   if (count === undefined || !plan.phases) return plan;
   const phases = plan.phases.map((it) => ({ ...it, episodes: it.episodes.slice(0, count) }));
   return { ...plan, phases };
-}
-
-/** A wrong answer only changes the length of the run, which is checked again at its end. */
-async function hasViolation(history: History, testCase: Case): Promise<boolean> {
-  for (const { checkers, group } of checkedRunOf(testCase).groups ?? []) {
-    const own = historyOfGroups(history, testCase.plan, (it) => it === group);
-    const results = await composeCheckers(checkers, own, CHECK_BUDGET);
-    if (Object.values(results).some(({ valid }) => valid === false)) return true;
-  }
-  return false;
 }
