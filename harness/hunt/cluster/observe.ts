@@ -7,7 +7,7 @@ import { maintenanceEvent } from "../../core/faults/maintenance.ts";
 import { beforeFinalReads } from "../../core/history/final-phase.ts";
 import type { History } from "../../core/history/history.ts";
 import { templateOf } from "../../core/history/log-lines.ts";
-import { harnessNotes, stallsIn, stuckIn } from "../../core/history/notes.ts";
+import { harnessNotes, stuckIn } from "../../core/history/notes.ts";
 import type { Op } from "../../core/history/op.ts";
 import { NS_PER_MS, type TimeNs } from "../../core/ids.ts";
 import { groupOfProcess } from "../../core/plans/client-groups.ts";
@@ -135,7 +135,6 @@ export function observe(history: History, folder: RunFolder | null, plan: Plan):
     behaviors: [...behaviors.values()],
     faults,
     operations: columns.count,
-    stops: harnessNotes(history).find((it) => it.note === "finished")?.stops,
     servedShare: columns.count === 0 ? undefined : servedCount / columns.count,
     preloadMs: preloadNs / NS_PER_MS,
     maintenance: records.flatMap(({ op }) => maintenanceEvent(op) ?? []),
@@ -151,11 +150,19 @@ export function observe(history: History, folder: RunFolder | null, plan: Plan):
       it.phase === "start" && needsLeader(it.target) ? it.outcome !== "skipped" : [],
     ),
     restartsMs,
-    stalls: stallsIn(history)?.length,
-    sites: harnessNotes(history).flatMap((it) => (it.note === "finished" && it.ioSites) || []),
+    ...finishedFactsOf(history),
     workMs:
       columns.count && Math.min(plan.timeLimitMs, beforeFinalReads(history).endNs / NS_PER_MS),
   };
+}
+
+function finishedFactsOf(history: History) {
+  const {
+    ioSites = [],
+    stalls,
+    stops,
+  } = harnessNotes(history).find((it) => it.note === "finished") ?? {};
+  return { sites: ioSites, stalls: stalls?.length, stops };
 }
 
 function faultsBeforeStuck(history: History): string[] {

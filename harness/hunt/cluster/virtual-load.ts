@@ -126,7 +126,11 @@ function withLagBurst(episode: Episode, firstKey: number, load: GroupLoad | unde
   return { ...episode, steps, burst: { firstKey, operations, rate: LAG_RATE, volleysAfter } };
 }
 
-function volleySizes(kind: RunKind, all: readonly GroupLoad[], { audited, choices }: LoadSituation) {
+function volleySizes(
+  kind: RunKind,
+  all: readonly GroupLoad[],
+  { audited, choices }: LoadSituation,
+) {
   const compared = all.find((it) => it.workload === audited?.name);
   // Where reads may be stale, a comparison of replicas shows more than reads do.
   const strictest = all.find((it) => it.hasSpares) ?? compared ?? all[0];
@@ -139,7 +143,12 @@ function volleySizes(kind: RunKind, all: readonly GroupLoad[], { audited, choice
   return all.map((it) => scale * (others.includes(it) ? ofOther : sizeOf(it)));
 }
 
-function lasting(load: GroupLoad, perVolley: number, { timeLimitMs }: Plan, { nodeCount }: LoadSituation): TimedLoad {
+function lasting(
+  load: GroupLoad,
+  perVolley: number,
+  { timeLimitMs }: Plan,
+  { nodeCount }: LoadSituation,
+): TimedLoad {
   return {
     ...load,
     ...(load.hasSpares && { concurrency: CLIENTS_PER_NODE * nodeCount }),
