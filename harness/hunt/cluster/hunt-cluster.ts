@@ -80,11 +80,8 @@ export async function huntCluster(
     finds: [],
     elapsedMs: 0,
   };
-  for (const line of [
-    ...introduction(outcome, store.knowledge.runs),
-    ...(driver.describe?.(usual) ?? []),
-  ])
-    printStatus(line);
+  for (const line of introduction(outcome, store.knowledge.runs)) printStatus(line);
+  for (const line of driver.describe?.(usual) ?? []) printStatus(line);
 
   const clock = createRealClock();
   const startedNs = clock.now();

@@ -145,8 +145,8 @@ export const KINDS: readonly RunKind[] = [
   },
   {
     name: "empty store",
-    shares: [1, 6, 0],
-    sources: { "restart-after-maintenance": 3, "brief-restart": 1, "every I/O site": 1 },
+    shares: [1, 8, 0],
+    sources: { "restart-after-maintenance": 3, "brief-restart": 1 },
     episodes: [8, 20],
     size: "smallest",
     load: "emptying",
