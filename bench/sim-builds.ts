@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { packageRoot } from "../harness/node/compiled-entry.ts";
 import { runInCgroup } from "./support/cgroup-cpu.ts";
-import { ELECTION_FLAGS, leaderChangesIn } from "./support/leader-changes.ts";
+import { ELECTION_FLAGS, leaderChangesIn } from "./support/hunt-results.ts";
 
 const [old, budget, ...server] = process.argv.slice(2);
 if (!old || server.length === 0)

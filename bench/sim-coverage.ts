@@ -1,23 +1,27 @@
 // The CPU cost of code coverage in a simulated hunt, as a ratio to --no-coverage on the same seeds.
 //
-//   node dist/bench/sim-coverage.js BUDGET SERVER [FLAGS OF HUNT]
+//   node dist/bench/sim-coverage.js SEEDS SERVER [FLAGS OF HUNT]
 
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { harnessNotes } from "../harness/core/history/notes.ts";
 import { readHistory } from "../harness/history/histories.ts";
 import { packageRoot } from "../harness/node/compiled-entry.ts";
 import { runInCgroup } from "./support/cgroup-cpu.ts";
+import { runFiles } from "./support/hunt-results.ts";
 
-const [budget, ...server] = process.argv.slice(2);
-if (!budget || server.length === 0) throw new Error("Usage: sim-coverage.js BUDGET SERVER [FLAGS]");
-const FLAGS = "--on sim --keep-going --no-shrink --no-prune --json";
+const [seeds, ...server] = process.argv.slice(2);
+if (!seeds || server.length === 0) throw new Error("Usage: sim-coverage.js SEEDS SERVER [FLAGS]");
+const FLAGS = "--on sim --jobs 1 --keep-going --no-shrink --no-prune --json";
 
-// The first hunt also fills the caches.
-const { seeds } = await hunt(`--budget ${budget}`);
-const without = await hunt(`--seeds ${seeds} --no-coverage`);
-const covering = await hunt(`--seeds ${seeds}`);
+// This fills the caches.
+await hunt("--seeds 1 --run-time 1");
+// The speed of a shared machine drifts by more than the cost of coverage.
+const [without, covering] = await Promise.all([
+  hunt(`--seeds ${seeds} --no-coverage`),
+  hunt(`--seeds ${seeds}`),
+]);
 if (!covering.codeCoverage?.covered) throw new Error("The hunt covered no line.");
 const same = covering.hashes.filter((it) => without.hashes.includes(it)).length;
 console.log(`Coverage takes ${(covering.cpuS / without.cpuS).toFixed(3)} times the CPU time.`);
@@ -34,7 +38,7 @@ async function hunt(flags: string) {
     console.log(
       `${flags}: ${cpuS.toFixed(1)} CPU s, ${seeds} runs, ${ops.invoked} operations, ${codeCoverage?.covered ?? 0} lines (valid: ${valid})`,
     );
-    return { codeCoverage, cpuS, seeds, hashes: await hashesIn(out) };
+    return { codeCoverage, cpuS, hashes: await hashesIn(out) };
   } finally {
     rmSync(out, { recursive: true });
   }
@@ -42,9 +46,8 @@ async function hunt(flags: string) {
 
 async function hashesIn(out: string): Promise<readonly string[]> {
   const hashes = new Set<string>();
-  for (const file of readdirSync(out, { recursive: true, encoding: "utf8" })) {
-    if (!/seed\d+\/history\.jsonl$/.test(file)) continue;
-    const history = await readHistory(join(out, file), { format: "jsonl", keyIn: "field" });
+  for (const file of runFiles(out, "history.jsonl")) {
+    const history = await readHistory(file, { format: "jsonl", keyIn: "field" });
     const hash = harnessNotes(history).find((it) => it.note === "finished")?.hash;
     if (hash) hashes.add(hash);
   }

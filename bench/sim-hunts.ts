@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { execa } from "execa";
 import { packageRoot } from "../harness/node/compiled-entry.ts";
-import { ELECTION_FLAGS, leaderChangesIn } from "./support/leader-changes.ts";
+import { ELECTION_FLAGS, leaderChangesIn } from "./support/hunt-results.ts";
 
 const [budget, ...server] = process.argv.slice(2);
 if (!budget || server.length === 0) throw new Error("Usage: sim-hunts.js BUDGET SERVER [FLAGS]");

@@ -7,7 +7,7 @@ export const ELECTION_FLAGS =
   "--faults partition,pause,kill --node-count 3 --keep-going --no-shrink --no-prune --json";
 
 /** The paths of one file of each run in a results folder. */
-function runFiles(out: string, name: string): readonly string[] {
+export function runFiles(out: string, name: string): readonly string[] {
   return readdirSync(out, { recursive: true, encoding: "utf8" })
     .filter((it) => /seed\d+\/[^/]+$/.test(it) && it.endsWith(`/${name}`))
     .map((it) => join(out, it));
