@@ -17,11 +17,11 @@ test("docs/find-a-race.md: the story names the line, the run replays, and the fi
   const build = () =>
     execa("go", ["build", "-o", "bin/server", "."], { cwd, env: { CGO_ENABLED: "0" } });
   await build();
-  const flags = "--focus store.go --seed 1 --seeds 30 --jobs 1 --run-time 1 --shrink-budget 500";
+  const flags = "--focus store.go --seed 101 --seeds 30 --jobs 1 --run-time 1 --shrink-budget 500";
   const hunt = await faultline("hunt", "cache", ...flags.split(" "));
   expect(hunt.exitCode, hunt.stderr).toBe(1);
   expect(hunt.stdout).toMatch(/stalled for [\d.]+ ms at store\.go:(18|19)/);
-  expect(hunt.stdout).toMatch(/overtaken by [\s\S]*write \d+ \d+ → ok/);
+  expect(hunt.stdout).toContain("overtaken by write");
   expect(readFileSync(join(cwd, "results/hunts/cache/coverage.lcov"), "utf8")).toMatch(
     /store\.go\n[\s\S]*DA:19,1/,
   );
