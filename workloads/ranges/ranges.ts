@@ -16,8 +16,8 @@ export const ranges: Workload = {
   keys: "any",
   writesOnce: "write",
   generator: (options) => clients(emitEach((n) => rangeOp(options, n))),
-  finalGenerator: ({ clientMethods }, history) => {
-    const f = clientMethods?.includes("scan") ? "scan" : "read";
+  finalGenerator: ({ clientMethods, load }, history) => {
+    const f = clientMethods?.includes("scan") && !load?.emptiedRanges ? "scan" : "read";
     const used = history?.operations.map(({ invoke }) => String(invoke.key)) ?? [];
     const keys = [...new Set(f === "scan" ? used.map((key) => key.replace(/[a-z]$/, "")) : used)];
     return settled(keys.length, (at) => untilOk(emit({ f, key: keys[at] ?? null })));

@@ -21,6 +21,7 @@ import { neverRecovered } from "./never-recovered.ts";
 import { checkResponsiveness, type ResponsivenessRules } from "./responsiveness.ts";
 import { countOutcomes } from "./stats.ts";
 import { stuckNode } from "./stuck.ts";
+import { unreadableKey } from "./unreadable-key.ts";
 
 export const AVAILABILITY: NamedChecker = {
   name: "availability",
@@ -55,6 +56,7 @@ export function availability(options: AvailabilityOptions = {}): Checker {
       stall: "A healthy, connected majority of nodes did not serve its clients.",
       "no-recovery": "The system did not serve its clients again after the faults were healed.",
       stuck: "A node did not work again after a fault was healed, although other nodes did.",
+      "unreadable-key": "Every read of a key failed, although other requests were served.",
       "no-restart": "A node could not start again after the faults were healed.",
     },
     async check(history) {
@@ -64,7 +66,11 @@ export function availability(options: AvailabilityOptions = {}): Checker {
       if (stall) return { ...stall, details };
       const excuse = excuseOf(history);
       if (excuse) return { valid: true, details: { ...details, progressNotOwed: excuse } };
-      const recovery = stuckNode(history, options) ?? checkRecovery(history, options);
+      const { checksParts, hangMs = 0 } = options.responsiveness ?? {};
+      const recovery =
+        stuckNode(history, options) ??
+        (checksParts ? unreadableKey(history, hangMs) : null) ??
+        checkRecovery(history, options);
       if (recovery.valid !== true || !options.responsiveness)
         return { ...recovery, details: { ...details, ...recovery.details } };
       const result = checkResponsiveness(history, options.responsiveness);

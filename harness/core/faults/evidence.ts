@@ -23,6 +23,8 @@ const factsSchema = z.object({
   /** How many unsynced writes a power loss discarded, and the age of the oldest. */
   lostWrites: fact(z.number()),
   oldestLostMs: fact(z.number()),
+  /** Whether a kill tore a write. */
+  tears: fact(z.boolean()),
   /** The acknowledged data that a simulated server lost, and the setting that allowed it. */
   lostData: fact(z.string()),
   /** What else happened to the disk of a stepped node, as lines for the story. */

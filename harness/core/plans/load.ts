@@ -16,6 +16,8 @@ export type Load = {
   readonly rowCount?: number;
   /** The workload `ranges` fills this many ranges, deletes all their keys, and starts again. Default: its data only grows. */
   readonly emptiedRanges?: number;
+  /** Whether those ranges are emptied only once, and stay empty. */
+  readonly staysEmpty?: boolean;
 };
 
 const size = z.int().positive().exactOptional();
@@ -24,5 +26,6 @@ export const loadSchema: z.ZodType<Load> = z.object({
   valueSize: size,
   burstMs: size,
   emptiedRanges: size,
+  staysEmpty: z.boolean().exactOptional(),
   rowCount: z.int().nonnegative().exactOptional(),
 });

@@ -34,7 +34,7 @@ export interface RunKind {
    * - `light`: volleys of a few workloads.
    * - `wide`: volleys of all workloads with lasting state, and a few bursts.
    * - `bursts`: a light load, and a burst with each episode.
-   * - `emptying`: one workload, which deletes all its keys again and again.
+   * - `emptying`: one workload, which deletes all its keys.
    * - `steady`: one workload at a steady rate, with stalls at code sites.
    */
   readonly load: "light" | "wide" | "bursts" | "emptying" | "steady";
@@ -147,7 +147,7 @@ export const KINDS: readonly RunKind[] = [
     name: "empty store",
     shares: [1, 8, 0],
     sources: { "restart-after-maintenance": 3, "brief-restart": 1 },
-    episodes: [8, 20],
+    episodes: [12, 20],
     size: "smallest",
     load: "emptying",
     batches: 1 / 2,
@@ -179,8 +179,9 @@ export const KINDS: readonly RunKind[] = [
   {
     name: "membership",
     shares: [14, 0, 4],
-    sources: { "changing members": 2, "admin operations": 1 },
-    episodes: [4, 8],
+    // A node acts on its own idea of the members only while it leads.
+    sources: { "changing members": 2, "admin operations": 1, "leader-isolated": 2 },
+    episodes: [6, 12],
     size: "varied",
     load: "light",
     batches: 7 / 8,

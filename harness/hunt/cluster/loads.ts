@@ -133,7 +133,8 @@ export function loneLoad(at: LoadSituation, workload: Workload, plan: Plan): Gro
 
 /** No other workload may keep keys in the store. */
 export function emptyingLoad(at: LoadSituation): GroupLoad {
-  const load = { emptiedRanges: spread(at, 1, 16) };
+  const staysEmpty = at.choices.share("stays empty", 2 / 3);
+  const load = { emptiedRanges: spread(at, 1, 6), ...(staysEmpty && { staysEmpty }) };
   return { workload: ranges.name, concurrency: 3 * at.nodeCount, keyCount: 1, rate: at.rate, load };
 }
 

@@ -4,6 +4,7 @@ import { episodesIn } from "../../core/faults/episodes.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
 import { ioSiteSchema } from "../../core/faults/io-sites.ts";
 import { maintenanceEvent } from "../../core/faults/maintenance.ts";
+import { needsOf, POWER_LOSS, TORN_WRITE } from "../../core/faults/needs.ts";
 import { beforeFinalReads } from "../../core/history/final-phase.ts";
 import type { History } from "../../core/history/history.ts";
 import { templateOf } from "../../core/history/log-lines.ts";
@@ -165,12 +166,21 @@ function finishedFactsOf(history: History) {
   return { sites: ioSites, stalls: stalls?.length, stops };
 }
 
+/** A plain restart mostly reveals what an earlier crash has done to the disk. */
 function faultsBeforeStuck(history: History): string[] {
   if (stuckIn(history) === undefined) return [];
-  const fromIndex = episodesIn(history).at(-1)?.op.index ?? 0;
-  return faultRecords(history).flatMap(({ op, record: { fault, outcome, phase } }) =>
-    op.index > fromIndex && phase === "start" && outcome !== "skipped" ? fault : [],
-  );
+  const faultsOfLast = (episodeCount: number) => {
+    const fromIndex = episodesIn(history).at(-episodeCount)?.op.index ?? 0;
+    return faultRecords(history).flatMap(({ op, record }) => {
+      if (op.index <= fromIndex || record.phase !== "start" || record.outcome === "skipped")
+        return [];
+      const losesWrites = needsOf(record).some((it) => it === POWER_LOSS || it === TORN_WRITE);
+      return losesWrites ? "power-loss" : record.fault;
+    });
+  };
+  const last = faultsOfLast(1);
+  const isRevealed = last.every((it) => it === "kill") && faultsOfLast(2).includes("power-loss");
+  return isRevealed ? ["power-loss"] : last;
 }
 
 function unhealedIn(history: History): string[] {

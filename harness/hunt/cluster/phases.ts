@@ -129,6 +129,7 @@ function drawingOf(
 ): Drawing | null {
   if (!at.isSimulated && ONLY_SIMULATED.includes(source)) return null;
   if (at.nodeCount === 1 && ONLY_IN_CLUSTERS.includes(source)) return null;
+  if (at.keepsPower && source === "torn writes") return null;
   const named = (id: EpisodeId, own: Choices, setting: Setting = at): Episode =>
     draw(id, avoidsRestarts ? withFewerRestarts(TEMPLATES[id]) : TEMPLATES[id], setting, own);
   switch (source) {

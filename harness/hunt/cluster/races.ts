@@ -10,6 +10,7 @@ import type { ClusterHunt } from "./cluster-request.ts";
 import type { RunKind } from "./kinds.ts";
 import { withGivenLoad } from "./search-space.ts";
 
+export const WITHOUT_STALLS = "runs without stalls";
 const OPERATIONS = 1_000;
 const RATE = { least: 100, most: 300, inRecovery: 40 } as const;
 /** Requests arrive in small groups. For a single one, a runtime such as tokio would leave its other workers asleep. */
@@ -61,7 +62,11 @@ export function withRaces(
     timeLimitMs: untilMs + base.recoveryMs,
     recoveryRate: RATE.inRecovery,
   };
-  const stalls = choices.pickNamed(`stalls in ${name}`, POLICIES, (it) => it.weight);
+  // Many programs have no background task, so that such a run would have no stalls.
+  const idleRuns = choices.countOf(WITHOUT_STALLS, name);
+  const stalls = choices.pickNamed(`stalls in ${name}`, POLICIES, ({ policy, weight }) =>
+    policy.isBackgroundOnly ? weight / (1 + idleRuns) : weight,
+  );
   // A library under test is often a dependency of a small server.
   const isOwnCodeOnly = !hunt.focus && choices.share(`own code for ${stalls.name}`, 0.6);
   return withSites(plan, hunt, { ...stalls.policy, isOwnCodeOnly });

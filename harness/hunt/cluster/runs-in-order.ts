@@ -66,7 +66,7 @@ export async function huntRunsInOrder(options: OrderedRunsOptions): Promise<void
       const { planned, result } = tasks.shift() as Task;
       const run = await result;
       if (run === null || (stop.signal.aborted && !reported.has(planned))) {
-        search.abandon(planned);
+        search.abandon(planned, true);
         discard(run);
         continue;
       }
@@ -74,7 +74,7 @@ export async function huntRunsInOrder(options: OrderedRunsOptions): Promise<void
       spoiledRuns = error || run.hasProblems ? spoiledRuns + 1 : 0;
       const isOver = spoiledRuns >= MAX_SPOILED_RUNS && !(isSkipped && hasResult);
       if (error && !hasResult && (isOver || !isSkipped)) throw errorOf(error);
-      search.hasFailed ||= run.failures.length > 0;
+      search.hasFailed ||= run.failures.length > 0 || Boolean(run.summary.known?.length);
       hasResult ||= !isSkipped;
       if (run.observation.workMs > 0) search.learn(planned, run.observation, elapsedMs());
       else search.abandon(planned);

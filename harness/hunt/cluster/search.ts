@@ -48,14 +48,15 @@ export class Search {
   readonly faults: Set<FaultName>;
   /** The number of behaviors that no earlier hunt had reached, over time. */
   readonly curve: { readonly atMs: number; readonly total: number }[] = [];
-  /** Whether a failure is known. It would end most runs early, and so hide the others. */
-  hasFailed: boolean;
+  /** Whether a run has had a failure, known or new. It would end most runs early, and so hide the others. */
+  hasFailed = false;
   readonly #hunt: ClusterHunt;
   readonly #capabilities: Capabilities;
   readonly #knowledge: Knowledge;
   readonly #timetable: Timetable;
   readonly #usual: Plan;
   readonly #firstSeed: number;
+  readonly #firstNewSeed: number;
   /** A start script can hide a program, so a run may be the first to see its sites. */
   #hasSites: boolean;
   #count = 0;
@@ -68,10 +69,10 @@ export class Search {
     this.#capabilities = capabilities;
     this.#knowledge = knowledge;
     this.#firstSeed = hunt.run.seed ?? knowledge.nextSeed;
+    this.#firstNewSeed = knowledge.nextSeed;
     const usual = usualPlan(hunt, capabilities);
     this.#usual = usual;
     this.#hasSites = usual.driver === "sim" && hasCodeSites(hunt.subject.system, usual.settings);
-    this.hasFailed = Boolean(usual.knownFailures?.length);
     const { audited, workloads } = workloadsOf(hunt, usual);
     this.workloads = [...new Set([...workloads, audited].flatMap((it) => it?.name ?? []))];
     this.isAudited = audited !== undefined;
@@ -191,8 +192,10 @@ export class Search {
       });
   }
 
-  /** Gives the choices of a run that taught nothing another turn. */
-  abandon({ phases }: PlannedRun): void {
+  /** Gives the choices of a run that taught nothing another turn. The next hunt starts with a discarded seed. */
+  abandon({ phases, plan }: PlannedRun, isDiscarded = false): void {
+    if (isDiscarded && plan.seed >= this.#firstNewSeed)
+      this.#knowledge.nextSeed = Math.min(this.#knowledge.nextSeed, plan.seed);
     for (const choices of phases.flatMap((it) => it.choices)) choices.retry(1);
   }
 }

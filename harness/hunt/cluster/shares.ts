@@ -5,6 +5,7 @@ import type { Choices } from "./choices.ts";
 import type { ClusterHunt } from "./cluster-request.ts";
 import { KINDS, type RunKind } from "./kinds.ts";
 import type { Observation } from "./observe.ts";
+import { WITHOUT_STALLS } from "./races.ts";
 
 /** In stops of the stepper: the harness's own work for a run, and for each operation. */
 const WORK = { run: 5_000, operation: 10 } as const;
@@ -54,6 +55,7 @@ export function countWork(
   } = observation;
   choices.add("work of kind", name, WORK.run + WORK.operation * operations + total);
   choices.add("finished runs of kind", name, 1);
+  if (load === "steady" && observation.stalls === 0) choices.add(WITHOUT_STALLS, name, 1);
   if (load === "steady") return;
   const counts = { runs: 1, start, episodes: episodes.length, rest: total - start };
   for (const [what, count] of Object.entries(counts)) choices.add("work", what, count);

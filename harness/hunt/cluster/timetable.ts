@@ -60,8 +60,7 @@ export class Timetable {
   learn(plan: Plan, observation: Observation): void {
     for (const fault of plan.driver === "sim" ? [] : observation.unhealed)
       this.#fatal.add(fault === "crash-point" ? "power-loss" : fault);
-    // The wait for one simulated node is cheap, and without its crashes there would be little left to test.
-    if (plan.driver !== "sim" || plan.nodes.length > 1) this.resting.learn(observation);
+    this.resting.learn(observation, plan.driver === "sim" && plan.nodes.length === 1);
     this.#failoversOf(plan).push(...observation.failoversMs);
     this.#restartsMs.push(...observation.restartsMs);
     this.#leaderHits.push(...observation.leaderHits);

@@ -26,6 +26,8 @@ const BRIEF_MS = 8_000;
 const LEARNING_NS = 300 * NS_PER_MS;
 /** The longest time between two probes, where each costs CPU. */
 const STEPPED_PAUSE_S = 4;
+/** Once all nodes are back, volleys get this long to send each type to each node. Another run may send the rest. */
+const UNASKED_NS = 2 * NS_PER_S;
 const POLL_NS = 10 * NS_PER_MS;
 
 type Options = Access & { clock: Clock; journal(): Journal; log(message: string): void };
@@ -43,6 +45,8 @@ export class RecoveryGate {
   isFinishing = false;
   readonly awaited: AwaitedOperations;
   #probeNs = 0;
+  /** When a whole node was last awaited. */
+  #downNs = 0;
   /** The simulator ends the run of a service with a much longer wait for each node. */
   readonly #hasOwnCheck: boolean;
   /** See `FormerAnswers`. */
@@ -130,6 +134,7 @@ export class RecoveryGate {
     if (isCheap || this.#untried.size > 0) this.extensionNs += nowNs - wait.lastNs;
     wait.lastNs = nowNs;
     this.isFinishing = isLast && missing.every((it) => it.type !== undefined);
+    if (!this.isFinishing) this.#downNs = nowNs;
     this.wait = missing.length > 0 ? wait : null;
     if (missing.length === 0) return this.#startComparison() ? nowNs + POLL_NS : null;
     const longestPauseNs = (plan.volleys ? STEPPED_PAUSE_S : 1) * NS_PER_S;
@@ -213,6 +218,8 @@ export class RecoveryGate {
       if (it.type !== undefined && !awaitsTypes) return false;
       if (it.kind !== "cluster" && !this.#isOwed(it.node)) return false;
       const standing = this.#standingOf(it);
+      const isUnasked = plan.volleys && it.type && it.failures.size === 0;
+      if (isUnasked && nowNs >= Math.max(fromNs, this.#downNs) + UNASKED_NS) return false;
       if (nowNs < fromNs + patienceNs) return standing !== "back";
       return standing === "failing" && failureSince(it, nowNs - 5 * patienceNs);
     });
