@@ -21,19 +21,34 @@ export interface Outage {
 export function longestOutage(
   history: History,
   fromNs: TimeNs,
-  { isServed, positions } = clientLines(history),
+  own = clientLines(history),
   downtimes: readonly Outage[] = [],
 ): Outage | null {
-  const { lines } = history;
   let longest: Outage | null = null;
+  forEachOutage(history, { ...own, downtimes, fromNs }, (startNs, toNs) => {
+    if (toNs - startNs > lengthOf(longest)) longest = { fromNs: startNs, toNs };
+  });
+  return longest;
+}
+
+interface OutageScope extends ReturnType<typeof clientLines> {
+  readonly downtimes?: readonly Outage[];
+  readonly fromNs?: TimeNs;
+}
+
+/** Visits the outages in order. The wait for each success is one, so a history has too many to list. */
+export function forEachOutage(
+  { lines }: History,
+  { downtimes = [], fromNs = 0, isServed, positions }: OutageScope,
+  visit: (fromNs: TimeNs, toNs: TimeNs) => void,
+): void {
   let sinceNs: TimeNs | null = null;
   let lastNs = fromNs;
   let waiting = 0;
   const endAt = (toNs: TimeNs): void => {
     if (sinceNs === null) return;
-    const startNs = Math.max(sinceNs, fromNs);
+    visit(Math.max(sinceNs, fromNs), toNs);
     sinceNs = null;
-    if (toNs - startNs > lengthOf(longest)) longest = { fromNs: startNs, toNs };
   };
   const knownUntil = (): TimeNs =>
     Math.max(lastNs, ...downtimes.filter((it) => it.fromNs <= lastNs).map((it) => it.toNs));
@@ -55,7 +70,6 @@ export function longestOutage(
     lastNs = time;
   }
   endAt(knownUntil());
-  return longest;
 }
 
 /** The longest outage of any operation type, with that type. Null as the type means that nothing succeeded. */

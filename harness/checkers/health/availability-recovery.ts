@@ -3,6 +3,7 @@ import type { LineColumns } from "../../core/history/line-columns.ts";
 import { clientLines } from "../../core/history/operation-types.ts";
 import { type Heal, heals } from "../../core/history/recovery-status.ts";
 import type { TimeNs } from "../../core/ids.ts";
+import { forEachOutage } from "./availability-outage.ts";
 
 /** Nodes without a quorum may still serve reads, so only other operations show a full recovery. */
 const READ = "read";
@@ -15,11 +16,31 @@ export type Recovery =
   | { readonly heal: Heal; readonly state: "served"; readonly afterNs: number }
   | { readonly heal: Heal; readonly state: "reads-only" | "none" | "unasked" };
 
-/** Measures recovery after each heal that left no fault active. Other active faults would distort the time. */
-export function recoveries(
-  history: History,
-  { isServed, positions } = clientLines(history),
-): readonly Recovery[] {
+type Lines = ReturnType<typeof clientLines>;
+
+/**
+ * Measures recovery after each heal that left no fault active. Other active faults would distort the time.
+ * @param ofType the lines of one operation type. Clients may send none for a long time, so only the longest outage
+ * between the heal and the next success counts.
+ */
+export function recoveries(history: History, ofType?: Lines): readonly Recovery[] {
+  const all = untilNextSuccess(history, ofType ?? clientLines(history));
+  if (ofType === undefined || all.length === 0) return all;
+  const servedNs = all.map((it) => it.heal.timeNs + (it.state === "served" ? it.afterNs : 0));
+  const waitsNs = all.map(() => 0);
+  let first = 0;
+  forEachOutage(history, ofType, (fromNs, toNs) => {
+    while ((servedNs[first] ?? Infinity) < toNs) first++;
+    for (let at = first; at < all.length; at++) {
+      const healNs = (all[at] as Recovery).heal.timeNs;
+      if (healNs >= toNs) break;
+      waitsNs[at] = Math.max(waitsNs[at] ?? 0, toNs - Math.max(fromNs, healNs));
+    }
+  });
+  return all.map((it, at) => (it.state === "served" ? { ...it, afterNs: waitsNs[at] ?? 0 } : it));
+}
+
+function untilNextSuccess(history: History, { isServed, positions }: Lines): readonly Recovery[] {
   const { lines } = history;
   const after: Suffix = { isAsked: false, isWriteAsked: false, anyNs: null, writeNs: null };
   const results: Recovery[] = [];

@@ -53,8 +53,8 @@ test("reports the success rate, the longest outage and the recovery time", async
         read: {
           longestOutageMs: 10,
           longestOutageFromMs: 600,
-          recoveryMedianMs: 20,
-          recoveryMaxMs: 20,
+          recoveryMedianMs: 10,
+          recoveryMaxMs: 10,
           healsMeasured: 1,
         },
       },
@@ -343,4 +343,13 @@ test("the reason for a stuck node names no fault that was skipped", async () => 
   const partition = [installed("partition", 20), healed("partition", 30)];
   expect(await reasonAfter([...partition, skipped])).toContain("the last fault ({n1} | {n2 n3}).");
   expect(await reasonAfter([skipped])).toContain("the last fault. ");
+});
+
+test("the recovery of a type leaves out the time in which no client sent it", async () => {
+  const { details } = await check([
+    installed("kill", 0),
+    healed("kill", 100),
+    op("cas", 11_000, 11_097),
+  ]);
+  expect(details.byF.cas).toMatchObject({ longestOutageMs: 97, recoveryMaxMs: 97 });
 });

@@ -46,7 +46,7 @@ export interface TypeAvailability {
   readonly type: string;
   /** The longest outage. */
   readonly outage: string;
-  /** The longest time from a heal to the next success, or `never`. Null if it was not measured. */
+  /** The longest outage between a heal and the next success, or `never`. Null if it was not measured. */
   readonly recovery: string | null;
 }
 
