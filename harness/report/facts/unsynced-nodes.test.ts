@@ -13,7 +13,7 @@ test("names the nodes that acknowledged writes and never synced", () => {
     op("read", "n3"),
     op("write", "n4", "info"),
   ];
-  expect(textOf(operations, [syncs(["n2"], 5)])).toBe(
+  expect(textOf(operations, [syncs(["n2"], 5), { call: "write", nodes: ["n1"] }])).toBe(
     "n1 acknowledged writes, but never synced anything. A power loss can take those writes.",
   );
   expect(textOf(operations, [syncs(["n1"], 0)], { driver: "docker" })).toMatch(
@@ -24,5 +24,13 @@ test("names the nodes that acknowledged writes and never synced", () => {
 test("says nothing without I/O sites, or about a role in front of one that syncs", () => {
   expect(textOf([op("write", "n1")], undefined)).toBeNull();
   const roles = { api: ["api1"], db: ["db1"] };
-  expect(textOf([op("write", "api1")], [syncs(["db1"], 5)], { roles })).toBeNull();
+  expect(
+    textOf([op("write", "api1")], [syncs(["db1"], 5), { call: "write", nodes: ["api1"] }], {
+      roles,
+    }),
+  ).toBeNull();
+});
+
+test("says nothing about a simulated node that keeps no files", () => {
+  expect(textOf([op("write", "n1")], [])).toBeNull();
 });

@@ -19,7 +19,12 @@ export function unsyncedText({ history, plan, verdict }: RunData): string | null
   const writers = history.operations
     .filter(({ completion, invoke }) => completion?.type === "ok" && UPDATE.test(invoke.f))
     .flatMap((it) => nodeOf(it) ?? []);
-  const nodes = [...new Set(writers)].filter((it) => !synced.has(it) && isAlone(it)).sort();
+  // The simulator records every write, so a node without any site keeps no files. Containers record no writes.
+  const hasFiles = (node: string) =>
+    verdict.driver !== "sim" || verdict.ioSites?.some(({ nodes }) => nodes.includes(node));
+  const nodes = [...new Set(writers)]
+    .filter((it) => hasFiles(it) && !synced.has(it) && isAlone(it))
+    .sort();
   if (nodes.length === 0) return null;
   const hasStartSyncs = syncs.some((it) => it.nodes.some((node) => nodes.includes(node)));
   const blindSpot =
