@@ -1,7 +1,10 @@
+import { earlyHangNs } from "../../core/faults/early-hang.ts";
+import { episodeTitle } from "../../core/faults/episode-title.ts";
 import { episodesIn } from "../../core/faults/episodes.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
 import { stuckIn } from "../../core/history/notes.ts";
+import { NS_PER_S } from "../../core/ids.ts";
 import { type CheckerResult, withDoubts } from "../../core/verdicts/verdict.ts";
 import { checkRecovery, type RecoveryRules } from "./did-not-recover.ts";
 
@@ -23,11 +26,20 @@ export function stuckNode(history: History, rules: RecoveryRules): CheckerResult
   const starts = faultRecords(before).filter(
     ({ record }) => record.phase === "start" && record.outcome !== "skipped",
   );
-  const steps = episode ? starts.filter(({ op }) => op.index > episode.op.index) : starts.slice(-1);
+  const hangNs = earlyHangNs(history);
+  const latest = episode
+    ? starts.filter(({ op }) => op.index > episode.op.index)
+    : starts.slice(-1);
+  const steps = hangNs === null ? latest : [];
   const faults = steps.map(({ record }) => record.description).join("; ");
   const like = others.length > 0 ? `, like ${others.join(" and ")}` : "";
   const who = kind === "cluster" ? "The system did not recover" : `Node ${node} is stuck${like}`;
-  const reason = `${who}: ${symptom} in the ${waitedMs / 1_000} s after ${episode ? `the episode '${episode.name}'` : "the last fault"}${faults && ` (${faults})`}.${error && ` Last error: ${error}.`} If it needs longer, set recoveryTimeout.`;
+  const blamed = episode ? `the episode '${episodeTitle(history, episode)}'` : "the last fault";
+  const lastError = error && ` Last error: ${error}.`;
+  const reason =
+    hangNs === null
+      ? `${who}: ${symptom} in the ${waitedMs / 1_000} s after ${blamed}${faults && ` (${faults})`}.${lastError} If it needs longer, set recoveryTimeout.`
+      : `${kind === "cluster" ? "The system hangs" : who}: ${symptom} from ${(hangNs / NS_PER_S).toFixed(2)} s on, before any fault was injected.${lastError} Try the run with --faults none.`;
   // An outage of the whole system has the same name as at the end of a run.
   const outage = kind === "cluster" ? checkRecovery(before, rules) : null;
   const ops = [...steps.map(({ op }) => op.index), index];
