@@ -104,3 +104,15 @@ test("a meaningful name of an earlier release still matches", async () => {
   expect(validWith("nodes/exit: cannot open: bad checksum")).toBe(true);
   expect(validWith("nodes/exit: cannot open error:no file")).toBe("unknown");
 });
+
+test.each([
+  ["n1 was ended by SIGSEGV.", "SIGSEGV"],
+  ["n1 was ended by SIGABRT.\n  Segmentation fault", "SIGABRT"],
+  ["n1 exited with status 2.\n> SIGSEGV: segmentation violation\n  main.idle()", "status 2"],
+])("the reason for %j has the signal in words, and the name does not", async (message, name) => {
+  const value = { note: "incident", kind: "exited", node: "n1", message };
+  const line = { index: 0, time: 0, process: "nemesis", type: "info", f: "incident", value };
+  expect((await nodeIncidents().check(new History([line]))).doubts).toMatchObject([
+    { name: `nodes/exit: ${name}`, reason: expect.stringContaining("Segmentation fault") },
+  ]);
+});

@@ -1,3 +1,4 @@
+import { exitSentence } from "../../core/history/crash-report.ts";
 import type { History } from "../../core/history/history.ts";
 import { crashLoggedAt, type Incident, notedLines } from "../../core/history/notes.ts";
 import type { JsonObject } from "../../core/values/json.ts";
@@ -49,13 +50,13 @@ export function nodeIncidents(options: NodeIncidentsOptions = {}): Checker {
           .map(({ message, node, time }) => ({
             ...exitName("exit", message, crashLoggedAt(history, node, time)),
             node,
-            reason: exitText(node, firstLine(message)),
+            reason: exitText(node, exitSentence(message)),
           })),
         ...(unheard ? [{ reason: firstLine(unheard.message) }] : []),
       ];
       const [first] = crashes;
       if (first === undefined) return withDoubts({ valid: true, details }, doubts);
-      const how = failed[0]?.message.match(FAILED_ASSERTION)?.[1] ?? firstLine(first.message);
+      const how = failed[0]?.message.match(FAILED_ASSERTION)?.[1] ?? exitSentence(first.message);
       const reason = exitText(first.node, how);
       const finding = { anomaly: "crash", message: reason, ops: [first.index] };
       const findings = options.asserts ? [finding] : crashesIn(exited);
@@ -68,7 +69,7 @@ function failedFirstStart(history: History): readonly Doubt[] {
   return notedLines(history).flatMap(({ note, op }) => {
     if (note.note !== "first-start" || !note.failure) return [];
     const { error, node } = note.failure;
-    const reason = `After a crash in the first start of ${note.node}, ${firstLine(error)} See nodes/${node}/stderr.log.`;
+    const reason = `After a crash in the first start of ${note.node}, ${exitSentence(error)} See nodes/${node}/stderr.log.`;
     return { ...exitName("no-restart", error), node, reason, ops: [op.index] };
   });
 }
@@ -78,7 +79,7 @@ function crashesIn(exits: readonly (Incident & { index: number })[]): readonly F
   const byGroup = new Map<string, Finding>();
   for (const { index, ...exit } of exits) {
     const group = crashGroup(exit);
-    const message = exitText(exit.node, firstLine(exit.message));
+    const message = exitText(exit.node, exitSentence(exit.message));
     if (!byGroup.has(group)) byGroup.set(group, { anomaly: "crash", group, message, ops: [index] });
   }
   return [...byGroup.values()];

@@ -31,3 +31,10 @@ test("keeps the panic above the stacks of many goroutines", () => {
   expect(lines[1]).toBe("    fatal error: concurrent map writes");
   expect(lines.length).toBeLessThan(50);
 });
+
+test("starts with what a signal handler printed above a long dump", () => {
+  const output = new LastOutput(join(mkdtempSync(join(tmpdir(), "last-output-")), "stderr.log"));
+  writeSync(output.stderrFd, `started\nSegmentation fault\n${"  rax 0x0\n".repeat(50)}`);
+  output.close();
+  expect(output.log().split("\n")[1]).toBe("> Segmentation fault");
+});

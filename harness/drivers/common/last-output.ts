@@ -1,6 +1,7 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { LOG_LIMIT_BYTES, limitLog } from "../../cluster/common/log-limit.ts";
 import { startsCrash } from "../../core/history/crash-cause.ts";
+import { quotedCrash } from "../../core/history/crash-report.ts";
 
 const LINES = 32;
 const LINE_CHARS = 2_000;
@@ -12,6 +13,12 @@ const LONG_JAVA_TRACE = /((?:^\tat .*\n){2})(?:\tat .*\n)+/gm;
 /** How often to check the log size. A node that writes at full speed can fill a disk within minutes. */
 const SIZE_CHECK_INTERVAL_MS = 100;
 
+interface Excerpt {
+  /** The start of a crash report that `lines` lacks. */
+  readonly crash: readonly string[];
+  readonly lines: readonly string[];
+}
+
 /** The last lines that one incarnation of a node printed, for the error message if it exits. */
 export class LastOutput {
   /** The node writes stderr directly to this file, so nothing is lost if the controller crashes. */
@@ -21,7 +28,7 @@ export class LastOutput {
   readonly #timer: NodeJS.Timeout;
   readonly #stdout: string[] = [];
   #next = 0;
-  #stderr: readonly string[] | null = null;
+  #stderr: Excerpt | null = null;
 
   constructor(stderrFile: string) {
     this.stderrFd = openSync(stderrFile, "a+");
@@ -37,12 +44,14 @@ export class LastOutput {
 
   text(): string {
     const stdout = [...this.#stdout.slice(this.#next), ...this.#stdout.slice(0, this.#next)];
-    return [...titled("stdout", stdout), ...titled("stderr", this.#stderrLines())].join("\n");
+    const { crash, lines } = this.#excerpt();
+    return [...crash, ...titled("stdout", stdout), ...titled("stderr", lines)].join("\n");
   }
 
   /** Only the lines in the file, to which a server writes both stdout and stderr. */
   log(): string {
-    return titled("output", this.#stderrLines()).join("\n");
+    const { crash, lines } = this.#excerpt();
+    return [...crash, ...titled("output", lines)].join("\n");
   }
 
   /** Closes the file. The text remains available. */
@@ -50,7 +59,7 @@ export class LastOutput {
     if (this.#stderr) return;
     clearInterval(this.#timer);
     this.#limitStderr();
-    this.#stderr = this.#stderrLines();
+    this.#stderr = this.#excerpt();
     closeSync(this.stderrFd);
   }
 
@@ -63,7 +72,7 @@ export class LastOutput {
     }
   }
 
-  #stderrLines(): readonly string[] {
+  #excerpt(): Excerpt {
     if (this.#stderr) return this.#stderr;
     const endByte = fstatSync(this.stderrFd).size;
     // A truncated log can be shorter than it was when this incarnation started.
@@ -76,7 +85,8 @@ export class LastOutput {
       .split("\n")
       .filter(Boolean)
       .map((line) => line.slice(0, LINE_CHARS));
-    return [...earlierCrashIn(lines), ...lines.slice(-LINES)];
+    const shown = [...earlierCrashIn(lines), ...lines.slice(-LINES)];
+    return { crash: quotedCrash(lines, shown), lines: shown };
   }
 }
 

@@ -10,7 +10,8 @@ import {
 import { LOSS_CLAUSE, lostDataLines } from "../../core/faults/lost-data.ts";
 import { machineEffectsText } from "../../core/faults/machine-effects.ts";
 import { momentText } from "../../core/faults/schedule.ts";
-import { causeIn, outputIn } from "../../core/history/crash-cause.ts";
+import { causeIn, outputIn, startsCrash } from "../../core/history/crash-cause.ts";
+import { crashReportOf, withSignalWords } from "../../core/history/crash-report.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
 import type { History, Operation } from "../../core/history/history.ts";
 import { messageIn } from "../../core/history/log-record.ts";
@@ -230,9 +231,9 @@ function noteSteps(op: Op, history: History): readonly Step[] {
     case "supervised-exit":
     case "incident": {
       const [how = ""] = note.message.replace(`${note.node} `, "").split(/\.?\n/);
-      const output = [...crashLoggedAt(history, note.node, op.time), ...outputIn(note.message)];
-      const cause = note.uncaught === undefined ? causeIn(output) : null;
-      const text = [how, cause ?? ERROR_LINE.exec(note.message)?.[0] ?? []]
+      const logged = crashLoggedAt(history, note.node, op.time);
+      const cause = note.uncaught === undefined ? toldCause(note.message, logged) : null;
+      const text = [withSignalWords(how), cause ?? ERROR_LINE.exec(note.message)?.[0] ?? []]
         .flat()
         .map((it) => it.trim())
         .join(": ");
@@ -240,7 +241,7 @@ function noteSteps(op: Op, history: History): readonly Step[] {
     }
     case "first-start": {
       const { error = "", node = note.node } = note.failure ?? {};
-      const cause = causeIn(outputIn(error)) ?? outputIn(error).at(-1)?.trim();
+      const cause = toldCause(error) ?? outputIn(error).at(-1)?.trim();
       return [
         stepAt(op.time, node, `did not start${cause ? `: ${cause}` : ""}`, "crash", WEIGHTS.crash),
       ];
@@ -255,6 +256,13 @@ function noteSteps(op: Op, history: History): readonly Step[] {
     default:
       return [];
   }
+}
+
+function toldCause(message: string, logged: readonly string[] = []): string | null {
+  const report = crashReportOf(message);
+  // `causeIn` does not know the lines of signal handlers, and would take an earlier error.
+  if (logged.length === 0 && report[0] && !startsCrash(report[0])) return report[0];
+  return causeIn([...logged, ...report, ...outputIn(message)]);
 }
 
 export function stepAt(

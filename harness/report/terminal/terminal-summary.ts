@@ -1,5 +1,6 @@
 import { episodesIn } from "../../core/faults/episodes.ts";
 import { causeIn, outputIn } from "../../core/history/crash-cause.ts";
+import { crashReportOf, exitSentence } from "../../core/history/crash-report.ts";
 import { harnessNotes } from "../../core/history/notes.ts";
 import { hasRealPrograms } from "../../core/plans/plan.ts";
 import { countText } from "../../core/text/numbers.ts";
@@ -99,7 +100,7 @@ function incidentText(message: string): string {
   const lines = message.trim().split("\n");
   return lines.length === 1
     ? message
-    : `${lines[0]} … ${causeIn(outputIn(message)) ?? lines.at(-1)?.trim()}`;
+    : `${exitSentence(message)} … ${causeIn([...crashReportOf(message), ...outputIn(message)]) ?? lines.at(-1)?.trim()}`;
 }
 
 function commandLines(data: RunData, { reportPath }: TerminalOptions): readonly Line[] {
