@@ -11,6 +11,7 @@ import {
   faultWindows,
 } from "../../core/faults/faults.ts";
 import { causeIn, outputIn } from "../../core/history/crash-cause.ts";
+import { crashReportOf, exitSentence } from "../../core/history/crash-report.ts";
 import type { History } from "../../core/history/history.ts";
 import { notedLines } from "../../core/history/notes.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
@@ -78,14 +79,14 @@ export function failedRestarts(history: History): readonly (Doubt & { readonly f
     errorsIn(evidence).flatMap((error) => {
       const node = FAILED_START.exec(error)?.[1];
       if (node === undefined) return [];
-      const reason = `The fault '${displayFaultName(fault)}' was never healed: ${error.split("\n")[0]} See nodes/${node}/stderr.log.`;
+      const reason = `The fault '${displayFaultName(fault)}' was never healed: ${exitSentence(error)} See nodes/${node}/stderr.log.`;
       return { fault, ...exitName("no-restart", error), node, reason };
     }),
   );
 }
 
 /**
- * The starts that failed after a crash point, although a later one worked. With no other fault and no other node down,
+ * The starts that failed after a crash point, although a later heal passed. With no other fault and no other node down,
  * only the node's own recovery can have failed.
  */
 export function failedRecoveries(history: History): readonly Doubt[] {
@@ -112,12 +113,36 @@ export function failedRecoveries(history: History): readonly Doubt[] {
     return evidenceByNode(record).flatMap(({ error = "", how, node }) => {
       const isExcused = faultBehind({ node, symptoms: ["crash"], op, isLate: false }, history);
       if (!isAlone || how === undefined || !FAILED_START.test(error) || isExcused) return [];
-      const cause = causeIn(outputIn(error)) ?? outputIn(error).at(-1)?.trim();
-      const reason = `After a crash point, ${error.split("\n")[0]} A later start worked.${cause ? ` The first one logged: ${cause}` : ""}`;
+      const cause =
+        causeIn([...crashReportOf(error), ...outputIn(error)]) ?? outputIn(error).at(-1)?.trim();
+      const later = hasWorkedAfter(history, node, op.index)
+        ? "A later start worked."
+        : "No later start was seen to work.";
+      const reason = `After a crash point, ${exitSentence(error)} ${later}${cause ? ` The first one logged: ${cause}` : ""}`;
       return { ...exitName("no-restart", error), node, reason, ops: [op.index] };
     });
   });
   return doubts.filter((it, at) => doubts.findIndex(({ name }) => name === it.name) === at);
+}
+
+/** With `restartOnExit`, a heal passes while the supervisor still restarts the node. Its evidence then has `notYet`. */
+function hasWorkedAfter(history: History, node: string, index: number): boolean {
+  const wasReady = faultRecords(history).some(
+    ({ op, record }) =>
+      op.index > index &&
+      record.fault === "crash-point" &&
+      record.outcome === "healed" &&
+      evidenceByNode(record).some((it) => it.node === node && it.notYet === undefined),
+  );
+  return (
+    wasReady ||
+    history.operations.some(
+      ({ completion, invoke }) =>
+        invoke.index > index &&
+        completion?.type === "ok" &&
+        (completion.node ?? invoke.node) === node,
+    )
+  );
 }
 
 /** A heal is retried, so only the last one counts. A `recover` hook may have completed it. */

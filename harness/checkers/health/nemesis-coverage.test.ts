@@ -260,6 +260,11 @@ describe("the result is unknown for a run", () => {
         reason: expect.stringContaining("A later start worked"),
       },
     ]);
+    const looping = run().with(-2, own(200, "stop", "healed", { n1: { notYet: "it exited" } }));
+    const reasonAfter = async (...more) =>
+      (await check([...looping, ...more], ["crash-point"])).doubts[0].reason;
+    expect(await reasonAfter()).toContain("No later start");
+    expect(await reasonAfter({ ...ok("read", 400), node: "n1" })).toContain("A later start worked");
     const withPause = run(installed("pause", 50), healed("pause", 60));
     expect(await check(withPause, ["crash-point"])).toMatchObject({ valid: true });
   });
