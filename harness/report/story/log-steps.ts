@@ -56,8 +56,16 @@ export function logSteps(
     const burst = chosen.filter(
       (it) => it.who === step.who && Math.abs(it.atUs - step.atUs) < BURST_US,
     );
-    if (step.weight >= 1 && burst.length < MAX_PER_BURST && chosen.length < count)
+    const isRepeat = isAboutTimeout(step.text) && chosen.some(({ text }) => isAboutTimeout(text));
+    if (step.weight >= 1 && !isRepeat && burst.length < MAX_PER_BURST && chosen.length < count)
       chosen.push(step);
   }
   return chosen;
+}
+
+/** Every part of a server words its timeouts differently, and a second one adds nothing to a story. */
+export function isAboutTimeout(text: string): boolean {
+  return /\btimed out|(?:i\/o|:) timeout\b(?!=)|TimeoutException|deadline exceeded|took too long/i.test(
+    text,
+  );
 }

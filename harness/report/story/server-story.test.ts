@@ -158,7 +158,7 @@ test("the story of stuck nodes starts where each last worked, and has its first 
   expect(told.map(({ text, who }) => `${who}: ${text}`)).toEqual([
     "n3: last success, before any fault: write 1 → ok",
     "n3: first error: ERROR the main loop ended",
-    "n2: last success, before any fault: write 2 → ok",
+    "n2: last success: write 2 → ok",
     "episode 1: first",
     "n2: first error: the log is closed",
     "episode 3: third",
@@ -214,4 +214,65 @@ test("a story has the fault that began during a wrongly refused compare-and-set"
   const checkers = { register: invalid("wrong", [1, 4]) };
   const { steps } = serverStoryOf(runData(history, { valid: false, checkers }), "register/wrong");
   expect(steps.map((it) => it.kind)).toEqual(["operation", "operation", "fault"]);
+});
+
+test("a story has the last election, however many the run had, and one timeout", () => {
+  const logLines = [
+    ...Array.from({ length: 20 }, (_, at) => logged(at + 0.5, `became leader at term ${at}`)),
+    logged(1, "WARN probe failed: i/o timeout"),
+    logged(3, "WARN request timed out"),
+  ];
+  const { steps } = serverStoryOf({ ...DATA, logLines }, "set/lost-write");
+  expect(steps.filter(({ kind }) => kind === "program").map(({ text }) => text)).toEqual([
+    "log: WARN probe failed: i/o timeout",
+    "log: became leader at term 4",
+  ]);
+});
+
+test("nodes that time out alike are told once", () => {
+  const nodes = ["n1", "n2", "n3"];
+  const onAll = (type, more = {}) =>
+    nodes.flatMap((node) => operation("write", 1, type).map((it) => ({ ...it, ...more, node })));
+  const lines = [
+    ...onAll("ok"),
+    ...episode(1, "the leader is killed"),
+    ...onAll("fail", { error: "timeout" }),
+  ];
+  const logLines = nodes.map((node) => ({ ...logged(8, `ERROR ${node} timed out`), node }));
+  const data = doubtfulRun(lines, "availability", { name: "availability/stuck" }, logLines);
+  const nodeLogs = [{ ...DATA.nodeLogs[0], tail: "read timed out\nwrite timed out\n" }];
+  const { steps } = serverStoryOf({ ...data, nodeLogs }, "availability/stuck");
+  const rows = steps.flatMap((it) => [it, ...it.remarks]).map(({ text }) => text);
+  expect(rows.filter((it) => /time|also/.test(it))).toEqual([
+    "then write 1 → failed: timeout (also on n2, n3)",
+    "first error: ERROR n1 timed out",
+    "also on n2, n3",
+    "write timed out",
+  ]);
+  expect(rows).toContain("a node is killed");
+});
+
+test("the story of a hang before any fault has no episode", () => {
+  const stuck = note({ note: "stuck", kind: "cluster", nodes: [], waitedMs: 1, error: "" });
+  const lines = [
+    ...operation("write", 1),
+    ...operation("write", 2, "fail"),
+    ...episode(1, "e"),
+    stuck,
+  ];
+  const data = doubtfulRun(lines, "availability", { name: "availability/stuck", ops: [7] });
+  const { steps } = serverStoryOf(data, "availability/stuck");
+  expect(steps.map(({ kind }) => kind)).toEqual(["program", "program"]);
+});
+
+test("the story of a crash shows the start of its report", () => {
+  const output = ["error: no peer", "Segmentation fault", "addr: 0"];
+  const message = ["n2 was ended by SIGABRT.", ...output].join("\n  ");
+  const lines = [note({ note: "incident", kind: "exited", node: "n2", message })];
+  const name = "nodes/exit: SIGABRT";
+  const { steps } = serverStoryOf(doubtfulRun(lines, "nodes", { name, node: "n2" }), name);
+  expect(steps).toMatchObject([
+    { text: "was ended by SIGABRT (Aborted): Segmentation fault" },
+    { remarks: [{ text: "Segmentation fault" }, { text: "addr: 0" }] },
+  ]);
 });

@@ -1,8 +1,7 @@
-import { type FaultWindow, faultRecords } from "../../core/faults/faults.ts";
-import { isErrorLine, isStackFrame } from "../../core/history/crash-cause.ts";
+import { earlyHangNs } from "../../core/faults/early-hang.ts";
+import { episodeTitle } from "../../core/faults/episode-title.ts";
+import type { FaultWindow } from "../../core/faults/faults.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
-import { templateOf } from "../../core/history/log-lines.ts";
-import { messageIn } from "../../core/history/log-record.ts";
 import { harnessNotes, notedLines, stuckIn } from "../../core/history/notes.ts";
 import { isWrite } from "../../core/history/operation-types.ts";
 import { wasExecuted } from "../../core/history/served.ts";
@@ -13,14 +12,16 @@ import { leaderTerms } from "../facts/leader-terms.ts";
 import { type ReportFinding, reportFindingsOf } from "../facts/report-findings.ts";
 import type { RunData } from "../run-data.ts";
 import { nodeOf } from "../text/operations.ts";
+import { electionSteps } from "./election-steps.ts";
 import { withEventNumbers } from "./event-numbers.ts";
 import { historySteps, stepAt } from "./history-steps.ts";
+import { logEnd } from "./log-end.ts";
 import { logSteps } from "./log-steps.ts";
 import { stackSteps } from "./stack-steps.ts";
 import { stallSteps } from "./stall-steps.ts";
-import { NO_CODE, type Step } from "./step.ts";
+import type { Step } from "./step.ts";
 import type { Story } from "./story.ts";
-import { FIRST_ERROR, lastWorkOf } from "./stuck-steps.ts";
+import { lastWorkOf, withoutRepeats } from "./stuck-steps.ts";
 import { toldEpisodes } from "./told-episodes.ts";
 
 const NS_PER_US = 1_000;
@@ -28,7 +29,6 @@ const MAX_ROWS = 20;
 const MAX_PER_CHECKER = 3;
 const LEAST_FAULTS = 2;
 const MAX_LOG_LINES = 6;
-const MAX_ERRORS = 3;
 const MAX_BROKEN_NODES = 5;
 /** How long after an event a server may log it. */
 const MARGIN_NS = 2e9;
@@ -68,7 +68,8 @@ export function serverStoryOf(
   const broken = isUnrecovered ? brokenNodes(checker, node, data) : [];
   const work = broken.map((it) => lastWorkOf(data, it, wrongNs ?? data.history.endNs));
   const goodNs = Math.min(blamedNs, ...work.flatMap((it) => it.goodNs ?? []));
-  const episodes = toldEpisodes(data, goodNs, wrongNs);
+  const isEarlyHang = checker === "availability" && earlyHangNs(data.history) !== null;
+  const episodes = isEarlyHang ? [] : toldEpisodes(data, goodNs, wrongNs);
   // A long counterexample keeps its start and its end.
   const half = Math.floor(maxRows / 6);
   const otherRows = isUnrecovered ? MAX_LOG_LINES : Math.min(finding.operations.length, 2 * half);
@@ -80,7 +81,7 @@ export function serverStoryOf(
     .slice(0, Math.max(LEAST_FAULTS, maxRows - otherRows - half - episodes.length));
   const titles = episodes.flatMap(({ faults: own, fromNs, label }): Step | [] => {
     const hidden = own.filter((it) => !faults.includes(it)).length;
-    const text = `${label?.name ?? "a chain of faults"}${hidden ? ` (${hidden} of ${own.length} faults not shown)` : ""}`;
+    const text = `${label ? episodeTitle(data.history, label) : "a chain of faults"}${hidden ? ` (${hidden} of ${own.length} faults not shown)` : ""}`;
     return label || hidden ? stepAt(fromNs, `episode ${label?.number ?? ""}`, text, "episode") : [];
   });
   // A node reports what it has lost when its fault is healed, and the loss may be read much later.
@@ -93,18 +94,22 @@ export function serverStoryOf(
   const omitted = isUnrecovered ? operations : operations.slice(half, -half);
   const missed = anomaly === "lost-write" && blame && !blame.isCounter ? operations.at(-1) : null;
   const stalls = stallSteps(data.history, finding, wrongNs ?? data.history.endNs);
-  const known = [...all, ...stalls, ...work.flatMap((it) => it.steps)]
+  const fromNs = Math.min(goodNs, episodes[0]?.fromNs ?? goodNs - MARGIN_NS);
+  const elections = isUnrecovered ? [] : electionSteps(data, [fromNs, untilNs]);
+  const lastWork = work.flatMap((it) => it.steps);
+  const known = [...all, ...stalls, ...elections, ...withoutRepeats(lastWork)]
     .filter((it) => !omitted.includes(it))
     .map((it) => (it === missed ? { ...it, text: `misses the write: ${it.text}` } : it));
   const stacks = isUnrecovered && checker !== "nodes" ? stackSteps(data) : [];
   const knownRows = [...known, ...known.flatMap((it) => it.remarks), ...titles, ...stacks].length;
   const room = Math.max(1, Math.min(MAX_LOG_LINES, maxRows - knownRows));
-  const fromNs = Math.min(goodNs, episodes[0]?.fromNs ?? goodNs - MARGIN_NS);
   // A failed start that names its line was followed by one that worked, so the end of the log says nothing about it.
   const logs =
     isUnrecovered && !(checker === "nemesis" && ops.length > 0)
-      ? logEnd(data, room, known, node)
-      : logSteps(data.logLines ?? [], [fromNs, untilNs], room);
+      ? logEnd(data, room, [...known, ...lastWork], node)
+      : logSteps(data.logLines ?? [], [fromNs, untilNs], room).filter(
+          (it) => it.text !== elections[0]?.text,
+        );
   const told = withEventNumbers(
     [...titles, ...known, ...logs, ...socketSteps(data, fromNs, untilNs)].sort(byTime),
     data,
@@ -204,46 +209,4 @@ function withLeaders(steps: readonly Step[], { history }: RunData): readonly Ste
     const isKnown = begun.length > 0 && terms.some(({ toNs }) => (toNs ?? 0) >= atNs);
     return isKnown ? { ...step, leaders } : step;
   });
-}
-
-/** The errors and last lines of the node that exited, or else did not restart, or else failed the last request, or else has a log. */
-function logEnd(
-  { history, logLines = [], nodeLogs }: RunData,
-  count: number,
-  told: readonly Step[],
-  blamed: string | undefined,
-): readonly Step[] {
-  const failed = history.operations.findLast(({ completion }) => completion?.type !== "ok");
-  const unhealed = faultRecords(history).findLast(
-    ({ record }) => record.phase === "stop" && record.outcome === "failed",
-  );
-  const node =
-    blamed ??
-    told.find(({ kind }) => kind === "crash")?.who ??
-    harnessNotes(history).findLast((it) => it.note === "incident")?.node ??
-    unhealed?.record.nodes[0];
-  const logs = nodeLogs.filter(
-    (it) => it.tail.trim() !== "" && it.name !== "stacks.txt" && it.node === (node ?? it.node),
-  );
-  const log = logs.find((it) => failed && it.node === nodeOf(failed)) ?? logs[0];
-  if (log === undefined) return [];
-  const lines = log.tail.split("\n").filter((line) => !isStackFrame(line));
-  const last = lines.slice(-count).map(messageIn);
-  const templates = last.map(templateOf);
-  const remarks = last
-    .filter((text, at) => templates.lastIndexOf(templateOf(text)) === at)
-    .map((text) => ({ text, ...NO_CODE }));
-  // A node that stops serving can go on logging, which pushes the cause out of the last lines.
-  const hasError = told.some(({ text, who }) => who === log.node && text.startsWith(FIRST_ERROR));
-  const errors = (hasError ? [] : logLines).filter(
-    (it) =>
-      it.node === log.node &&
-      isErrorLine(it.text) &&
-      !templates.includes(templateOf(messageIn(it.text))),
-  );
-  const title = `nodes/${log.node}/${log.name} ends with:`;
-  return [
-    ...logSteps(errors, [(told[0]?.atUs ?? 0) * NS_PER_US, history.endNs], MAX_ERRORS),
-    { ...stepAt(history.endNs, log.node, title, "program"), remarks },
-  ];
 }

@@ -1,6 +1,6 @@
 // Where each node that did not recover last worked, and what it logged then.
 
-import { faultBands } from "../../core/faults/fault-bands.ts";
+import { earlyFailureNs } from "../../core/faults/early-hang.ts";
 import { causeIn, isErrorLine, startsCrash } from "../../core/history/crash-cause.ts";
 import type { Operation } from "../../core/history/history.ts";
 import { templateOf } from "../../core/history/log-lines.ts";
@@ -15,6 +15,8 @@ import { NO_CODE, type Step } from "./step.ts";
 
 export const FIRST_ERROR = "first error: ";
 const VALUE_CHARS = 60;
+/** The fields after the message of a structured log line. */
+const FIELDS = / [\w-]+=.*/;
 /** A node can answer a few more requests after the error that breaks it. */
 const MARGIN_NS = 1e9;
 
@@ -36,8 +38,9 @@ export function lastWorkOf(data: RunData, node: NodeId, untilNs: TimeNs): LastWo
   const successNs = success?.completion?.time;
   const error = firstErrorOf(data, node, successNs ?? 0, untilNs);
   const failure = own.find((it) => it.invoke.time > (successNs ?? -1) && hasFailed(it));
-  const [firstFault] = faultBands(data.history, data.verdict.driver);
-  const when = firstFault && firstFault.fromNs > (successNs ?? 0) ? ", before any fault" : "";
+  // Types that the node still serves say nothing about when the others stopped.
+  const stopped = own.filter((it) => hasFailed(it) || it.invoke.time < (successNs ?? 0));
+  const when = earlyFailureNs(data.history, stopped) === null ? "" : ", before any fault";
   const text = success
     ? `last success${when}: ${textOf(success)}`
     : "served no request in this run";
@@ -53,6 +56,29 @@ export function lastWorkOf(data: RunData, node: NodeId, untilNs: TimeNs): LastWo
         : []),
     ],
   };
+}
+
+/** The nodes of a stuck cluster all time out alike, so only the first of them shows its error and its failed request. */
+export function withoutRepeats(steps: readonly Step[]): readonly Step[] {
+  const isError = ({ text }: Step): boolean => text.startsWith(FIRST_ERROR);
+  const kindOf = (step: Step) =>
+    isError(step)
+      ? templateOf(step.text.replace(FIELDS, ""))
+      : step.remarks[0]?.text.split(" → ").at(-1);
+  const inOrder = steps.toSorted((a, b) => a.atUs - b.atUs);
+  return inOrder.flatMap((step): Step | [] => {
+    const [first, ...others] = inOrder.filter((it) => kindOf(it) === kindOf(step));
+    if (others.length === 0) return step;
+    if (step !== first) return isError(step) ? [] : { ...step, remarks: [] };
+    const also = `also on ${others
+      .map(({ who }) => who)
+      .sort()
+      .join(", ")}`;
+    const remarks = isError(step)
+      ? [{ text: also, ...NO_CODE }]
+      : step.remarks.map((it) => ({ ...it, text: `${it.text} (${also})` }));
+    return { ...step, remarks };
+  });
 }
 
 /** A node that fails every write may go on serving reads, so only the types that stopped working count. */

@@ -41,8 +41,15 @@ test("a story has the episode of the first wrong result with its leaders, and no
     ],
     [["scan"], ["write", "read"]],
   );
-  expect(words).toBe("e2 partition write partition read");
-  expect(steps.map(({ leaders }) => `${leaders}`)).toEqual(["n1", "n1", "n1,n2", "n2", "n2"]);
+  expect(words).toBe("e2 partition became write partition read");
+  expect(steps.map(({ leaders }) => `${leaders}`)).toEqual([
+    "n1",
+    "n1",
+    "n1,n2",
+    "n1,n2",
+    "n2",
+    "n2",
+  ]);
   expect(faultLog(data.history).filter(({ f }) => f.includes("leader"))).toEqual([]);
   expect(renderRun(data, "html")).toMatch(/id="story".*n2 leads.*id="proof"/s);
 });
