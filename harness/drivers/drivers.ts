@@ -10,10 +10,6 @@ import type { Plan } from "../core/plans/plan.ts";
 import { outside } from "../simulator/simulator.ts";
 import type { System } from "../system/system.ts";
 import { withClientPrograms } from "./client-programs/with-client-programs.ts";
-import { openDockerDriver } from "./docker/docker-driver.ts";
-import { openExistingDriver } from "./existing/existing-driver.ts";
-import { openKubernetesDriver, openWorkloadsDriver } from "./kubernetes/kubernetes-driver.ts";
-import { openLocalDriver } from "./local/local-driver.ts";
 import { managedDriver } from "./managed-driver.ts";
 import { assertStartable } from "./planning.ts";
 import { assertVersionSettings } from "./server-version.ts";
@@ -48,26 +44,39 @@ export async function openDriver(system: System, options: DriverOptions): Promis
   );
 }
 
+/** Each process of a simulated hunt comes here, and Docker's client alone takes long to load. */
 async function openPlainDriver(system: System, options: DriverOptions): Promise<Driver> {
   const { on, printStatus, settings } = options;
+  const kubernetes = () => import("./kubernetes/kubernetes-driver.ts");
   const server = system.nodes.kind === "server" ? system.nodes : null;
   if (server?.existing && "kubernetes" in server.existing)
-    return openWorkloadsDriver(server, server.existing.kubernetes, options);
+    return (await kubernetes()).openWorkloadsDriver(server, server.existing.kubernetes, options);
   const unused = (["context", "registry"] as const).find((flag) => options[flag] !== undefined);
   if (unused && (on !== "kubernetes" || server?.existing))
     throw new UsageError(`--${unused} ${options[unused]} applies only to runs on Kubernetes`, {
       hint: server?.existing ? "Remove the flag." : "Add --on kubernetes, or remove the flag.",
     });
-  if (server?.existing) return openExistingDriver(server, server.existing, printStatus);
+  if (server?.existing) {
+    const { openExistingDriver } = await import("./existing/existing-driver.ts");
+    return openExistingDriver(server, server.existing, printStatus);
+  }
   switch (on) {
     case "local":
-      return openLocalDriver(system, settings, printStatus);
+      return (await import("./local/local-driver.ts")).openLocalDriver(
+        system,
+        settings,
+        printStatus,
+      );
     case "sim":
       return openSimDriver(system, {}, settings);
     case "docker":
-      return openDockerDriver(system, settings, printStatus);
+      return (await import("./docker/docker-driver.ts")).openDockerDriver(
+        system,
+        settings,
+        printStatus,
+      );
     case "kubernetes":
-      return openKubernetesDriver(system, options);
+      return (await kubernetes()).openKubernetesDriver(system, options);
     default:
       return assertNever(on);
   }
