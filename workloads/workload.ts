@@ -102,6 +102,8 @@ export interface Workload extends OldWorkloadMembers<RequiredOperations> {
   readonly keepsSessions?: boolean;
   /** The final operations end when none has succeeded for this long. Default: 10 seconds. */
   readonly finalTimeoutMs?: number;
+  /** Whether each client reads all data at the end, although the keys are `own`. A few readers are then enough. */
+  readonly hasEqualReaders?: boolean;
   /** Operation types that the next fault waits for, at the start of a run and after maintenance. Default: none. */
   readonly awaitedOperations?: readonly string[];
   /** Operation types that have no timeout, because their client limits its own waiting. Default: none. */

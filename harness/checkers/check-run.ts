@@ -27,6 +27,7 @@ export { faultSubject } from "./health/nemesis-coverage.ts";
 export { faultsTooEarly } from "./health/working-system.ts";
 export { programs, programsCompleted } from "./programs.ts";
 export { modelOutcomesOf } from "./run/model-outcomes.ts";
+export { type Symptom, symptomsIn } from "./symptoms/symptoms.ts";
 export type { CheckedRun };
 
 /** Runs all checkers of a run on its history. The verdict depends only on these two arguments. */

@@ -50,6 +50,13 @@ export interface ClusterFacts {
 
 interface FindFacts extends ReturnType<typeof factsOf> {
   readonly shrunk: ReturnType<typeof factsOf> | { readonly failed: string } | null;
+  /** These six are only in a cluster's hunt. See docs/causes.md. */
+  readonly name?: string;
+  readonly cause?: string;
+  readonly isProven?: boolean;
+  readonly runs?: number;
+  readonly consequences?: readonly string[];
+  readonly functions?: readonly string[];
   readonly foundAfterMs?: number;
   readonly repeats?: { readonly failures: number; readonly runs: number } | null;
 }
@@ -80,7 +87,12 @@ function warningsOf({ planOf, result }: HuntTotals, flags: HuntFlags): readonly 
   return broadEntries(planOf(flags.firstSeed).knownFailures ?? [], [...result.tally.known.keys()]);
 }
 
-export function remarks(findings: HuntTotals, flags: HuntFlags): readonly string[] {
+/** @param tellsFailures whether the runs in which the system failed have findings of their own. */
+export function remarks(
+  findings: HuntTotals,
+  flags: HuntFlags,
+  tellsFailures = false,
+): readonly string[] {
   const { errors, examples, planOf, result } = findings;
   const { limits, tally } = result;
   const all = countOf(tally.seeds, "seed");
@@ -120,7 +132,9 @@ export function remarks(findings: HuntTotals, flags: HuntFlags): readonly string
       : []),
     ...listed(
       `${countOf(tally.unknown + (tally.hasTooManyIdle ? tally.idle : 0), "run")} ended with verdict UNKNOWN:`,
-      tally.unknownKinds,
+      new Map(
+        [...tally.unknownKinds].filter(([, { run }]) => !(tellsFailures && run.hasSystemFailed)),
+      ),
       (_, { run }) => run.reason,
     ),
     ...listed(

@@ -42,6 +42,7 @@ export const kafka: Workload = {
         ),
       ),
     ),
+  hasEqualReaders: true,
   finalTimeoutMs: PATIENT_FINAL_MS,
   // Each attempt needs a new message, because an earlier attempt may have taken effect.
   requiredOperations: (client, { concurrency }, attempt) => [

@@ -2,10 +2,8 @@ import { evidenceByNode } from "../../core/faults/evidence.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
 import type { History } from "../../core/history/history.ts";
 import { NS_PER_MS, NS_PER_S, type TimeNs } from "../../core/ids.ts";
+import { OLD, UNSYNCED } from "../../core/verdicts/finding-names.ts";
 import type { Blame, CheckerResult } from "../../core/verdicts/verdict.ts";
-
-const UNSYNCED = "recent unsynced writes";
-const OLD = "old data";
 
 const POWER_LOSSES: readonly string[] = ["power-loss", "crash-point"];
 const STOPS: readonly string[] = [...POWER_LOSSES, "kill", "terminate"];

@@ -7,6 +7,7 @@ import { NS_PER_MS } from "../../core/ids.ts";
 import { canonicalJson } from "../../core/values/json.ts";
 import { withoutValues } from "../../core/verdicts/failure-groups.ts";
 import { type CheckerResult, withDoubts } from "../../core/verdicts/verdict.ts";
+import { usualError } from "./usual-error.ts";
 
 const LEAST_READS = 5;
 
@@ -33,7 +34,7 @@ export function unreadableKey(history: History, leastMs: number): CheckerResult 
     const forMs = ((final.at(-1)?.invoke.time ?? 0) - (first?.time ?? 0)) / NS_PER_MS;
     if (!error || !first || others.length > 0 || final.length < LEAST_READS) continue;
     if (forMs < leastMs || servedIndex < Math.max(first.index, faultIndex)) continue;
-    const reason = `The key ${key} cannot be read, although other requests were served. Its reads failed for the last ${(forMs / 1_000).toFixed(1)} s with: ${error}`;
+    const reason = `The key ${key} cannot be read, although other requests were served. Its reads failed for the last ${(forMs / 1_000).toFixed(1)} s.${usualError(final)}`;
     const name = `availability/unreadable-key: ${error}`;
     return withDoubts({ valid: "unknown" }, [{ name, reason, ops: [first.index] }]);
   }

@@ -10,6 +10,7 @@ import { withAgeOfLoss } from "../explain/age-of-loss.ts";
 import { withEarlierCrash } from "../explain/earlier-crash.ts";
 import { explainViolation } from "../explain/explain.ts";
 import { withServerDataLoss } from "../explain/server-data-loss.ts";
+import { symptomsIn } from "../symptoms/symptoms.ts";
 import { withoutKnownFailures } from "./known-failures.ts";
 import { withOwnFailures } from "./own-failures.ts";
 import type { CheckedRun } from "./run-checkers.ts";
@@ -56,7 +57,10 @@ export async function amended(
   results = each((it) => withServerDataLoss(it, history));
 
   // 3. Remove the failures that the user has listed as known. This comes last, because it matches their complete names.
-  return withoutKnownFailures(results, plan.knownFailures, sdkAssertionsIn(history));
+  const { knownFailures = [] } = plan;
+  const symptoms =
+    hasRealPrograms(plan) && knownFailures.length > 0 ? symptomsIn(results, history) : [];
+  return withoutKnownFailures(results, knownFailures, sdkAssertionsIn(history), symptoms);
 }
 
 /**

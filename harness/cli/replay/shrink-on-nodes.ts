@@ -1,3 +1,4 @@
+import { symptomsIn } from "../../checkers/check-run.ts";
 import type { Driver } from "../../cluster/driver.ts";
 import { UsageError } from "../../core/errors.ts";
 import { displayFaultName } from "../../core/faults/fault-types.ts";
@@ -9,27 +10,37 @@ import { countOf } from "../../core/text/numbers.ts";
 import { shellWord } from "../../core/text/shell-word.ts";
 import { clip } from "../../core/text/visible.ts";
 import { openDriver } from "../../drivers/drivers.ts";
+import { fittingJobs, staysInThisProcess } from "../../hunt/cluster/cluster-request.ts";
+import { type ClusterRunner, runClusterJob } from "../../hunt/cluster/cluster-run.ts";
+import { explainRun } from "../../hunt/cluster/findings/explain-run.ts";
+import { likeOf, storyOfSymptom } from "../../hunt/cluster/findings/failures.ts";
+import { RunProcesses } from "../../hunt/cluster/run-processes.ts";
+import { LiveRunner } from "../../hunt/cluster/shrink/runner.ts";
 import { faultsIn, withFaults } from "../../hunt/cluster/shrink/schedule.ts";
 import {
   injectedIn,
+  type ShrinkResult as ResultOf,
   rateText,
   type ShrinkRequest,
-  type ShrinkResult,
   seconds,
   shrinkRecording,
 } from "../../hunt/cluster/shrink/shrink-recording.ts";
+import { SimulatedRunner } from "../../hunt/cluster/shrink/simulated-runner.ts";
 import type { Candidate } from "../../hunt/cluster/shrink/trials.ts";
 import type { Recording } from "../../hunt/replay/recording.ts";
 import { scheduleOf } from "../../hunt/replay/schedule-of.ts";
 import type { Subject } from "../../hunt/subject.ts";
 import { STEPPED_SHRINK_BUDGET_S } from "../../options/hunt-options.ts";
-import { serverStoryOf, storyDocument, storyLines } from "../../report/stories.ts";
+import type { RunData } from "../../report/run-data.ts";
+import { type Story, serverStoryOf, storyDocument, storyLines } from "../../report/stories.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { listenForInterrupts } from "../interrupts.ts";
 import { print, printStatus } from "../output.ts";
 import { printProblems } from "../print-summary.ts";
 import { LIVE_SHRINK_SECONDS, type ReplayFlags } from "./replay-flags.ts";
 import { saveTest } from "./save-test.ts";
+
+type ShrinkResult = ResultOf<RunData> & { readonly story?: Story | null | undefined };
 
 /** @throws UsageError unless the recording has a violation and the faults that led to it. */
 export function assertShrinkable({ found, history, plan, planFile }: Recording): void {
@@ -63,7 +74,7 @@ export async function shrinkOnNodes(
   const result = await shrinkWith(
     recording,
     replayed,
-    { driver, subject, fingerprint },
+    { runner: new LiveRunner({ driver, subject, fingerprint, out: flags.out }) },
     { ...flags, shrinkTime },
   );
   print(json ? asJson(documentOf(recording, result)) : textOf(result));
@@ -90,18 +101,17 @@ export async function shrinkStepped(
   if (shrink || replayed.failureRate === undefined) {
     assertShrinkable({ ...recording, found: null });
     const { settings } = replayed;
-    const driver = await openDriver(subject.system, { on: "sim", settings, printStatus() {} });
+    await openDriver(subject.system, { on: "sim", settings, printStatus() {} });
     const schedule =
       replayed.schedule ?? (replayed.phases || !history ? null : scheduleOf(history, replayed));
-    const request = { driver, subject, fingerprint };
-    result = await shrinkWith(recording, { ...replayed, schedule }, request, {
+    result = await shrinkSimulated(recording, { ...replayed, schedule }, subject, {
       ...flags,
       shrinkTime,
     });
     if (!json) print(textOf(result));
     if (result.kept && fingerprint !== null && result.runner.fingerprint !== fingerprint)
       printStatus(
-        `No smaller run had ${fingerprint}. This one has another violation, which may have the same cause.`,
+        `The smallest run shows the failure as ${result.runner.fingerprint}, and not as ${fingerprint}.`,
       );
   }
   const shown = result?.kept ? result.runner.fingerprint : fingerprint;
@@ -116,20 +126,53 @@ export async function shrinkStepped(
   return result && !test ? exitCodeAfter(result) : 1;
 }
 
-async function shrinkWith(
+/** Uses all cores, and stays with the symptom of the recorded failure. */
+async function shrinkSimulated(
+  recording: Recording,
+  plan: Plan,
+  subject: Subject,
+  flags: ReplayFlags & { readonly shrinkTime: number },
+): Promise<ShrinkResult> {
+  const { checkers, failure: fingerprint, history } = recording;
+  const all = history ? symptomsIn(checkers, history) : [];
+  const named = all.find((it) => it.group.startsWith(fingerprint ?? "")) ?? all[0];
+  const wanted = named?.cause ?? named;
+  const failure = wanted && { ops: wanted.finding.ops, wrongMs: wanted.wrongNs / NS_PER_MS };
+  const processes = new RunProcesses();
+  const isHere = staysInThisProcess(subject, "sim");
+  const execute: ClusterRunner = isHere
+    ? (job, its) => runClusterJob(job, subject, its)
+    : processes.run;
+  const jobs = isHere ? 1 : fittingJobs(subject.system, { ...plan, nodeCount: plan.nodes.length });
+  const runner = new SimulatedRunner({ execute, wanted, out: flags.out }, fingerprint);
+  const result = await shrinkWith(recording, plan, { runner, failure, jobs }, flags).finally(() =>
+    processes.close(),
+  );
+  if (!result.kept) return { ...result, kept: null };
+  const interrupt = result.end === "interrupt" ? AbortSignal.abort() : new AbortController().signal;
+  const kept = await explainRun(result.kept.folder, subject, interrupt);
+  const symptom = likeOf(result.kept, symptomsIn(kept.verdict.checkers, kept.history));
+  return { ...result, kept, story: symptom && storyOfSymptom(kept, symptom) };
+}
+
+function storyOf({ kept, runner, story }: ShrinkResult): Story | null {
+  return (
+    story ?? (kept && serverStoryOf(kept, runner.fingerprint ?? "", { isUnderHeadline: true }))
+  );
+}
+
+async function shrinkWith<Kept>(
   recording: Recording,
   replayed: Plan,
-  request: Pick<ShrinkRequest, "driver" | "fingerprint" | "subject">,
-  { out, shrinkRuns: maxRuns, shrinkTime }: ReplayFlags & { readonly shrinkTime: number },
-): Promise<ShrinkResult> {
+  request: Pick<ShrinkRequest<Kept>, "failure" | "jobs" | "runner">,
+  { shrinkRuns: maxRuns, shrinkTime }: ReplayFlags & { readonly shrinkTime: number },
+): Promise<ResultOf<Kept>> {
   const { signal: interrupt, stop } = listenForInterrupts(
     printStatus,
     "Stopping, and keeping the smallest run so far.",
   );
   const limits = { budgetMs: shrinkTime * 1_000, maxRuns, interrupt };
-  return shrinkRecording(recording, replayed, { ...request, ...limits, out, printStatus }).finally(
-    stop,
-  );
+  return shrinkRecording(recording, replayed, { ...request, ...limits, printStatus }).finally(stop);
 }
 
 function exitCodeAfter({ end, kept }: ShrinkResult): ExitCode {
@@ -181,9 +224,7 @@ function textOf(result: ShrinkResult): string {
     `  search  ${countOf(runs, "run")} in ${seconds(tookMs)}; ${ENDS[end]}`,
     ...others,
     `  reason  ${kept.verdict.reason}`,
-    ...storyLines(serverStoryOf(kept, runner.fingerprint ?? "", { isUnderHeadline: true })).map(
-      (it) => clip(it, (process.stdout.columns || 120) - 1),
-    ),
+    ...storyLines(storyOf(result)).map((it) => clip(it, (process.stdout.columns || 120) - 1)),
     ...(kept.verdict.hash === null ? [] : [`  hash    ${kept.verdict.hash}`]),
     `  report  ${kept.runFolder}/report.html`,
     `  replay  ${kept.verdict.reproduce}`,
@@ -202,9 +243,7 @@ function documentOf({ found, history, planFile }: Recording, result: ShrinkResul
     recorded: found,
     otherFingerprints: [...runner.others],
     folder: kept?.runFolder ?? null,
-    story: storyDocument(
-      kept && serverStoryOf(kept, runner.fingerprint ?? "", { isUnderHeadline: true }),
-    ),
+    story: storyDocument(storyOf(result)),
     withoutFaults: result.withoutFaults ? factsOf(result.withoutFaults, []) : null,
     unknownRuns: result.unknowns.length,
     original: factsOf(original, history ? faultWindows(history) : faultsIn(original.plan)),

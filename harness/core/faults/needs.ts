@@ -57,7 +57,7 @@ export function isCommon(need: string): boolean {
 }
 
 /**
- * The needs that a run had met at a failure, with the most telling first. Empty if no fault came before it.
+ * The needs that a run had met at a failure, with the recent and telling ones first. Empty if no fault came before it.
  * @param goodNs when all was still well. Brief faults count from the episode before that.
  */
 export function needsMet(history: History, goodNs: TimeNs, wrongNs: TimeNs): readonly string[] {
@@ -65,11 +65,11 @@ export function needsMet(history: History, goodNs: TimeNs, wrongNs: TimeNs): rea
   const lastNs = starts.findLast((it) => it.atNs <= goodNs)?.atNs ?? 0;
   const fromNs =
     history.view(episodesIn).findLast(({ op }) => op.time <= lastNs)?.op.time ?? lastNs;
-  const met = starts.flatMap(({ atNs, needs }) =>
-    needs.filter((it) => atNs >= fromNs || !BRIEF.includes(it)),
-  );
-  if (stallsIn(history)?.some((it) => it.atNs <= wrongNs)) met.push(STALL, DELAY);
-  return [...new Set(met.reverse())].sort((a, b) => BRIEF.indexOf(a) - BRIEF.indexOf(b));
+  const recent = starts.flatMap(({ atNs, needs }) => (atNs >= fromNs ? needs : [])).reverse();
+  if (stallsIn(history)?.some((it) => it.atNs <= wrongNs)) recent.push(STALL, DELAY);
+  const lasting = starts.flatMap(({ needs }) => needs.filter((it) => !BRIEF.includes(it)));
+  recent.sort((a, b) => BRIEF.indexOf(a) - BRIEF.indexOf(b));
+  return [...new Set([...recent, ...lasting.reverse()])];
 }
 
 /** A fault counts from its request. An admin operation that got no response may have had its effect too. */

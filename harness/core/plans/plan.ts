@@ -134,6 +134,8 @@ export const planSchema = z
       })
       .readonly()
       .exactOptional(),
+    /** Whether shrinking made this plan of stepped programs, so that its last episodes are those that matter. */
+    isShrunk: z.literal(true).exactOptional(),
     /** How often shrinking saw this plan of stepped programs fail, each time with other noise. Default: not measured. */
     failureRate: z
       .object({ failures: z.int().positive(), runs: z.int().positive() })

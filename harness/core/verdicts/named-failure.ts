@@ -28,8 +28,16 @@ export function failuresIn({
   if (valid === false) return forbidden.length > 0 ? forbidden : only("invalid");
   if (valid === true) return [];
   if (doubts)
-    return doubts.flatMap(({ name, ops = [], reason: message }) =>
-      name ? { name, anomaly: name.split(/[/:]/)[1] ?? name, message, ops } : [],
+    return doubts.flatMap(({ name, oldName, ops = [], reason: message }) =>
+      name
+        ? {
+            name,
+            ...(oldName && { oldName }),
+            anomaly: name.split(/[/:]/)[1] ?? name,
+            message,
+            ops,
+          }
+        : [],
     );
   // The verdicts of earlier releases list no doubts.
   return details?.didNotRecover ? only("no-recovery") : details?.exited ? only("exit") : [];

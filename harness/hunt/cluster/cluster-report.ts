@@ -7,7 +7,6 @@ import { unmetGoals } from "../../core/history/sometimes.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { countOf } from "../../core/text/numbers.ts";
 import { UNKNOWN_CAUSE_TEXTS } from "../../core/verdicts/unknown-cause.ts";
-import { shellWord } from "../../options/command-line.ts";
 import { renderHunt } from "../../report/report.ts";
 import { traitsOf } from "../../system/node-traits.ts";
 import { codePage } from "../code-coverage/page.ts";
@@ -21,7 +20,6 @@ import {
   remarks,
   totalsOf,
 } from "../report.ts";
-import type { ClusterHunt } from "./cluster-request.ts";
 import type { ClusterRun } from "./cluster-run.ts";
 import {
   adviceOf,
@@ -31,13 +29,9 @@ import {
   neverLines,
   reachedOf,
 } from "./coverage.ts";
-import {
-  type ClusterFind,
-  type ClusterOutcome,
-  doubtsOf,
-  notTestedOf,
-  verdictOf,
-} from "./outcome.ts";
+import type { ClusterFind } from "./findings/findings.ts";
+import { findLines, tableLines } from "./findings/text.ts";
+import { type ClusterOutcome, doubtsOf, notTestedOf, verdictOf } from "./outcome.ts";
 import type { PlannedRun } from "./search.ts";
 
 export function introduction(
@@ -99,7 +93,8 @@ export function runLine(
   const word = valid === "unknown" ? "UNKNOWN" : valid ? "VALID" : "INVALID";
   const gap = summary.evidence?.doubt === null ? "Left for another run: " : "";
   // A failure is printed with its story.
-  const why = ownFailure ?? (valid === "unknown" && failures.length === 0 && gap + summary.reason);
+  const doubt = summary.isCutShort ? "A known failure ended it." : gap + summary.reason;
+  const why = ownFailure ?? (valid === "unknown" && failures.length === 0 && doubt);
   const size = [
     ...(planned.kind ? [planned.kind.name] : []),
     countOf(planned.plan.nodes.length, "node"),
@@ -112,31 +107,6 @@ export function runLine(
 
 export function skipLine({ plan }: PlannedRun, { summary }: ClusterRun, atMs: number): string {
   return `${secondsOf(atMs)}  seed ${plan.seed} is skipped: ${summary.reason}`;
-}
-
-export function findLines(find: ClusterFind, { run }: ClusterHunt): readonly string[] {
-  const { foundAfterMs, group, isViolation, repeats, shrunk } = find;
-  const { folder, plan, reason, storyLines } = shrunk ?? find;
-  const varied = Object.entries(plan.settings).filter(([name]) => !(name in run.settings));
-  const which = shrunk
-    ? `Shrunk to ${Math.round(plan.timeLimitMs / 1_000)} s. That plan`
-    : "Not shrunk. The plan";
-  return [
-    `${isViolation ? "✗" : "?"} ${group}  seed ${find.plan.seed}, after ${secondsOf(foundAfterMs).trim()}`,
-    ...reason.split("\n").map((line) => `  ${line}`),
-    // The process of the run does not know the width of the terminal.
-    ...storyLines.map((line) => line.slice(0, process.stdout.columns)),
-    ...(repeats
-      ? [`  ${which} failed in ${repeats.failures} of ${countOf(repeats.runs, "run")}.`]
-      : []),
-    ...(shrunk && shrunk.fingerprint !== find.fingerprint
-      ? [`  That is another violation, ${shrunk.group}. The original run is ${find.folder}.`]
-      : []),
-    `  cluster ${[countOf(plan.nodes.length, "node"), ...varied.map((it) => it.join("="))].join(", ")}`,
-    `  report  ${folder}/report.html`,
-    `  replay  ${plan.reproduce}`,
-    `  known?  to accept this failure, pass --known-failure ${shellWord(group)}`,
-  ];
 }
 
 /** The parts that every hunt has. */
@@ -161,7 +131,7 @@ export function clusterReport(outcome: ClusterOutcome): HuntReport {
     reason,
     ...coverageLines(outcome),
     ...code,
-    ...remarks(findingsOf(outcome), hunt),
+    ...remarks(findingsOf(outcome), hunt, true),
   ];
   const lines = [
     ...finds.flatMap((find) => findLines(find, hunt)),
@@ -173,6 +143,7 @@ export function clusterReport(outcome: ClusterOutcome): HuntReport {
     ...(finds.some((it) => it.isViolation) && !hunt.keepGoing ? whyNoCode : summary),
     ...(unknownBecause ? [`UNKNOWN: ${UNKNOWN_CAUSE_TEXTS[unknownBecause]}`] : []),
     `  hunt    ${join(folder, "index.html")}`,
+    ...tableLines(finds),
   ];
   return { document, text: `${lines.join("\n")}\n` };
 }
@@ -181,6 +152,12 @@ function documentOf(outcome: ClusterOutcome): HuntDocument & ClusterFacts {
   const { crashedSites, reached, workShare } = coverageOf(outcome);
   const described = ({ foundAfterMs, repeats, shrunk, ...find }: ClusterFind) => ({
     ...factsOf(find, find.story),
+    name: find.name,
+    cause: find.cause,
+    isProven: find.isProven,
+    runs: find.runs,
+    consequences: find.consequences,
+    functions: find.functions ?? [],
     foundAfterMs,
     repeats: repeats ?? null,
     shrunk: shrunk ? factsOf(shrunk, shrunk.story) : null,
@@ -231,7 +208,13 @@ export function pageOf(outcome: ClusterOutcome): string {
     findings: finds.map(({ repeats, shrunk, ...find }) => ({
       ...find,
       folder: linked(find.folder),
-      ...(shrunk && repeats && { shrunk: { ...repeats, folder: linked(shrunk.folder) } }),
+      reason: (shrunk ?? find).reason,
+      storyLines: (shrunk ?? find).storyLines,
+      replay: (shrunk ?? find).plan.reproduce,
+      shrunk: shrunk && {
+        folder: linked(shrunk.folder),
+        repeats: usual.driver === "sim" ? undefined : repeats,
+      },
     })),
     runs: runs.map(({ folder, planned, summary }) => ({
       ...summary,

@@ -103,7 +103,10 @@ export function staysInThisProcess(subject: Subject, on: Plan["driver"]): boolea
 }
 
 /** One simulation for each core, as far as the largest cluster fits into the free memory. */
-function fittingJobs(system: System, { nodeCount, settings }: HuntValues): number {
+export function fittingJobs(
+  system: System,
+  { nodeCount, settings }: Pick<HuntValues, "nodeCount" | "settings">,
+): number {
   const largest =
     nodeCount ?? Math.max(system.nodeCount ?? 5, ...(system.nodeCounts?.(settings) ?? []));
   const fitting = Math.floor(process.availableMemory() / ((largest + 1) * BYTES_PER_PROCESS));

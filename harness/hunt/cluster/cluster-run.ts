@@ -5,12 +5,9 @@ import { harnessNotes } from "../../core/history/notes.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
 import type { Plan } from "../../core/plans/plan.ts";
 import { overridden } from "../../core/values/overridden.ts";
-import { groupName } from "../../core/verdicts/failure-groups.ts";
-import { failuresIn } from "../../core/verdicts/named-failure.ts";
 import { openDriver } from "../../drivers/drivers.ts";
 import { readHistory } from "../../history/histories.ts";
 import type { RunData } from "../../report/run-data.ts";
-import { serverStoryOf, storyDocument, storyLines } from "../../report/stories.ts";
 import { EarlyEnd } from "../../run/early-end.ts";
 import { finish } from "../../run/finish.ts";
 import { openRunFolder, readPlan, runPath } from "../../run/folder/run-folder.ts";
@@ -21,10 +18,11 @@ import {
   withCoverage,
 } from "../code-coverage/covered-sites.ts";
 import { excessLoad } from "../detection/quiet-machine.ts";
-import { groupOf } from "../fingerprint.ts";
 import { runCase } from "../run-case.ts";
 import { lostRun, runSummarySchema } from "../run-summary.ts";
 import { caseFor, type Subject } from "../subject.ts";
+import { explainRun } from "./findings/explain-run.ts";
+import { failureSchema, failuresOf } from "./findings/failures.ts";
 import { NOTHING_OBSERVED, type Observation, observationSchema, observe } from "./observe.ts";
 import { summaryOf } from "./summary.ts";
 
@@ -38,25 +36,15 @@ export interface ClusterJob {
   readonly covered?: CoveredSites | undefined;
   /** Default: the run executes its whole plan. */
   readonly endsAtFailure?: boolean | undefined;
+  /** If true, the plan has its run in `out` already, and is replayed only for the details of that run's report. */
+  readonly explains?: boolean | undefined;
   readonly context?: string | undefined;
   readonly registry?: string | undefined;
 }
 
-const failureSchema = z.object({
-  group: z.string(),
-  fingerprint: z.string(),
-  reason: z.string(),
-  /** False for a failure to recover, which leaves a run UNKNOWN. */
-  isViolation: z.boolean(),
-  storyLines: z.array(z.string()).readonly(),
-  story: z.unknown(),
-});
-export type ClusterFailure = Readonly<z.infer<typeof failureSchema>>;
-
 export const clusterRunSchema = z.object({
   summary: runSummarySchema,
   observation: observationSchema,
-  /** One for each group. */
   failures: z.array(failureSchema).readonly(),
   /** Relative to the working directory. Null if the cluster did not start, or if the folder stayed on a worker. */
   folder: z.string().nullable(),
@@ -96,6 +84,11 @@ export async function runClusterJob(
 ): Promise<ClusterRun> {
   const { plan } = job;
   let observation = NOTHING_OBSERVED;
+  if (job.explains)
+    return explainRun(runPath(job.out, plan), subject, interrupt).then(
+      (data) => checkedRun(data, observation),
+      unfinishedRun,
+    );
   try {
     const cluster = { on: plan.driver, settings: plan.settings };
     const opened = await openDriver(subject.system, { ...job, ...cluster, printStatus() {} });
@@ -202,32 +195,4 @@ export function unfinishedRun(thrown: unknown): ClusterRun {
     folder: null,
     error,
   };
-}
-
-/** The failure that is closest to the cause comes first. */
-export function failuresOf(data: RunData): readonly ClusterFailure[] {
-  const failures = new Map<string, ClusterFailure>();
-  for (const [checker, result] of Object.entries(data.verdict.checkers))
-    for (const finding of failuresIn(result)) {
-      const group = groupName(checker, finding);
-      // A cycle that also has an edge of real time or of one process is a variant of the plain one.
-      const plain = groupName(checker, {
-        anomaly: finding.anomaly.replace(/-(process|realtime)$/, ""),
-      });
-      if (failures.has(group) || (!finding.group && !finding.name && failures.has(plain))) continue;
-      const story = serverStoryOf(data, group);
-      failures.set(group, {
-        group,
-        fingerprint:
-          result.valid === false
-            ? groupName(checker, { anomaly: finding.anomaly })
-            : group.replace(/: .*/s, ""),
-        reason: story?.finding?.steps.join("\n") ?? finding.message,
-        isViolation: result.valid === false,
-        storyLines: storyLines(story),
-        story: storyDocument(story),
-      });
-    }
-  const isFirst = ({ group }: ClusterFailure) => Number(group === groupOf(data.verdict));
-  return [...failures.values()].sort((a, b) => isFirst(b) - isFirst(a));
 }

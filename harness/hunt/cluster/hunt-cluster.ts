@@ -2,7 +2,6 @@
 // clusters busy, and `runs-in-order.ts` simulated ones.
 
 import { join, resolve } from "node:path";
-import { messageOf } from "../../core/errors.ts";
 import { displayFaultName } from "../../core/faults/fault-types.ts";
 import { appendTo, assertWritable, makeFolder, writeWhole } from "../../core/files/files.ts";
 import { NS_PER_MS } from "../../core/ids.ts";
@@ -18,7 +17,6 @@ import { openRuns } from "../run-case.ts";
 import { Tally } from "../tally.ts";
 import {
   clusterReport,
-  findLines,
   introduction,
   pageOf,
   progressLine,
@@ -27,7 +25,9 @@ import {
 } from "./cluster-report.ts";
 import { type ClusterHunt, staysInThisProcess } from "./cluster-request.ts";
 import { type ClusterRun, type ClusterRunner, runClusterJob } from "./cluster-run.ts";
-import { explainFinds } from "./explain-finds.ts";
+import { findCauses } from "./findings/causes.ts";
+import { Findings } from "./findings/findings.ts";
+import { sightingLine } from "./findings/text.ts";
 import { huntRuns, type RunsOptions } from "./hunt-runs.ts";
 import { addRun, type ClusterOutcome } from "./outcome.ts";
 import { Pruner } from "./pruning.ts";
@@ -35,7 +35,6 @@ import { RunProcesses } from "./run-processes.ts";
 import { huntRunsInOrder } from "./runs-in-order.ts";
 import { type PlannedRun, Search } from "./search.ts";
 import { usualPlan } from "./search-space.ts";
-import { shrinkFind } from "./shrink/finding.ts";
 import { openStore } from "./store.ts";
 
 const PAGE_INTERVAL_MS = 30_000;
@@ -86,9 +85,10 @@ export async function huntCluster(
   const clock = createRealClock();
   const startedNs = clock.now();
   const elapsedMs = (): number => Math.round((clock.now() - startedNs) / NS_PER_MS);
+  const findings = new Findings(hunt.keepGoing);
   let pageMs = 0;
   const savePage = (): void => {
-    pageMs = elapsedMs();
+    [pageMs, outcome.finds] = [elapsedMs(), findings.all];
     writeWhole(join(folder, "index.html"), pageOf(outcome));
   };
   const pruner = hunt.prune ? new Pruner(printStatus) : null;
@@ -96,7 +96,7 @@ export async function huntCluster(
     hunt.coverage && usual.driver === "sim" ? new HuntCoverage(folder, printStatus) : null;
   const processes = new RunProcesses(hunt.seedTimeoutMs);
   const here: ClusterRunner = (job, { interrupt }) => runClusterJob(job, subject, { interrupt });
-  const runner = remote ?? (staysInThisProcess(subject, usual.driver) ? here : processes.run);
+  const execute = staysInThisProcess(subject, usual.driver) ? here : processes.run;
   const options: Options = {
     ...hunt,
     search,
@@ -104,33 +104,34 @@ export async function huntCluster(
     interrupt,
     printStatus,
     runner: ({ endsAtFailure, plan }, its) =>
-      runner(
+      (remote ?? execute)(
         { plan, endsAtFailure, out, context, registry, prune: hunt.prune, covered: code?.covered },
         its,
       ),
     onStart: (planned) => show?.(() => progressLine(outcome, planned, elapsedMs())),
     onResult(planned, { covered, ...run }) {
       outcome.elapsedMs = elapsedMs();
-      record(outcome, planned, run, printStatus);
-      const resting = search.restingFaults.map(displayFaultName).join(", ");
-      if (resting && run.observation.stuckAfter?.length && planned.plan.phases)
-        printStatus(`  To test the other faults, the next runs leave out: ${resting}.`);
+      record(outcome, findings, planned, run, printStatus);
       pruner?.add(run);
-      code?.add(covered);
+      code?.add(covered, run.failures.length > 0 || Boolean(run.summary.known?.length));
       store.save();
       // The page grows with the runs.
       if (outcome.elapsedMs > pageMs + PAGE_INTERVAL_MS) savePage();
     },
   };
-  await executeRuns(options, usual, clock).finally(() => processes.close());
-  show?.(null);
-  outcome.elapsedMs = elapsedMs();
+  try {
+    await executeRuns(options, usual, clock);
+    show?.(null);
+    outcome.elapsedMs = elapsedMs();
+    store.save();
+    await findCauses(findings, { ...observers, hunt, execute, passed: code?.covered });
+  } finally {
+    processes.close();
+  }
   outcome.code = code?.finish(traitsOf(subject.system).server?.folder ?? ".", hunt.focus);
-  await followUp(outcome, observers);
+  savePage();
   const latest = latestFolderOf(outcome);
   if (latest) pointLatestAt(resolve(out), resolve(latest));
-  store.save();
-  savePage();
   return clusterReport(outcome);
 }
 
@@ -148,32 +149,6 @@ function executeRuns(options: Options, { driver }: Plan, clock: Clock): Promise<
   return huntRunsInOrder({ ...options, budget: budget.signal }).finally(cancel);
 }
 
-/** Shrinks the finds. A simulated one that stays as it is gets its details. */
-async function followUp({ finds, hunt, usual }: ClusterOutcome, observers: ClusterHuntObservers) {
-  const { interrupt, printStatus } = observers;
-  const { run: flags, subject } = hunt;
-  const violations = finds.filter((it) => it.isViolation);
-  // Each replay of a stuck node waits long for it, which must not take the time of a violation.
-  const stuck = finds.filter((it) => it.fingerprint.includes("/stuck"));
-  // Only shrinking tells which stall made a node exit.
-  const stalled = finds.filter((it) => it.plan.stepper?.sites?.stalls);
-  const shrinkable = violations.length > 0 ? violations : [...stuck, ...stalled].slice(0, 1);
-  const budgetMs = hunt.shrinkBudgetMs / shrinkable.length;
-  for (const find of shrinkable)
-    if (hunt.shrink && !interrupt.aborted)
-      await shrinkFind(find, { ...flags, ...observers, subject, budgetMs }).catch((thrown) =>
-        printStatus(`Not shrunk: ${messageOf(thrown)}`),
-      );
-  // A replay of each failed run could take as long as the search. `replay` gives the others their details.
-  const firsts = [violations[0], stuck[0], finds[0]].map((it) => it?.folder);
-  const unshrunk = finds.filter(
-    (it) => usual.driver === "sim" && it.hash && !it.shrunk && firsts.includes(it.folder),
-  );
-  await explainFinds(unshrunk, subject, { interrupt, log: printStatus }).catch((thrown) =>
-    printStatus(`The report has no details: ${messageOf(thrown)}`),
-  );
-}
-
 /** The first violation. Without one, the simulated run that ended last may have been discarded. */
 function latestFolderOf({ finds, runs, usual }: ClusterOutcome): string | null | undefined {
   const first = finds.find((it) => it.isViolation);
@@ -183,11 +158,12 @@ function latestFolderOf({ finds, runs, usual }: ClusterOutcome): string | null |
 
 function record(
   outcome: ClusterOutcome,
+  findings: Findings,
   planned: PlannedRun,
   run: ClusterRun,
   printStatus: (message: string) => void,
 ): void {
-  const { elapsedMs: foundAfterMs, finds, hunt } = outcome;
+  const { elapsedMs: foundAfterMs } = outcome;
   const plan = namedAfter(withFirstEpisodes(planned.plan, run.episodeCount), run.failedWorkload);
   const { folder } = run;
   if (run.isSkipped) {
@@ -198,16 +174,21 @@ function record(
   outcome.tally.add(plan.seed, run.summary);
   addRun(outcome, run, { ...planned, plan });
   printStatus(runLine(planned, run, foundAfterMs));
+  const resting = outcome.search.restingFaults.map(displayFaultName).join(", ");
+  // The rests of one simulated node are brief and many.
+  const isLong = plan.driver !== "sim" || plan.nodes.length > 1;
+  if (resting && isLong && run.observation.stuckAfter?.length && plan.phases)
+    printStatus(`  To test the other faults, the next runs leave out: ${resting}.`);
   if (folder === null) return;
-  for (const failure of run.failures) {
-    const { group, reason } = failure;
+  const reasons = run.failures.flatMap(({ consequences, group, reason }) =>
+    [group, ...consequences].map((it) => [it, reason] as const),
+  );
+  for (const [group, reason] of new Map(reasons)) {
     const line = JSON.stringify({ group, reason, seed: plan.seed, folder, foundAfterMs });
     appendTo(join(outcome.folder, "finds.jsonl"), `${line}\n`);
-    if (finds.some((it) => it.group === group || (it.isViolation && !hunt.keepGoing))) continue;
-    const find = { ...failure, plan, folder, foundAfterMs, hash: run.summary.hash };
-    finds.push(find);
-    // Otherwise the summary follows at once.
-    const goesOn = hunt.keepGoing || hunt.shrink || !find.isViolation || plan.driver === "sim";
-    if (goesOn) for (const text of findLines(find, hunt)) printStatus(text);
+  }
+  for (const failure of run.failures) {
+    const saved = { ...failure, plan, folder, hash: run.summary.hash };
+    if (findings.add(saved, foundAfterMs)) printStatus(sightingLine(saved));
   }
 }

@@ -98,7 +98,7 @@ export const KINDS: readonly RunKind[] = [
   },
   {
     name: "elections",
-    shares: [24, 0, 32],
+    shares: [44, 0, 32],
     sources: {
       chains: 8,
       "interrupted elections": 2,
@@ -113,7 +113,7 @@ export const KINDS: readonly RunKind[] = [
   },
   {
     name: "busy crashes",
-    shares: [16, 12, 6],
+    shares: [20, 12, 6],
     sources: {
       crashes: 2,
       "shared-node-loses-power": 2,
@@ -166,7 +166,7 @@ export const KINDS: readonly RunKind[] = [
   {
     // Without stress values, logs are commonly cut after some thousands of entries.
     name: "long lag",
-    shares: [24, 0, 0],
+    shares: [30, 0, 0],
     mainEpisode: "catch-up-from-snapshot",
     sources: { chains: 2, maintenance: 1, "brief-restart": 1 },
     episodes: [3, 4],
@@ -177,8 +177,8 @@ export const KINDS: readonly RunKind[] = [
     lag: [5_500, 6_500],
   },
   {
-    name: "membership",
-    shares: [14, 0, 4],
+    name: "members and leaders",
+    shares: [18, 0, 4],
     // A node acts on its own idea of the members only while it leads.
     sources: { "changing members": 2, "admin operations": 1, "leader-isolated": 2 },
     episodes: [6, 12],

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { tookEffect } from "../../checkers/check-run.ts";
+import { earlyHangNs } from "../../core/faults/early-hang.ts";
 import { episodesIn } from "../../core/faults/episodes.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
 import { ioSiteSchema } from "../../core/faults/io-sites.ts";
@@ -168,7 +169,7 @@ function finishedFactsOf(history: History) {
 
 /** A plain restart mostly reveals what an earlier crash has done to the disk. */
 function faultsBeforeStuck(history: History): string[] {
-  if (stuckIn(history) === undefined) return [];
+  if (stuckIn(history) === undefined || earlyHangNs(history) !== null) return [];
   const faultsOfLast = (episodeCount: number) => {
     const fromIndex = episodesIn(history).at(-episodeCount)?.op.index ?? 0;
     return faultRecords(history).flatMap(({ op, record }) => {

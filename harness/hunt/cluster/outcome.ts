@@ -8,30 +8,16 @@ import type { Validity } from "../../core/verdicts/verdict.ts";
 import type { CodeCoverage } from "../code-coverage/summary.ts";
 import type { Tally, UnknownRun } from "../tally.ts";
 import type { ClusterHunt } from "./cluster-request.ts";
-import type { ClusterFailure, ClusterRun } from "./cluster-run.ts";
+import type { ClusterRun } from "./cluster-run.ts";
+import type { ClusterFind } from "./findings/findings.ts";
 import type { PlannedRun, Search } from "./search.ts";
-
-interface SavedFailure extends ClusterFailure {
-  readonly plan: Plan;
-  readonly folder: string;
-  /** Of a simulated run. */
-  readonly hash?: string | null;
-}
-
-/** The first run that showed a failure. */
-export interface ClusterFind extends SavedFailure {
-  readonly foundAfterMs: number;
-  shrunk?: SavedFailure;
-  /** How often the smallest plan failed. */
-  repeats?: { readonly failures: number; readonly runs: number };
-}
 
 /** It grows while the hunt runs. */
 export interface ClusterOutcome {
   readonly hunt: ClusterHunt;
   /** The plan without any variation, and with all faults that the hunt may use. */
   readonly usual: Plan;
-  readonly search: Pick<Search, "curve" | "faults" | "isAudited" | "workloads">;
+  readonly search: Pick<Search, "curve" | "faults" | "isAudited" | "restingFaults" | "workloads">;
   /** Has the hunt's page and its store. */
   readonly folder: string;
   readonly tally: Tally;
@@ -40,7 +26,7 @@ export interface ClusterOutcome {
   readonly seen: Set<string>;
   /** The simulated seeds in which a thread spun. They are not among the runs. */
   readonly skipped: UnknownRun[];
-  readonly finds: ClusterFind[];
+  finds: readonly ClusterFind[];
   elapsedMs: number;
   /** Set when the search is over. */
   code?: CodeCoverage | null | undefined;
@@ -77,6 +63,7 @@ export function verdictOf(outcome: ClusterOutcome): { valid: Validity; reason: s
   const missing = [...search.faults].filter((it) => !tally.covered.has(faultSubject(it)));
   if (missing.length > 0 && (!usual.optionalFaults || missing.length === search.faults.size))
     return unknown(`no run tested these faults: ${missing.map(displayFaultName).join(", ")}`);
+  if (tally.isAllCutShort) return unknown("a known failure ended every run");
   if (tally.isInconclusive)
     return unknown(`no run tested: ${tally.openGaps.map((it) => it.subject).join(", ")}`);
   return { valid: true, reason: `${none}.` };

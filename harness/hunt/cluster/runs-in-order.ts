@@ -124,7 +124,7 @@ function discard(run: ClusterRun | null): void {
 }
 
 /** Starts the given functions in order, with at most `count` at a time. */
-function limitedTo(count: number) {
+export function limitedTo(count: number) {
   const waiting: (() => void)[] = [];
   let free = count;
   return async <T>(work: () => Promise<T>): Promise<T> => {

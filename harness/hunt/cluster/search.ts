@@ -1,6 +1,6 @@
 // Chooses the runs of a cluster's hunt, and learns from them. It starts no node, and knows no server and no bug.
 
-import { ranges } from "../../../workloads/registry.ts";
+import { ranges, writeOnce } from "../../../workloads/registry.ts";
 import type { Capabilities } from "../../cluster/cluster.ts";
 import type { FaultName } from "../../core/faults/faults.ts";
 import type { Plan } from "../../core/plans/plan.ts";
@@ -111,7 +111,7 @@ export class Search {
       .possibleKinds(usual, choices)
       .filter(({ load }) => load !== "steady" || canStall)
       .filter(({ load }) => load !== "emptying" || this.workloads.includes(ranges.name));
-    return nextKind(kinds, this.#hunt, usual, choices);
+    return nextKind(kinds, this.#hunt, usual, choices, this.workloads.includes(writeOnce.name));
   }
 
   #outlineOf(seed: number): Outline {

@@ -14,11 +14,16 @@ const PAYING = { starts: 8, mostEpisodes: 30 } as const;
 /** A user who names code or no fault wants races, and one who names faults wants those tested. */
 const RACE_FACTORS = { aimed: 10, namedFaults: 1 / 8 } as const;
 
+/** Until a kind has run, this many missed writes count as the work of a usual run. */
+const WRITES_PER_RUN = 1_000;
+
+/** @param hasFillers whether the writes of a lag are cheap. */
 export function nextKind(
   kinds: readonly RunKind[],
   { focus, subject }: ClusterHunt,
   usual: Plan,
   choices: Choices,
+  hasFillers: boolean,
 ): RunKind {
   const isNamed = !usual.optionalFaults || subject.definedFaults?.length;
   const forFaults = isNamed ? RACE_FACTORS.namedFaults : 1;
@@ -38,7 +43,8 @@ export function nextKind(
         (usual.nodes.length > 1 ? cluster : single) * (it.load === "steady" ? raceFactor : 1);
       const usualWork =
         meanWork(KINDS) / (it.size === "smallest" ? Math.sqrt(usual.nodes.length) : 1);
-      return share / (meanWork([it]) || usualWork || 1);
+      const lagRuns = hasFillers ? 0 : (it.lag?.[0] ?? 0) / WRITES_PER_RUN;
+      return share / (meanWork([it]) || (1 + lagRuns) * usualWork || 1);
     },
   );
 }

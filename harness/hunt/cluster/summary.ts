@@ -1,5 +1,6 @@
 import { faultSubject } from "../../checkers/check-run.ts";
 import { assertionMarks, UNMET_GOALS } from "../../core/history/sometimes.ts";
+import { stopsTheSystem } from "../../core/verdicts/failure-groups.ts";
 import type { NotTestedKind } from "../../core/verdicts/not-tested.ts";
 import { doubtsOf } from "../../core/verdicts/verdict.ts";
 import type { VerdictDocument } from "../../core/verdicts/verdict-document.ts";
@@ -17,6 +18,8 @@ const NEVER_EXCUSED = [
   "invariants",
   "completion",
 ];
+const LACKS_READS =
+  /audited|No replica has|final read|was last read|ms or more after|ends too soon|No operation/;
 /** A hunt reports these for all of its runs together. */
 const OF_WHOLE_HUNT: readonly NotTestedKind[] = ["no-faults", "no-failover", "fault-unavailable"];
 /** These still hold if another run has tested the fault. */
@@ -35,7 +38,12 @@ export function summaryOf(
   faultCount: number,
   excessLoad: number | null,
 ): RunSummary {
-  const { checkers, doubts = [], gaps = [], notTested = [], problems } = verdict;
+  const { checkers, gaps = [], knownFailures = [], notTested = [], problems } = verdict;
+  // Without its nodes, a run has no final reads and no audit. Other runs must make up for those.
+  const isStopped = knownFailures.some((it) => stopsTheSystem(it) || it.startsWith("logs/"));
+  const doubts = (verdict.doubts ?? []).filter(
+    ({ name, reason }) => name !== undefined || !isStopped || !LACKS_READS.test(reason),
+  );
   const doubt = checkers.faultline?.reason ?? problems[0] ?? doubts[0]?.reason;
   const valid = verdict.valid === true && doubt !== undefined ? "unknown" : verdict.valid;
   const reason = (valid === "unknown" && doubt) || verdict.reason;
@@ -53,6 +61,7 @@ export function summaryOf(
     marks: Object.fromEntries(assertionMarks(verdict)),
     faultCount,
     isIdle: load !== null,
+    ...(isStopped && valid === "unknown" && doubt === undefined && { isCutShort: true }),
     ...(verdict.unknownBecause === "system-failed" && { hasSystemFailed: true }),
     timeliness: checkers.availability?.timeliness,
     evidence: {

@@ -20,6 +20,7 @@ export class HuntCoverage {
   readonly #ofEarlierHunts: CoveredSites;
   /** Only the builds that this hunt has loaded. */
   #loaded: CoveredSites = {};
+  #passed: CoveredSites = {};
 
   /** @param folder has the hunt's page. */
   constructor(folder: string, printStatus: (message: string) => void) {
@@ -30,15 +31,16 @@ export class HuntCoverage {
     this.#ofEarlierHunts = stored ?? {};
   }
 
-  /** What the next run need not measure. */
+  /** What the next run need not measure. Code that only failed runs have reached may be their cause, so it is still watched. */
   get covered(): CoveredSites {
-    return { ...this.#ofEarlierHunts, ...this.#loaded };
+    return { ...this.#ofEarlierHunts, ...this.#passed };
   }
 
   /** Merges and saves the coverage of a run. */
-  add(covered: CoveredSites = {}): void {
+  add(covered: CoveredSites = {}, hasFailed = false): void {
     if (Object.keys(covered).length === 0) return;
     this.#loaded = union(this.#loaded, covered);
+    if (!hasFailed) this.#passed = union(this.#passed, covered);
     const names = new Set(Object.values(this.#loaded).map((it) => it.name));
     // Another hunt may have written to the store meanwhile. A new build replaces the old one of its name.
     const kept = Object.entries(this.#read() ?? {}).filter(

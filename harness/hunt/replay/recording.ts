@@ -57,7 +57,7 @@ export function planFileOf(path: string): string {
   });
 }
 
-const findingSchema = z.object({
+const findingSchema = z.looseObject({
   anomaly: z.string(),
   group: z.string().exactOptional(),
   blame: z.custom<Blame>().exactOptional(),
@@ -70,7 +70,7 @@ const verdictSchema = z.looseObject({
   doubts: z.array(z.object({ reason: z.string(), name: z.string().exactOptional() })).default([]),
   checkers: z.record(
     z.string(),
-    z.object({
+    z.looseObject({
       valid: z.union([z.boolean(), z.literal("unknown")]),
       findings: z.array(findingSchema).exactOptional(),
     }),

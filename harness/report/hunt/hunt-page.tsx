@@ -10,6 +10,8 @@ import { reportHref } from "../suite/report-href.ts";
 import { type CodePage, CodeSection } from "./code-section.tsx";
 import { BehaviorCurve, type Coverage, CoverageGrid } from "./coverage.tsx";
 
+type Repeats = Readonly<Record<"failures" | "runs", number>>;
+
 /** What a hunt found and reached. Folders are relative to the page, and times count from the start of the hunt. */
 export interface HuntPage extends Coverage {
   /** Such as `etcd 3.4.16 on docker`. */
@@ -19,12 +21,20 @@ export interface HuntPage extends Coverage {
   /** The command that repeats the hunt. */
   readonly command: string;
   readonly findings: readonly {
-    readonly group: string;
+    readonly name: string;
+    readonly cause: string;
+    readonly runs: number;
+    readonly replay: string;
     readonly reason: string;
+    readonly storyLines: readonly string[];
+    readonly consequences: readonly string[];
+    readonly functions?: readonly string[];
     readonly folder: string;
     readonly foundAfterMs: number;
-    /** The smallest run that failed, and how often its plan did. */
-    readonly shrunk?: { readonly folder: string; readonly failures: number; readonly runs: number };
+    /** The smallest run that failed, and how often its plan did on real nodes. */
+    readonly shrunk?:
+      | { readonly folder: string; readonly repeats?: Repeats | undefined }
+      | undefined;
   }[];
   readonly reached: readonly { readonly label: string; readonly count: number }[];
   readonly crashedSites: readonly string[];
@@ -70,23 +80,55 @@ export function renderHunt(data: HuntPage): string {
 function Findings({ findings }: HuntPage) {
   return (
     <Section id="findings" title="Findings">
-      {findings.map(({ folder, foundAfterMs, group, reason, shrunk }) => (
-        <article key={group} class="proof">
-          <h3>{group}</h3>
-          <LongText text={reason.replace(/\.?\n/g, "; ")} />
-          <p>
-            <a href={reportHref(folder)}>First run</a>: found after{" "}
-            {Math.round(foundAfterMs / 1_000)} s.
-          </p>
-          {shrunk && (
-            <p>
-              <a href={reportHref(shrunk.folder)}>Smallest run</a>: fails in {shrunk.failures} of{" "}
-              {countOf(shrunk.runs, "replay")}.
-            </p>
-          )}
-        </article>
+      <Table
+        caption={countOf(findings.length, "finding")}
+        columns={["Finding", "Cause", "#Runs", "Replay"]}
+      >
+        {findings.map(({ cause, name, replay, runs }, at) => (
+          <tr key={name}>
+            <td class="said">
+              <a href={`#finding-${at + 1}`}>{name}</a>
+            </td>
+            <td class="said">{cause}</td>
+            <NumberCell name="runs">{runs}</NumberCell>
+            <td class="said">
+              <code>{replay}</code>
+            </td>
+          </tr>
+        ))}
+      </Table>
+      {findings.map((it, at) => (
+        <Finding key={it.name} id={`finding-${at + 1}`} {...it} />
       ))}
     </Section>
+  );
+}
+
+function Finding({
+  functions = [],
+  id,
+  shrunk,
+  ...it
+}: HuntPage["findings"][number] & { id: string }) {
+  const { failures, runs } = shrunk?.repeats ?? {};
+  return (
+    <article id={id} class="proof">
+      <h3>{it.name}</h3>
+      <LongText text={it.reason.replace(/\.?\n/g, "; ")} />
+      {it.storyLines.length > 0 && <pre>{it.storyLines.join("\n")}</pre>}
+      {functions.length > 0 && <p>Code that ran only in failed runs: {functions.join(", ")}.</p>}
+      {it.consequences.length > 0 && <p>Also seen as: {it.consequences.join("; ")}.</p>}
+      <p>
+        <a href={reportHref(it.folder)}>Original run</a>: found after{" "}
+        {Math.round(it.foundAfterMs / 1_000)} s.
+      </p>
+      {shrunk && (
+        <p>
+          <a href={reportHref(shrunk.folder)}>Smallest run</a>:{" "}
+          {runs ? `fails in ${failures} of ${countOf(runs, "replay")}` : "replays exactly"}.
+        </p>
+      )}
+    </article>
   );
 }
 

@@ -6,6 +6,8 @@ import type { RunData } from "../run-data.ts";
 
 /** In a history without labels, a longer time without faults ends an episode. */
 const CALM_NS = 1e9;
+const MOST_SHRUNK = 3;
+const REWRITES = ["maintenance", "compaction", "defragmentation", "membership"];
 
 interface ToldEpisode {
   readonly label: ReturnType<typeof episodesIn>[number] | undefined;
@@ -15,12 +17,12 @@ interface ToldEpisode {
 }
 
 /**
- * The one or two episodes that explain a failure, without the faults that came after it.
+ * The few episodes that explain a failure, without the faults that came after it.
  * @param goodNs the last moment at which all was well, such as the acknowledgment of a lost write.
  * @param wrongNs the first wrong result. Null if only a check at the end of the run revealed the failure.
  */
 export function toldEpisodes(
-  { history, verdict }: RunData,
+  { history, plan, verdict }: RunData,
   goodNs: TimeNs,
   wrongNs: TimeNs | null,
 ): readonly Readonly<ToldEpisode>[] {
@@ -38,5 +40,11 @@ export function toldEpisodes(
   }
   const next = all.find(({ toNs }) => toNs >= goodNs);
   const latest = all.findLast(({ fromNs }) => fromNs <= (wrongNs ?? goodNs));
-  return all.filter((it) => it === next || it === latest);
+  // Shrinking has removed what it could, and has cut the run after the episode that did the damage.
+  if (plan?.isShrunk) return all.slice(-MOST_SHRUNK);
+  // Stored data is often damaged by an admin operation, and read again only after a restart.
+  const admin = all.findLast(
+    ({ faults, toNs }) => toNs >= goodNs && faults.some(({ fault }) => REWRITES.includes(fault)),
+  );
+  return all.filter((it) => it === next || it === latest || it === admin);
 }

@@ -96,7 +96,8 @@ export class GroupClients {
       );
       const reads = workload.finalGenerator(options, own);
       // Each reader reads every key, which takes minutes after a heavy load.
-      const most = workload.keys === "any" ? this.#fewestReadersOf(group) : Infinity;
+      const isCostly = workload.hasEqualReaders && this.#plan.volleys && !this.#plan.binary;
+      const most = workload.keys === "any" || isCostly ? this.#fewestReadersOf(group) : Infinity;
       const readers = Math.min(most, this.#readersOf(group));
       return reads ? this.#onThreadsOf(group, readers, shiftKeys(firstKey, reads)) : [];
     });

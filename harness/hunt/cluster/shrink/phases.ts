@@ -1,8 +1,10 @@
 import { type Episode, type EpisodeStep, episodesIn } from "../../../core/faults/episodes.ts";
+import { isMomentary } from "../../../core/faults/fault-types.ts";
 import { faultRecords } from "../../../core/faults/faults.ts";
 import type { History } from "../../../core/history/history.ts";
 import { NS_PER_MS } from "../../../core/ids.ts";
-import type { Plan } from "../../../core/plans/plan.ts";
+import { isLasting } from "../../../core/plans/client-groups.ts";
+import type { Audit, Plan } from "../../../core/plans/plan.ts";
 import { median } from "../../../core/values/statistics.ts";
 import { keepingGroups } from "./schedule.ts";
 import type { Span, Timeline } from "./timeline.ts";
@@ -12,6 +14,8 @@ type Turn = Span<EpisodeStep> & { readonly episode: Episode; readonly unitMs?: n
 /** Each repeat is a chance to hit the bug, and costs much less than the start of a cluster. */
 const SHORTEST_PHASE_MS = 8_000;
 const WARM_UP_MS = 2_000;
+/** An admin operation may only start its work. */
+const BEGUN_WORK_MS = 3_000;
 
 /** A hunt's run. Its smaller plans repeat their episodes in one phase, with the groups that were active then or at `atMs`. */
 export function timelineOfPhases(plan: Plan, history: History, atMs = Infinity): Timeline<Turn> {
@@ -21,13 +25,15 @@ export function timelineOfPhases(plan: Plan, history: History, atMs = Infinity):
   const planned = phases.flatMap((it) =>
     it.episodes.map((episode) => ({ ...it, episode, steps: episode.steps })),
   );
+  const all = ran.length > 0 ? ran : planned;
   const planOf = (turns: readonly Turn[], slack: number): Plan => {
+    if (slack === Infinity && plan.driver === "sim") return cutOf(plan, turns, all, atMs);
     const used = turns.flatMap(({ steps }) => steps.map((it) => it.fault));
     const faults = plan.faults.filter((it) => used.includes(it));
     const kept = new Map<Episode, Episode>();
     for (const { episode, steps, unitMs } of turns)
       kept.set(episode, { ...(unitMs && { unitMs }), ...episode, steps });
-    const keptOf = (all: readonly Episode[]) => all.flatMap((it) => kept.get(it) ?? []);
+    const keptOf = (some: readonly Episode[]) => some.flatMap((it) => kept.get(it) ?? []);
     const inPlace = phases.map((it) => ({ ...it, episodes: keptOf(it.episodes) }));
     if (slack === Infinity) return { ...plan, faults, phases: inPlace };
     const busyMs = turns.reduce((sum, it) => sum + it.untilMs - it.fromMs, 0);
@@ -43,7 +49,51 @@ export function timelineOfPhases(plan: Plan, history: History, atMs = Infinity):
       ? short
       : { ...short, volleys: { gapMs: plan.volleys.gapMs } };
   };
-  return { episodes: ran.length > 0 ? ran : planned, planOf };
+  return { episodes: all, planOf, isExact: plan.driver === "sim" };
+}
+
+/** Changes nothing before the first episode that it changes. At its end, begun work can finish, and the audit restarts the nodes. */
+function cutOf(plan: Plan, turns: readonly Turn[], all: readonly Turn[], atMs: number): Plan {
+  const [{ audit, groups, phases = [] }, last] = [plan, turns.at(-1)];
+  if (turns.length === all.length && turns.every((it, at) => it === all[at]) && last) return plan;
+  const nextMs = all.find((it) => it.fromMs > (last?.fromMs ?? -1))?.fromMs ?? Infinity;
+  const kept = new Set(turns.map((it) => it.episode));
+  const cut = phases.map(({ endsRun, ...phase }) => {
+    const end = phase.episodes.findLastIndex((it) => kept.has(it));
+    const episodes = phase.episodes.slice(0, end + 1).flatMap((it) => {
+      const [before, now] = [all, turns].map((some) => some.find(({ episode }) => episode === it));
+      return before && !now ? [] : { ...it, steps: now?.steps ?? it.steps };
+    });
+    if (endsRun && last) return { ...phase, episodes, endsRun };
+    return {
+      ...phase,
+      episodes,
+      untilMs: Math.ceil(Math.min(phase.untilMs, nextMs, last ? Infinity : atMs)),
+    };
+  });
+  const recoveryMs = Math.max(
+    plan.recoveryMs,
+    last?.steps.some((it) => isMomentary(it.fault)) ? BEGUN_WORK_MS : 0,
+  );
+  const untilMs = cut.at(-1)?.untilMs ?? 0;
+  const timeLimitMs = untilMs + recoveryMs;
+  const fitted = groups?.map((it) => ({
+    ...it,
+    untilMs: isLasting(it, plan) ? timeLimitMs : Math.min(it.untilMs, untilMs),
+  }));
+  const restarting = audit?.followsRestart && { audit: withRestarts(audit) };
+  return {
+    ...plan,
+    ...restarting,
+    ...(fitted && { groups: fitted }),
+    phases: cut,
+    recoveryMs,
+    timeLimitMs,
+  };
+}
+
+function withRestarts({ followsRestart: _, ...audit }: Audit): Audit {
+  return audit;
 }
 
 /** A simulated plan runs each episode once, and its slack is time in which the system builds up state. */

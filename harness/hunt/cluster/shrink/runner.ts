@@ -4,6 +4,7 @@ import type { Driver } from "../../../cluster/driver.ts";
 import { HarnessError, messageOf, UsageError } from "../../../core/errors.ts";
 import { faultWindows } from "../../../core/faults/faults.ts";
 import { makeFolder } from "../../../core/files/files.ts";
+import type { History } from "../../../core/history/history.ts";
 import type { Stall } from "../../../core/history/stalls.ts";
 import type { ClientGroup } from "../../../core/plans/client-groups.ts";
 import type { Plan } from "../../../core/plans/plan.ts";
@@ -11,16 +12,15 @@ import { resultsNamed } from "../../../core/verdicts/named-failure.ts";
 import type { VerdictDocument } from "../../../core/verdicts/verdict-document.ts";
 import type { RunData } from "../../../report/run-data.ts";
 import { analyze } from "../../../run/analyze.ts";
-import { type Execution, execute } from "../../../run/execute.ts";
-import { finish } from "../../../run/finish.ts";
+import { execute } from "../../../run/execute.ts";
+import { finish, type Recorded } from "../../../run/finish.ts";
 import { createRunFolder, type RunFolder, writePlan } from "../../../run/folder/run-folder.ts";
 import { fingerprintOf } from "../../fingerprint.ts";
 import { commandToReplay } from "../../replay/command-to-replay.ts";
-import { traceWithSources } from "../../simulate.ts";
 import { caseFor, type Subject } from "../../subject.ts";
-import { failedGroupOf, firstMomentMs, suspectStalls } from "./timeline.ts";
+import { failedGroupOf, firstMomentMs, type Pointer, suspectStalls } from "./timeline.ts";
 
-/** A failed run on real nodes, whose folder is temporary. */
+/** A failed run, whose folder is temporary. */
 export interface LiveFailure {
   /** The clients that saw the violation, if the plan has groups. */
   readonly group: ClientGroup | undefined;
@@ -30,13 +30,13 @@ export interface LiveFailure {
   readonly suspects: readonly Stall[];
   readonly plan: Plan;
   readonly folder: RunFolder;
-  readonly execution: Execution;
+  readonly execution: Recorded & { readonly history: History };
 }
 
 /** A run is `unknown` if it could not have shown the violation. */
 export type Outcome = LiveFailure | "passed" | "unknown";
 
-interface LiveRun {
+export interface LiveRun {
   readonly outcome: Outcome;
   /** The verdict, with the violation or the reason why it is unknown. */
   readonly text: string;
@@ -44,7 +44,7 @@ interface LiveRun {
   readonly injected: number;
 }
 
-export interface LiveRunnerOptions {
+interface LiveRunnerOptions {
   readonly driver: Driver;
   readonly subject: Subject;
   /** The results folder. */
@@ -53,34 +53,75 @@ export interface LiveRunnerOptions {
   readonly fingerprint: string | null;
 }
 
-/**
- * Runs plans on a cluster, in a temporary folder, and looks for one violation. In the simulator, a like violation
- * will do, and it turns to another violation that occurs twice before the wanted one has occurred at all.
- */
-export class LiveRunner {
+/** Runs plans in a temporary folder, and looks for one failure. */
+export abstract class ScratchRuns<Kept> {
   fingerprint: string | null;
   /** The other violations that runs showed. */
   readonly others = new Set<string>();
-  readonly #options: LiveRunnerOptions;
-  readonly #scratch: string;
-  #hasRun = false;
-  #hasFailed = false;
+  protected readonly scratch: string;
+  readonly #out: string;
+  #startedMs = 0;
 
-  constructor(options: LiveRunnerOptions) {
-    this.#options = options;
-    this.fingerprint = options.fingerprint;
+  constructor(out: string, fingerprint: string | null) {
+    this.#out = out;
+    this.fingerprint = fingerprint;
     // The nodes' data must be on the same disk as in other runs. The system's temporary folder may be in memory.
-    makeFolder(options.out);
-    this.#scratch = mkdtempSync(join(options.out, ".shrinking-"));
+    makeFolder(out);
+    this.scratch = mkdtempSync(join(out, ".shrinking-"));
     process.once("exit", this.close);
   }
 
   /** @throws if the first run cannot start. Later, such a run is unknown. */
+  abstract run(plan: Plan, interrupt: AbortSignal): Promise<LiveRun>;
+
+  /** Makes the failure a run in the results folder. */
+  abstract keep(failure: LiveFailure): Promise<Kept>;
+
+  /** Removes the runs that were not kept. */
+  readonly close = (): void => {
+    process.off("exit", this.close);
+    rmSync(this.scratch, { recursive: true, force: true });
+  };
+
+  /** The time names the folder of a run, so no two have the same. */
+  protected started(given: Plan): Plan {
+    const now = new Date();
+    this.#startedMs = Math.max(this.#startedMs + 1, now.getTime());
+    const plan = { ...given, startedAt: new Date(this.#startedMs).toISOString() };
+    return { ...plan, reproduce: commandToReplay(plan, this.#out) };
+  }
+
+  protected moved({ folder: temporary, plan }: LiveFailure): RunFolder {
+    const folder = createRunFolder(this.#out, plan);
+    rmSync(folder.path, { recursive: true });
+    renameSync(temporary.path, folder.path);
+    writePlan(folder, plan);
+    return folder;
+  }
+}
+
+export function momentsOf(findings: readonly Pointer[], history: History, plan: Plan) {
+  return {
+    group: failedGroupOf(findings, history, plan),
+    atMs: firstMomentMs(findings, history),
+    suspects: suspectStalls(findings, history),
+  };
+}
+
+/** Runs one plan at a time on real nodes. */
+export class LiveRunner extends ScratchRuns<RunData> {
+  readonly #options: LiveRunnerOptions;
+  #hasRun = false;
+
+  constructor(options: LiveRunnerOptions) {
+    super(options.out, options.fingerprint);
+    this.#options = options;
+  }
+
   async run(given: Plan, interrupt: AbortSignal): Promise<LiveRun> {
-    const { driver, out, subject } = this.#options;
-    const started = { ...given, startedAt: new Date().toISOString() };
-    const plan = { ...started, reproduce: commandToReplay(started, out) };
-    const folder = createRunFolder(this.#scratch, plan);
+    const { driver, subject } = this.#options;
+    const plan = this.started(given);
+    const folder = createRunFolder(this.scratch, plan);
     let run: LiveRun = { outcome: "unknown", text: "interrupted", injected: 0 };
     try {
       const testCase = caseFor(plan, subject);
@@ -93,13 +134,9 @@ export class LiveRunner {
         const { outcome, text } = this.#outcomeOf(verdict, plan);
         const injected = faultWindows(history).length;
         if (outcome === "failed") {
-          const [result] = [this.fingerprint, fingerprintOf(verdict)].flatMap((name) =>
-            Object.values(resultsNamed(verdict.checkers, name ?? "")),
-          );
-          const group = failedGroupOf(result?.findings ?? [], history, plan);
-          const atMs = firstMomentMs(result?.findings ?? [], history);
-          const suspects = suspectStalls(result?.findings ?? [], history);
-          return { outcome: { plan, folder, execution, group, atMs, suspects }, text, injected };
+          const [result] = Object.values(resultsNamed(verdict.checkers, this.fingerprint ?? ""));
+          const moments = momentsOf(result?.findings ?? [], history, plan);
+          return { outcome: { plan, folder, execution, ...moments }, text, injected };
         }
         run = { outcome, text, injected };
       }
@@ -112,48 +149,25 @@ export class LiveRunner {
     return run;
   }
 
-  /** Makes the failure a run in the results folder, with its reports. */
-  async keep({ execution, folder: temporary, plan }: LiveFailure): Promise<RunData> {
-    const { out, subject } = this.#options;
-    const folder = createRunFolder(out, plan);
-    rmSync(folder.path, { recursive: true });
-    renameSync(temporary.path, folder.path);
-    writePlan(folder, plan);
-    const again = { subject, realtime: Date.now };
-    const withSources =
-      plan.driver === "sim" ? traceWithSources.bind(null, plan, again) : undefined;
-    const recorded = { ...execution, withSources };
-    const data = await finish(folder, caseFor(plan, subject), execution.history, recorded);
-    if (Object.keys(resultsNamed(data.verdict.checkers, this.fingerprint ?? "")).length === 0)
-      this.fingerprint = fingerprintOf(data.verdict) ?? this.fingerprint;
-    return data;
+  keep(failure: LiveFailure): Promise<RunData> {
+    const { execution, plan } = failure;
+    return finish(
+      this.moved(failure),
+      caseFor(plan, this.#options.subject),
+      execution.history,
+      execution,
+    );
   }
-
-  /** Removes the runs that were not kept. */
-  readonly close = (): void => {
-    process.off("exit", this.close);
-    rmSync(this.#scratch, { recursive: true, force: true });
-  };
 
   #outcomeOf(
     verdict: VerdictDocument,
-    { driver, isOneOfMany }: Plan,
+    { isOneOfMany }: Plan,
   ): { outcome: "failed" | "passed" | "unknown"; text: string } {
     const seen = fingerprintOf(verdict);
     this.fingerprint ??= seen;
-    const shows = (name: string | null): boolean =>
-      Object.keys(resultsNamed(verdict.checkers, name ?? "")).length > 0;
-    // One bug has many symptoms, and a simulated hunt often meets a rare one first.
-    const isUsual = driver === "sim" && seen !== null && this.others.has(seen);
-    if (isUsual && !this.#hasFailed && !shows(this.fingerprint)) {
-      this.others.delete(seen);
-      this.fingerprint = seen;
-    }
     const wanted = this.fingerprint ?? "";
-    const isAlike = driver === "sim" && seen !== null && isSymptomOf(wanted, seen);
-    this.#hasFailed ||= shows(wanted) || isAlike;
     // Which of several anomalies comes first varies from run to run.
-    if (shows(wanted) || isAlike)
+    if (Object.keys(resultsNamed(verdict.checkers, wanted)).length > 0)
       return { outcome: "failed", text: seen === null ? "did not recover" : "INVALID" };
     // A part of a hunt's plan need not test all that the whole did.
     const hasOnlyGaps = isOneOfMany && verdict.doubts?.length === 0;
@@ -166,10 +180,4 @@ export class LiveRunner {
     const outcome = valid === "unknown" ? "unknown" : "passed";
     return { outcome, text: `INVALID, but with another violation: ${seen}` };
   }
-}
-
-/** The audit finds the damage that a client would have read only after later faults. */
-function isSymptomOf(wanted: string, seen: string): boolean {
-  const [own = "", other] = [wanted, seen].map((it) => it.split("/")[0]);
-  return own === other || (other === "audit" && !["availability", "logs", "nodes"].includes(own));
 }

@@ -2,10 +2,9 @@ import { type FaultWindow, faultWindows } from "../../../core/faults/faults.ts";
 import type { Plan } from "../../../core/plans/plan.ts";
 import { countOf } from "../../../core/text/numbers.ts";
 import { resultsNamed } from "../../../core/verdicts/named-failure.ts";
-import type { RunData } from "../../../report/run-data.ts";
 import type { Recording } from "../../replay/recording.ts";
 import { timelineOfPhases } from "./phases.ts";
-import { LiveRunner, type LiveRunnerOptions } from "./runner.ts";
+import { momentsOf, type ScratchRuns } from "./runner.ts";
 import {
   faultsIn,
   longestHealMs,
@@ -15,10 +14,14 @@ import {
 } from "./schedule.ts";
 import { type Shrunk, shrink } from "./shrink.ts";
 import { shrinkStalls } from "./stalls.ts";
-import { failedGroupOf, firstMomentMs, suspectStalls } from "./timeline.ts";
+import type { Pointer } from "./timeline.ts";
 import type { Candidate, TrialOptions } from "./trials.ts";
 
-export interface ShrinkRequest extends LiveRunnerOptions {
+export interface ShrinkRequest<Kept> extends Pick<TrialOptions, "isQuick" | "jobs"> {
+  /** It is closed at the end. */
+  readonly runner: ScratchRuns<Kept>;
+  /** Where the recording shows the failure. Default: at the findings with the runner's fingerprint. */
+  readonly failure?: (Pointer & { readonly wrongMs: number }) | undefined;
   readonly budgetMs: number;
   /** Default: no limit. */
   readonly maxRuns?: number | undefined;
@@ -27,35 +30,35 @@ export interface ShrinkRequest extends LiveRunnerOptions {
   readonly printStatus: (message: string) => void;
 }
 
-export interface ShrinkResult extends Omit<Shrunk, "end"> {
+export interface ShrinkResult<Kept> extends Omit<Shrunk, "end"> {
   readonly end: Shrunk["end"] | "interrupt";
   /** A failed run of the smallest plan. */
-  readonly kept: RunData | null;
+  readonly kept: Kept | null;
   /** The sizes of the recorded run and of the smallest, as text. */
   readonly from: string;
   readonly to: string;
-  readonly runner: Pick<LiveRunner, "fingerprint" | "others">;
+  readonly runner: Pick<ScratchRuns<Kept>, "fingerprint" | "others">;
   /** Why each unknown run was unknown. */
   readonly unknowns: readonly string[];
   readonly tookMs: number;
 }
 
+type Trying = TrialOptions & { onSmallest(it: Candidate): void };
+
+/** A hunt's user waits for the story, so a failure that seldom repeats keeps the episodes before its cause. */
+const QUICK_RUNS = { least: 16, perJob: 2, inMs: 20_000 } as const;
+
 /** Shrinks a failed run on real nodes or of simulated binaries, and saves the smallest. @param recorded the recording's plan for this driver. */
-export async function shrinkRecording(
+export async function shrinkRecording<Kept>(
   recording: Recording,
   recorded: Plan,
-  request: ShrinkRequest,
-): Promise<ShrinkResult> {
-  const { budgetMs, fingerprint, interrupt, maxRuns, printStatus } = request;
+  request: ShrinkRequest<Kept>,
+): Promise<ShrinkResult<Kept>> {
+  const { budgetMs, interrupt, isQuick, printStatus, runner } = request;
   const { failureRate: _, ...replayed } = recorded;
   const isSimulated = replayed.driver === "sim";
-  const plan = withFaults(replayed, faultsIn(replayed));
-  const runner = new LiveRunner(request);
   const usesKeys = hasKeys(recording);
-  const { checkers, found, history } = recording;
-  const [named] = Object.values(resultsNamed(checkers, fingerprint ?? found?.fingerprint ?? ""));
-  const atMs = history ? firstMomentMs(named?.findings ?? [], history) : undefined;
-  const scheduled = (it: Plan) => timelineOfSchedule(it, history ? longestHealMs(history) : 0);
+  const { history } = recording;
   const sizeOf = (it: Plan, injected?: number): string => sizeText(it, usesKeys, injected);
   const from = sizeOf(replayed, history ? faultWindows(history).length : undefined);
   const unknowns: string[] = [];
@@ -66,40 +69,28 @@ export async function shrinkRecording(
   budget.onabort = () => {};
   try {
     printStatus(`Shrinking for up to ${seconds(budgetMs)}, from ${from}.`);
-    const trying: TrialOptions & { onSmallest(it: Candidate): void } = {
+    const trying: Trying = {
+      ...request,
       isSimulated,
       async run(tried, stop) {
         const { injected, outcome, text } = await runner.run(tried, stop);
         if (stop.aborted) return outcome;
         if (outcome === "unknown") unknowns.push(text);
-        printStatus(`${seconds(elapsedMs()).padStart(6)}  ${sizeOf(tried, injected)}: ${text}`);
+        if (!isQuick)
+          printStatus(`${seconds(elapsedMs()).padStart(6)}  ${sizeOf(tried, injected)}: ${text}`);
         return outcome;
       },
       stop: AbortSignal.any([interrupt, budget]),
       leftMs: () => budgetMs - elapsedMs(),
-      maxRuns,
       onSmallest: (it) =>
-        printStatus(`Smallest so far: ${sizeOf(it.plan, injectedIn(it).length)}; ${rateText(it)}.`),
+        printStatus(
+          `Smallest so far: ${sizeOf(it.plan, injectedIn(it).length)}${isQuick ? "" : `; ${rateText(it)}`}.`,
+        ),
     };
-    const suspects = history ? suspectStalls(named?.findings ?? [], history) : [];
-    const shrunk =
-      history && replayed.stepper?.sites?.stalls
-        ? await shrinkStalls({ ...trying, plan: replayed, history, suspects, atMs })
-        : await shrink({
-            ...trying,
-            timelines:
-              replayed.schedule === null && history
-                ? [timelineOfPhases(replayed, history, atMs)]
-                : [scheduled(withLeaderTargets(plan, recording)), scheduled(plan)],
-            atMs,
-            failedGroup: history
-              ? failedGroupOf(named?.findings ?? [], history, replayed)?.firstKey
-              : undefined,
-            usesKeys,
-          });
+    const shrunk = await search(recording, replayed, request, trying);
     const end = interrupt.aborted ? "interrupt" : shrunk.end;
     const { failure, failures = 0, runs = 0 } = shrunk.smallest ?? {};
-    const measured = isSimulated && { failureRate: { failures, runs } };
+    const measured = isSimulated && !isQuick && { failureRate: { failures, runs } };
     const kept = failure
       ? await runner.keep({ ...failure, plan: { ...failure.plan, ...measured } })
       : null;
@@ -110,6 +101,41 @@ export async function shrinkRecording(
   } finally {
     runner.close();
   }
+}
+
+async function search(
+  recording: Recording,
+  plan: Plan,
+  request: ShrinkRequest<unknown>,
+  trying: Trying,
+): Promise<Shrunk> {
+  const [{ checkers, found, history }, { failure, runner }] = [recording, request];
+  const [named] = Object.values(
+    resultsNamed(checkers, runner.fingerprint ?? found?.fingerprint ?? ""),
+  );
+  const moments =
+    history && momentsOf(failure ? [failure] : (named?.findings ?? []), history, plan);
+  const { atMs, group, suspects = [] } = moments ?? {};
+  if (history && plan.stepper?.sites?.stalls)
+    return shrinkStalls({ ...trying, plan, history, suspects, atMs });
+  const scheduled = (it: Plan) => timelineOfSchedule(it, history ? longestHealMs(history) : 0);
+  const timed = withFaults(plan, faultsIn(plan));
+  const enough = {
+    runs: QUICK_RUNS.least + QUICK_RUNS.perJob * (trying.jobs ?? 1),
+    leftMs: trying.leftMs() - QUICK_RUNS.inMs,
+  };
+  return shrink({
+    ...trying,
+    ...(trying.isQuick && { enough }),
+    timelines:
+      plan.schedule === null && history
+        ? [timelineOfPhases(plan, history, atMs)]
+        : [scheduled(withLeaderTargets(timed, recording)), scheduled(timed)],
+    atMs,
+    wrongMs: failure?.wrongMs,
+    failedGroup: group?.firstKey,
+    usesKeys: hasKeys(recording),
+  });
 }
 
 /** The faults that took effect in the candidate's failed run. A planned fault can be skipped, or be overdue. */

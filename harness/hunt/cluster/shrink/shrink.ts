@@ -1,15 +1,16 @@
-import type { Plan } from "../../../core/plans/plan.ts";
-import { ddmin } from "../../ddmin.ts";
-import { keepingGroups } from "./schedule.ts";
+import { ddminInBatches } from "../../ddmin.ts";
+import { type Cut, planOf, whole, withSteps } from "./cut-plan.ts";
+import { firstFailingCut } from "./cuts.ts";
 import { nearest, type Span, type Timeline } from "./timeline.ts";
 import { type Candidate, type TrialOptions, Trials } from "./trials.ts";
-import { withFittingVolleys } from "./volleys.ts";
 
 interface ShrinkOptions extends TrialOptions {
   /** Ways to replay the failed run, the most promising first. */
   readonly timelines: readonly [Timeline, ...Timeline[]];
   /** The time of the first wrong result. Undefined if only the end of the run showed the failure. */
   readonly atMs: number | undefined;
+  /** When the failure had shown, at the latest. Default: at the end. */
+  readonly wrongMs?: number | undefined;
   /** The first key of the group that got the wrong result. */
   readonly failedGroup?: number | undefined;
   /** Whether `keyCount` affects the workload. */
@@ -22,17 +23,10 @@ export interface Shrunk extends Pick<Trials, "end" | "runs"> {
   readonly original: Candidate;
   /** Null if no replay failed. */
   readonly smallest: Candidate | null;
+  /** Whether the last episode of the smallest plan is known to do the damage. */
+  readonly isCut?: boolean | undefined;
   /** A plan without faults that failed too, but not often enough to be accepted. */
   readonly withoutFaults?: Candidate | undefined;
-}
-
-/** The parts of the failed run that a plan keeps. */
-interface Cut extends Partial<Pick<Plan, "concurrency" | "keyCount">> {
-  readonly timeline: Timeline;
-  readonly episodes: readonly Span[];
-  readonly slack: number;
-  /** The first keys of its groups. Default: all. */
-  readonly groups?: readonly number[];
 }
 
 /** How many episodes before the failure to try, with the cheapest runs first. */
@@ -49,69 +43,111 @@ const RUNS_WITHOUT_FAULTS = 5;
 /** The failure rate of the result is measured in this many runs, if time is left. */
 const FINAL_RUNS = 6;
 /** A simulated run is cheaper, and a saved test needs the rate of its plan. */
-const SIMULATED = { singles: 8, guessRounds: 30, finalRuns: 12, finalShare: 0.2 } as const;
+const SIMULATED = { guessRounds: 30, finalRuns: 12, finalShare: 0.2, quickRounds: 2 } as const;
 
-/** Shrinks a run that fails only sometimes, in a budget of about ten runs. Never rejects unless `run` does. */
+/** Shrinks a run that may fail only sometimes. On real nodes, the budget has about ten runs. Never rejects unless `run` does. */
 export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
+  const { isQuick, isSimulated, timelines } = options;
   const trials = new Trials(options);
-  const budgetMs = options.leftMs();
-  const guess = await firstFailing(trials, options);
-  const original = trials.of(planOf(whole(guess?.timeline ?? options.timelines[0])));
+  if (isSimulated && !isQuick) trials.reservedMs = SIMULATED.finalShare * options.leftMs();
+  const guess = await (timelines[0].isExact ? firstOfCuts : firstFailing)(trials, options);
+  const original = trials.of(planOf(whole(guess?.timeline ?? timelines[0])));
   if (!guess) return { original, smallest: null, runs: trials.runs, end: trials.end };
   trials.end = "complete";
-  let cut = guess;
-  let smallest = trials.of(planOf(cut));
-  let withoutFaults: Candidate | undefined;
-  options.onSmallest?.(smallest);
-  if (options.isSimulated) trials.reservedMs = SIMULATED.finalShare * budgetMs;
+  const reduction = new Reduction(guess, trials, options);
   // Each removal gets one run before any gets a second.
-  for (const patience of [1, 2]) {
-    const keep = async (parts: Partial<Cut>): Promise<boolean> => {
-      if (parts.episodes?.length === 0 && withoutFaults) return false;
-      const next = trials.of(planOf({ ...cut, ...parts }));
-      if (parts.slack && next.plan.timeLimitMs > smallest.plan.timeLimitMs) return false;
-      if (next !== smallest && !(await trials.accepts(next, patience))) return false;
-      if (parts.episodes?.length === 0 && options.atMs === undefined) {
-        while (next.failures === next.runs && next.runs < RUNS_WITHOUT_FAULTS)
-          if (!(await trials.run(next))) break;
-        withoutFaults = next.failures < RUNS_WITHOUT_FAULTS ? next : undefined;
-        if (withoutFaults) return false;
-      }
-      if (next !== smallest) options.onSmallest?.(next);
-      [cut, smallest] = [{ ...cut, ...parts }, next];
-      return true;
-    };
-    await ddmin(cut.episodes, (episodes) => keep({ episodes }));
-    const steps = [...new Set(cut.episodes.flatMap((it) => it.steps))];
-    await ddmin(steps, (kept) => keep({ episodes: withSteps(cut.episodes, kept) }));
-    const { concurrency, groups = [], keyCount, nodes } = smallest.plan;
+  for (const patience of isQuick ? [2] : [1, 2]) {
+    await reduction.removeFaults(patience);
+    if (!isQuick) await reduction.removeLoad(patience);
+  }
+  const [{ end }, { smallest, withoutFaults }] = [trials, reduction];
+  trials.reservedMs = 0;
+  await trials.measure(smallest, isSimulated ? SIMULATED.finalRuns : FINAL_RUNS);
+  return { original, smallest, withoutFaults, end, runs: trials.runs, isCut: guess.isFirst };
+}
+
+/** Removes parts from a cut that fails. */
+class Reduction {
+  smallest: Candidate;
+  withoutFaults: Candidate | undefined;
+  #cut: Cut;
+  readonly #trials: Trials;
+  readonly #options: ShrinkOptions;
+
+  constructor(cut: Cut, trials: Trials, options: ShrinkOptions) {
+    [this.#cut, this.#trials, this.#options] = [cut, trials, options];
+    this.smallest = trials.of(planOf(cut));
+    options.onSmallest?.(this.smallest);
+  }
+
+  async removeFaults(patience: number): Promise<void> {
+    await this.#keep({ startsCalmly: true }, 1);
+    await this.#fewest(this.#cut.episodes, patience, (episodes) => ({ episodes }));
+    const steps = [...new Set(this.#cut.episodes.flatMap((it) => it.steps))];
+    await this.#fewest(steps, patience, (kept) => ({
+      episodes: withSteps(this.#cut.episodes, kept),
+    }));
+    if (this.#options.isSimulated) await this.#keep({ keepsPower: true }, patience);
+  }
+
+  async removeLoad(patience: number): Promise<void> {
+    const keep = (parts: Partial<Cut>) => this.#keep(parts, patience);
+    const { concurrency, groups = [], keyCount, nodes } = this.smallest.plan;
     // A crash names no client, so any group may do.
-    const needed = (smallest.failure?.group ?? groups[0])?.firstKey ?? 0;
+    const needed = (this.smallest.failure?.group ?? groups[0])?.firstKey ?? 0;
     const others = groups.map((it) => it.firstKey).filter((it) => it !== needed);
-    await ddmin(others, (kept) => keep({ groups: [needed, ...kept] }));
+    await this.#fewest(others, patience, (kept) => ({ groups: [needed, ...kept] }));
     // Some bugs need time to build up state, such as a log that is long enough for a snapshot.
-    await lowest(1, Math.min(cut.slack, 8), (slack) => keep({ slack }));
-    if (groups.length > 0) continue;
-    if (options.usesKeys) await lowest(1, keyCount, (keyCount) => keep({ keyCount }));
+    await lowest(1, Math.min(this.#cut.slack, 8), (slack) => keep({ slack }));
+    if (groups.length > 0) return;
+    if (this.#options.usesKeys) await lowest(1, keyCount, (keyCount) => keep({ keyCount }));
     // Each node keeps a client, because many violations show only between the clients of different nodes.
     await lowest(nodes.length, concurrency, (concurrency) => keep({ concurrency }));
   }
-  const { end } = trials;
-  trials.reservedMs = 0;
-  const finalRuns = options.isSimulated ? SIMULATED.finalRuns : FINAL_RUNS;
-  while (smallest.runs < finalRuns) if (!(await trials.run(smallest))) break;
-  return { original, smallest, withoutFaults, end, runs: trials.runs };
+
+  async #fewest<T>(
+    items: readonly T[],
+    patience: number,
+    partsOf: (kept: readonly T[]) => Partial<Cut>,
+  ) {
+    await ddminInBatches(items, async (subsets) => {
+      const all = [...subsets].map(partsOf);
+      const candidates = all.map((parts) => this.#trials.of(planOf({ ...this.#cut, ...parts })));
+      const first =
+        this.#options.isSimulated && (await this.#trials.firstAccepted(candidates, patience));
+      for (const [at, parts] of all.entries())
+        if ((!first || first === candidates[at]) && (await this.#keep(parts, patience))) return at;
+      return null;
+    });
+  }
+
+  async #keep(parts: Partial<Cut>, patience: number): Promise<boolean> {
+    const [trials, { atMs, isQuick, onSmallest }] = [this.#trials, this.#options];
+    if (parts.episodes?.length === 0 && this.withoutFaults) return false;
+    const next = trials.of(planOf({ ...this.#cut, ...parts }));
+    if (parts.slack && next.plan.timeLimitMs > this.smallest.plan.timeLimitMs) return false;
+    if (next !== this.smallest && !(await trials.accepts(next, patience))) return false;
+    if (parts.episodes?.length === 0 && atMs === undefined && !isQuick) {
+      while (next.failures === next.runs && next.runs < RUNS_WITHOUT_FAULTS)
+        if (!(await trials.run(next))) break;
+      this.withoutFaults = next.failures < RUNS_WITHOUT_FAULTS ? next : undefined;
+      if (this.withoutFaults) return false;
+    }
+    if (next !== this.smallest) onSmallest?.(next);
+    [this.#cut, this.smallest] = [{ ...this.#cut, ...parts }, next];
+    return true;
+  }
 }
 
 /** Takes turns among the guesses and the whole run. If none is accepted, one that failed once is better than nothing. */
-async function firstFailing(trials: Trials, options: ShrinkOptions) {
+async function firstFailing(trials: Trials, options: ShrinkOptions): Promise<Cut | undefined> {
   const { atMs, isSimulated, timelines } = options;
   const [timeline] = timelines;
   const near = (count: number) => nearest(timeline.episodes, count, atMs);
   const guesses = GUESSES.map(({ count, slack }) => ({ timeline, slack, episodes: near(count) }));
   // The whole of a simulated run replays exactly anyway.
   const wholes = timelines.map(whole).filter((it) => !isSimulated || it.episodes.length <= 2);
-  const cuts: readonly Cut[] = [...(isSimulated ? singles(options) : []), ...guesses, ...wholes];
+  const cuts: readonly Cut[] = [...guesses, ...wholes];
   const rounds = isSimulated ? SIMULATED.guessRounds : GUESS_ROUNDS;
   const hasFailed = (cut: Cut) => trials.of(planOf(cut)).failures > 0;
   for (let patience = 1; patience <= rounds; patience++)
@@ -119,44 +155,53 @@ async function firstFailing(trials: Trials, options: ShrinkOptions) {
       // The budget is too small to shrink a large plan down to a guess that has already failed.
       if (cut.episodes.length > 2 && !hasFailed(cut) && cuts.some(hasFailed)) continue;
       if (await trials.accepts(trials.of(planOf(cut)), patience)) return cut;
-      // There are many simulated guesses, and one that has failed is the best bet.
-      const isPromising = isSimulated && hasFailed(cut);
-      if (isPromising && (await trials.accepts(trials.of(planOf(cut)), patience + 2))) return cut;
     }
   return cuts.find(hasFailed);
 }
 
-/** Damage can show many episodes later. A simulation can afford to try each of those alone, with only the group that failed. */
-function singles({ atMs, failedGroup, timelines: [timeline] }: ShrinkOptions): readonly Cut[] {
-  const nearestFirst = Array.from({ length: SIMULATED.singles }, (_, at) =>
-    nearest(timeline.episodes, at + 1, atMs),
-  );
-  const groups = failedGroup !== undefined && { groups: [failedGroup] };
-  return [...new Set(nearestFirst.flat())].map((it) => ({
+/** Finds the episode that did the damage, and tries it without the earlier ones. */
+async function firstOfCuts(trials: Trials, options: ShrinkOptions): Promise<Cut | undefined> {
+  const { atMs, failedGroup, isQuick, jobs = 1, timelines, wrongMs = Infinity } = options;
+  const [timeline] = timelines;
+  const begun = timeline.episodes.filter((it) => it.fromMs <= wrongMs);
+  const own = failedGroup !== undefined && { groups: [failedGroup] };
+  const only = (episodes: readonly Span[]): Cut => ({
     timeline,
+    episodes,
     slack: 2,
-    episodes: [it],
-    ...groups,
-  }));
-}
+    startsCalmly: true,
+  });
+  const firstOf = async (cuts: readonly Cut[], patience: number) => {
+    const candidates = cuts.map((it) => trials.of(planOf(it)));
+    const accepted = await trials.firstAccepted(candidates, patience);
+    return accepted && cuts[candidates.indexOf(accepted)];
+  };
+  // Most damage shows at once, and one episode costs less than any cut.
+  const near = nearest(begun, 1, atMs);
+  const atOnce = near.length > 0 && (await firstOf([{ ...only(near), ...own }], 2));
+  if (atOnce) return { ...atOnce, isFirst: true };
 
-function whole(timeline: Timeline): Cut {
-  return { timeline, episodes: timeline.episodes, slack: Infinity };
-}
-
-function planOf({ episodes, groups, slack, timeline, ...load }: Cut): Plan {
-  const plan = { ...timeline.planOf(episodes, slack), ...load };
-  const kept = keepingGroups(
-    plan,
-    groups && plan.groups?.filter((it) => groups.includes(it.firstKey)),
-  );
-  return slack === Infinity && !groups ? kept : withFittingVolleys(kept);
-}
-
-function withSteps(episodes: readonly Span[], kept: readonly unknown[]): readonly Span[] {
-  return episodes
-    .map((it) => ({ ...it, steps: it.steps.filter((step) => kept.includes(step)) }))
-    .filter((it) => it.steps.length > 0);
+  const cutAt = (count: number): Cut => ({
+    timeline,
+    episodes: begun.slice(0, count),
+    slack: Infinity,
+  });
+  const fails = async (count: number): Promise<boolean | null> => {
+    const it = trials.of(planOf(cutAt(count)));
+    return it.runs + it.unknowns > 0 || (await trials.run(it)) ? it.failures > 0 : null;
+  };
+  const guess = begun.indexOf(near[0] as Span) + 1;
+  const { count, isFirst } = await firstFailingCut(begun.length, guess, jobs, fails);
+  // Without a run of this cut, a budget that ends in the guesses would leave no result.
+  const cut = (await fails(count)) ? { ...cutAt(count), isFirst } : undefined;
+  const last = (length: number) => only(begun.slice(0, count).slice(-length));
+  const guesses = [{ ...last(1), ...own }, last(1), ...(count > 2 ? [{ ...last(2), ...own }] : [])];
+  const rounds = count === 0 && isQuick && cut ? 0 : isQuick ? SIMULATED.quickRounds : GUESS_ROUNDS;
+  for (let patience = 1; patience <= rounds; patience++) {
+    const accepted = await firstOf(guesses, patience);
+    if (accepted) return { ...accepted, isFirst };
+  }
+  return cut ?? guesses.find((it) => trials.of(planOf(it)).failures > 0);
 }
 
 /** Tries `least` and its doubles below `current`, until one holds. */

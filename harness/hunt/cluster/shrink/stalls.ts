@@ -45,7 +45,7 @@ export async function shrinkStalls(options: StallShrinkOptions): Promise<Shrunk>
   const original = trials.of(plan);
   trials.reservedMs = KEPT.forTime * budgetMs;
   if (!(await search.fails(withStalls(plan, null)))) await search.narrowSites();
-  trials.reservedMs = KEPT.forRate * budgetMs;
+  trials.reservedMs = options.isQuick ? 0 : KEPT.forRate * budgetMs;
   if (plan.faults.length > 0) await search.fails(withoutFaults(search.latest.plan));
   await search.fails(endingAt(search.latest.plan, search.latest.atMs));
   await search.narrowTime();
@@ -55,7 +55,7 @@ export async function shrinkStalls(options: StallShrinkOptions): Promise<Shrunk>
   if (smallest === null) return { original, smallest, end, runs: trials.runs };
   // The runs that measure the rate have other noise, and many stalls again.
   const { failure } = smallest;
-  while (smallest.runs < RATE_RUNS) if (!(await trials.run(smallest))) break;
+  await trials.measure(smallest, RATE_RUNS);
   return { original, smallest: Object.assign(smallest, { failure }), end, runs: trials.runs };
 }
 

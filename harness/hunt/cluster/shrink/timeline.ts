@@ -7,6 +7,9 @@ import { groupOfProcess } from "../../../core/plans/client-groups.ts";
 import type { Plan } from "../../../core/plans/plan.ts";
 import type { Finding } from "../../../core/verdicts/verdict.ts";
 
+/** The history lines of a failure. */
+export type Pointer = Pick<Finding, "ops">;
+
 /** An episode of the failed run. */
 export interface Span<Step = unknown> {
   readonly fromMs: number;
@@ -17,6 +20,8 @@ export interface Span<Step = unknown> {
 /** A failed run as episodes in time order, whether its faults came from `phases.ts` or from a `schedule.ts`. */
 export interface Timeline<S extends Span = Span> {
   readonly episodes: readonly S[];
+  /** Whether the plan of its first episodes, at the recorded times, repeats the start of the run. Default: false. */
+  readonly isExact?: boolean;
   /** @param slack is 1 for the shortest plan with these episodes, and Infinity for the recorded times. */
   planOf(episodes: readonly S[], slack: number): Plan;
 }
@@ -28,7 +33,7 @@ const LATE_MS = 300;
  * The earliest moment that a finding points to: the injection of the first fault that it names, or else its last
  * operation. Final reads are ignored, because they only reveal an earlier loss.
  */
-export function firstMomentMs(findings: readonly Finding[], history: History): number | undefined {
+export function firstMomentMs(findings: readonly Pointer[], history: History): number | undefined {
   const final = notedLines(history).find(({ note }) => note.note === "final-phase")?.op.index;
   const times = findings.flatMap(({ ops: lines }) => {
     const ops = lines
@@ -41,7 +46,7 @@ export function firstMomentMs(findings: readonly Finding[], history: History): n
 }
 
 /** The stalls before the earliest finding, with the likeliest cause first. */
-export function suspectStalls(findings: readonly Finding[], history: History): readonly Stall[] {
+export function suspectStalls(findings: readonly Pointer[], history: History): readonly Stall[] {
   const stalls = stallsIn(history);
   if (!stalls?.length) return [];
   const atMs = firstMomentMs(findings, history);
@@ -55,7 +60,7 @@ export function suspectStalls(findings: readonly Finding[], history: History): r
 }
 
 /** The group of the first client that the findings name. */
-export function failedGroupOf([first]: readonly Finding[], history: History, plan: Plan) {
+export function failedGroupOf([first]: readonly Pointer[], history: History, plan: Plan) {
   const named = first?.ops.map((it) => history.opWithIndex(it)?.process);
   const client = named?.find((it) => typeof it === "number");
   return client === undefined ? undefined : groupOfProcess(plan, client);

@@ -21,6 +21,12 @@ export interface TrialOptions {
   readonly leftMs: () => number;
   /** If so, each further run of a plan gets other noise, and its time limit says nothing about its cost. */
   readonly isSimulated?: boolean;
+  /** If so, one failed run is enough, because it replays exactly, and no failure rate is measured. Default: false. */
+  readonly isQuick?: boolean | undefined;
+  /** The number of runs at a time. Default: 1. */
+  readonly jobs?: number | undefined;
+  /** The search ends once it has had these runs, and has only this time left. Default: it uses all its time. */
+  readonly enough?: { readonly runs: number; readonly leftMs: number };
   /** Default: no limit. */
   readonly maxRuns?: number | undefined;
 }
@@ -37,6 +43,7 @@ export class Trials {
   reservedMs = 0;
   readonly #options: TrialOptions;
   readonly #candidates = new Map<string, Candidate>();
+  readonly #keptAttempts = new Map<Candidate, number>();
   /** The time that the last conclusive run took beyond its time limit, to start, check and stop. */
   #overheadMs = 0;
 
@@ -47,7 +54,7 @@ export class Trials {
   /** Equal plans share their results. */
   of(plan: Plan): Candidate {
     const { phases, concurrency, groups, keyCount, schedule, timeLimitMs } = plan;
-    const stalls = [plan.stepper?.sites, plan.noiseSeed];
+    const stalls = [plan.stepper?.sites, plan.noiseSeed, plan.firstStartCrashes];
     const key = JSON.stringify([
       schedule,
       timeLimitMs,
@@ -67,21 +74,52 @@ export class Trials {
    * `patience`; a later call with more patience continues from there. If the budget ends first, the majority decides.
    */
   async accepts(it: Candidate, patience: number): Promise<boolean> {
-    while (it.failures < 2 && it.runs + it.unknowns - 2 * it.failures < patience)
-      if (!(await this.run(it))) return 2 * it.failures > it.runs;
-    if (it.runs === 0 && patience > 1 && this.end === "complete") this.end = "unknown";
-    return it.failures >= 2;
+    return (await this.firstAccepted([it], patience)) !== undefined;
   }
 
-  /** Runs the candidate once, unless it does not fit or its runs keep being unknown. @returns whether it ran. */
-  async run(candidate: Candidate): Promise<boolean> {
-    const { isSimulated, leftMs, maxRuns = Infinity, run, stop } = this.#options;
+  /** Like {@link accepts}, for the first of several candidates. Jobs that are left over give them further tries. */
+  async firstAccepted(all: readonly Candidate[], patience: number): Promise<Candidate | undefined> {
+    const { isQuick, jobs = 1 } = this.#options;
+    const triesOf = (it: Candidate) => patience - (it.runs + it.unknowns - 2 * it.failures);
+    for (;;) {
+      const accepted = all.find((it) => it.failures >= (isQuick ? 1 : 2));
+      if (accepted) return accepted;
+      const tries = Array.from({ length: jobs }).flatMap((_, running) =>
+        [...new Set(all)].flatMap((it) => (running < triesOf(it) ? { it, running } : [])),
+      );
+      if (tries.length === 0) break;
+      const ran = await Promise.all(
+        tries.slice(0, jobs).map(({ it, running }) => this.run(it, running)),
+      );
+      if (!ran.includes(true)) return all.find((it) => 2 * it.failures > it.runs);
+    }
+    const isUnknown = patience > 1 && all.some((it) => it.runs === 0);
+    if (isUnknown && this.end === "complete") this.end = "unknown";
+    return undefined;
+  }
+
+  /** Runs the candidate until it has had this many runs, or no more fit. */
+  async measure(it: Candidate, runs: number): Promise<void> {
+    const { isQuick, jobs = 1 } = this.#options;
+    while (!isQuick && it.runs < runs) {
+      const length = Math.min(jobs, runs - it.runs);
+      const ran = await Promise.all(Array.from({ length }, (_, running) => this.run(it, running)));
+      if (ran.includes(false)) return;
+    }
+  }
+
+  /**
+   * Runs the candidate once, unless it does not fit or its runs keep being unknown.
+   * @param running the number of its runs that have not ended yet.
+   * @returns whether it ran.
+   */
+  async run(candidate: Candidate, running = 0): Promise<boolean> {
+    const { enough, isSimulated, leftMs, maxRuns = Infinity, run, stop } = this.#options;
     if (candidate.unknowns - candidate.runs >= MAX_UNKNOWN_LEAD) return false;
     const spareMs = leftMs() - (isSimulated ? 0 : candidate.plan.timeLimitMs);
-    // A simulated result is replayed once more, for its details.
-    const neededMs = (isSimulated ? 2 : 1) * this.#overheadMs;
-    const fits = this.runs < maxRuns && spareMs - this.reservedMs >= neededMs;
-    const attempt = isSimulated ? candidate.runs + candidate.unknowns : 0;
+    const isEnough = enough && this.runs >= enough.runs && leftMs() < enough.leftMs;
+    const fits = !isEnough && this.runs < maxRuns && spareMs - this.reservedMs >= this.#overheadMs;
+    const attempt = isSimulated ? candidate.runs + candidate.unknowns + running : 0;
     const plan = withOtherNoise(candidate.plan, attempt);
     const outcome = fits && !stop.aborted ? await run(plan, stop) : null;
     if (outcome === null || stop.aborted) {
@@ -93,7 +131,11 @@ export class Trials {
     if (outcome !== "unknown") this.#overheadMs = Math.max(0, spareMs - leftMs());
     if (typeof outcome === "string") return true;
     candidate.failures++;
-    candidate.failure = outcome;
+    // Which run ends first must not decide which one is kept.
+    if (attempt >= (this.#keptAttempts.get(candidate) ?? 0)) {
+      candidate.failure = outcome;
+      this.#keptAttempts.set(candidate, attempt);
+    }
     return true;
   }
 }
