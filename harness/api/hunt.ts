@@ -47,8 +47,10 @@ export interface HuntResult {
 export interface HuntFinding {
   /** Identifies the kind of violation, for comparing runs: `linearizable/nonlinearizable`. */
   readonly fingerprint: string | null;
-  /** The fingerprint, with what tells such failures apart. Add it to `knownFailures` to accept this failure. */
+  /** The fingerprint, with what tells such failures apart. */
   readonly group: string | null;
+  /** The narrowest entry of `knownFailures` that accepts this failure. */
+  readonly name: string | null;
   readonly reason: string;
   readonly seed: number;
   readonly folder: string;
@@ -88,7 +90,7 @@ function resultOf({ document, text: summary }: HuntReport): HuntResult {
   const { neverHeld, neverOccurred, seeds, valid } = document;
   const finds = document.finds.map((find) => {
     const { fingerprint, folder, group, reason, seed } = { ...find, ...find.shrunk };
-    return { fingerprint, group, reason, seed, folder };
+    return { fingerprint, group, name: find.name ?? group, reason, seed, folder };
   });
   return { valid, seeds, finds, neverHeld, neverOccurred, summary };
 }

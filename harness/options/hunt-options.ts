@@ -103,7 +103,7 @@ export const HUNT_OPTIONS = {
       { defaultText: "the program and its dependencies" },
     ),
     shrinkBudget: option(seconds(), "on real nodes, and for binaries: seconds to shrink", {
-      defaultText: `${SHRINK_BUDGET_S}; ${STEPPED_SHRINK_BUDGET_S} in the simulator`,
+      defaultText: `${SHRINK_BUDGET_S}; ${STEPPED_SHRINK_BUDGET_S} in the simulator, or half of the budget with --keep-going`,
     }),
   }),
 };

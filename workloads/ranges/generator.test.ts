@@ -14,3 +14,11 @@ test.each([1, 16])(
     expect(sizes.filter((it, at) => it === 0 && sizes[at - 1] > 0).length).toBeGreaterThan(2);
   },
 );
+
+test("ranges that stay empty are only read after their deletes", () => {
+  const load = { emptiedRanges: 2, staysEmpty: true };
+  const ops = Array.from({ length: 500 }, (_, n) => rangeOp({ seed: 1, load }, n));
+  const written = ops.flatMap(({ f, key }) => (f === "write" ? key : []));
+  const late = ops.slice(100).filter(({ key }) => written.includes(key));
+  expect(new Set(late.map(({ f }) => f))).toEqual(new Set(["read"]));
+});

@@ -28,11 +28,12 @@ for line in sys.stdin:
 function newProject() {
   const project = ownProject(new Map([["node.py", PROGRAM]]));
   onTestFinished(project.remove);
-  const hunt = (mistake, flags) =>
+  const hunt = (mistake, flags, ...words) =>
     project.faultline(
-      ...`hunt --bin /usr/bin/python3 -w lin-kv --node-count 2 --run-time 6 --no-shrink --json ${flags}`.split(
+      ...`hunt --bin /usr/bin/python3 -w lin-kv --node-count 2 --run-time 6 --json ${flags}`.split(
         " ",
       ),
+      ...words,
       // Python would list the folder of its script, and find the results there.
       ...["--", "-I", "node.py", mistake],
     );
@@ -61,13 +62,23 @@ test("a binary is hunted in the simulator, and the hunt repeats", async () => {
 
 test("the printed command replays a finding exactly", async () => {
   const { faultline, hunt } = newProject();
-  const run = await hunt("splits", "--seeds 2 --jobs 1");
+  const run = await hunt("splits", "--seeds 2 --jobs 1 --no-shrink");
   expect(run.exitCode, run.stderr).toBe(1);
   const [{ hash, reproduce }] = JSON.parse(run.stdout).finds;
   const replayed = await faultline(...reproduce.split(" ").slice(2), "--json");
   expect(replayed.exitCode, replayed.stderr).toBe(1);
   expect(hash).toMatch(/^\w{16}$/);
   expect(replayed.stdout).toContain(hash);
+});
+
+test("a finding has its cause, and the printed names accept the same seeds", async () => {
+  const { hunt } = newProject();
+  const flags = "--seed 1 --seeds 2 --jobs 1 --keep-going";
+  const { finds } = JSON.parse((await hunt("splits", `${flags} --out a`)).stdout);
+  expect(finds[0]).toMatchObject({ cause: "no fault", isProven: true, runs: 2, shrunk: {} });
+  const names = finds.flatMap(({ name }) => ["--known-failure", name]);
+  const accepted = await hunt("splits", `${flags} --out b`, ...names);
+  expect(accepted.exitCode, accepted.stderr).toBe(0);
 });
 
 test("a hunt whose only seed spins is UNKNOWN, and counts it", async () => {

@@ -52,7 +52,7 @@ export async function clusterHuntOf(
   const isCluster = hasClusterSearch(system, on, values.settings);
   assertOptionsApply(values, on, isCluster);
   if (!isCluster) return null;
-  const usualShrinkBudget = on === "sim" ? STEPPED_SHRINK_BUDGET_S : SHRINK_BUDGET_S;
+  const usualShrinkBudget = on === "sim" ? simulatedShrinkBudget(values) : SHRINK_BUDGET_S;
   const { budget, feedback, seeds, shrinkBudget = usualShrinkBudget } = values;
   const isHere = staysInThisProcess(subject, on);
   const jobs = values.jobs ?? (on === "sim" && !isHere ? fittingJobs(system, values) : 1);
@@ -85,6 +85,12 @@ export async function clusterHuntOf(
     shrinkBudgetMs: 1_000 * shrinkBudget,
     command: faultlineCommand(["hunt", ...changed, ...(args.length > 0 ? ["--", ...args] : [])]),
   };
+}
+
+/** Many findings need more time than one, but must not take longer than their search. */
+function simulatedShrinkBudget({ budget, keepGoing }: HuntValues): number {
+  if (!keepGoing || budget === undefined) return STEPPED_SHRINK_BUDGET_S;
+  return Math.min(SHRINK_BUDGET_S, budget / 2);
 }
 
 export function hasClusterSearch(

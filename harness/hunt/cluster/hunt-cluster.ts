@@ -27,7 +27,7 @@ import { type ClusterHunt, staysInThisProcess } from "./cluster-request.ts";
 import { type ClusterRun, type ClusterRunner, runClusterJob } from "./cluster-run.ts";
 import { findCauses } from "./findings/causes.ts";
 import { Findings } from "./findings/findings.ts";
-import { sightingLine } from "./findings/text.ts";
+import { sightingLines } from "./findings/text.ts";
 import { huntRuns, type RunsOptions } from "./hunt-runs.ts";
 import { addRun, type ClusterOutcome } from "./outcome.ts";
 import { Pruner } from "./pruning.ts";
@@ -189,6 +189,7 @@ function record(
   }
   for (const failure of run.failures) {
     const saved = { ...failure, plan, folder, hash: run.summary.hash };
-    if (findings.add(saved, foundAfterMs)) printStatus(sightingLine(saved));
+    if (findings.add(saved, foundAfterMs))
+      for (const line of sightingLines(saved, foundAfterMs)) printStatus(line);
   }
 }

@@ -8,7 +8,7 @@ import { ALL_CAPABILITIES, planOf } from "../../run/plan/plan.ts";
 import { runFlagsOf } from "../../run/plan/run-request.ts";
 import { caseFor } from "../subject.ts";
 import { Tally } from "../tally.ts";
-import { failuresOf } from "./cluster-run.ts";
+import { failuresOf } from "./findings/failures.ts";
 import { observe } from "./observe.ts";
 import { neverInjected, notTestedOf, verdictOf } from "./outcome.ts";
 import { summaryOf } from "./summary.ts";
@@ -277,6 +277,29 @@ describe("a known failure", () => {
     );
   });
 
+  test("covers the outage that follows from it, but an outage does not cover its cause", async () => {
+    const namesLeft = async (...knownFailures) =>
+      (await runWith(["down in the audit", "read-only"], { knownFailures })).doubts.map(
+        (it) => it.name,
+      );
+    expect(await namesLeft()).toHaveLength(2);
+    expect(await namesLeft("nodes/exit: the lock file exists, needs a disk fault")).toEqual([]);
+    expect(await namesLeft("nodes/exit: the lock file exists, needs merge")).toHaveLength(2);
+    expect(await namesLeft("availability/no-recovery")).toEqual([
+      "nodes/no-restart: the lock file exists",
+    ]);
+  });
+
+  test("that ends a run leaves its audit to other runs", async () => {
+    const knownFailures = [NAMED_DOUBTS["no restart"]];
+    const run = await runWith(["no restart"], { knownFailures });
+    const cut = (reason) => ({ ...run, valid: "unknown", doubts: [{ reason }] });
+    const [unaudited, whole] = [cut("The replicas were not all audited."), await runWith([])];
+    expect(huntOf([unaudited, whole]).valid).toBe(true);
+    expect(huntOf([unaudited]).reason).toContain("a known failure ended every run");
+    expect(huntOf([cut("Undecided: timed out"), whole]).valid).toBe("unknown");
+  });
+
   const MESSAGES = [
     "rule 1 holds",
     "rule 2 holds",
@@ -343,7 +366,9 @@ describe("a node that does not start again", () => {
         nodeLogs,
       });
       expect(failures).toMatchObject([{ fingerprint: "nodes/no-restart", isViolation: false }]);
-      expect(failures[0].storyLines.join()).toContain("the log of n2");
+      expect(failures[0].storyLines.join()).toContain(
+        symptom === "no restart" ? "segment 17 is torn" : "the log of n2",
+      );
     },
   );
 

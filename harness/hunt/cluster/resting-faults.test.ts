@@ -10,3 +10,13 @@ test.each([
   resting.learn({ faults, stuckAfter: ["disk-slow", "power-loss"], unhealed: it.unhealed });
   expect(resting.names).toEqual([it.blamed]);
 });
+
+test("on one simulated node, a power loss rests for two runs each time", () => {
+  const resting = new RestingFaults();
+  const rests = [true, false, false, true, false, false].map((isStuck) => {
+    const stuckAfter = isStuck ? ["maintenance", "power-loss"] : [];
+    resting.learn({ faults: [], stuckAfter, unhealed: [] }, true);
+    return resting.names.join();
+  });
+  expect(rests).toEqual(["power-loss", "power-loss", "", "power-loss", "power-loss", ""]);
+});

@@ -388,9 +388,16 @@ describe("the search in the simulator", () => {
     expect(await racesWith({}, undefined)).toBe(0);
   });
 
-  it("ends a run at its failure, unless a known one would end most runs", async () => {
-    const [[usual], [accepting]] = [await hunted({}, 1), await hunted({ knownFailures: ["x"] }, 1)];
-    expect([usual.endsAtFailure, accepting.endsAtFailure]).toEqual([true, false]);
+  it("ends only the first failed run early, and gives the seed of a discarded run to the next hunt", async () => {
+    const knowledge = noKnowledge();
+    const search = new Search(await requestOf(plain, { on: "sim" }), ALL_CAPABILITIES, knowledge);
+    const next = () => search.next({ leftMs: Infinity, overheadMs: 0 });
+    expect(next().endsAtFailure).toBe(true);
+    search.hasFailed = true;
+    const second = next();
+    expect(second.endsAtFailure).toBe(false);
+    search.abandon(second, true);
+    expect(knowledge.nextSeed).toBe(second.plan.seed);
   });
 
   it("goes on with crashes after one has left a node down", async () => {

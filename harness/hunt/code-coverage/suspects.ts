@@ -11,10 +11,11 @@ const MOST_FUNCTIONS = 4;
 export function functionsOnlyIn(
   failed: readonly CoveredSites[],
   passed: CoveredSites,
+  tableOf = cachedTable,
 ): readonly string[] {
   const functions = new Map<string, { text: string; isOwn: boolean; count: number }>();
   for (const [digest, { ran }] of failed.length > 0 ? Object.entries(passed) : []) {
-    const [table, usual] = [cachedTable(digest), unpack(ran)];
+    const [table, usual] = [tableOf(digest), unpack(ran)];
     const ofFailures = failed.map((it) => unpack(it[digest]?.ran));
     table?.kinds.forEach((kinds, site) => {
       if (usual[site] || !ofFailures.every((it) => it[site])) return;

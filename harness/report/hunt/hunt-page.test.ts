@@ -8,7 +8,21 @@ const page = (text, more = {}) =>
     reason: text,
     command: text,
     tookMs: 60_000,
-    findings: [{ group: text, reason: text, folder: `../${text}`, foundAfterMs: 1 }],
+    findings: [
+      {
+        name: text,
+        cause: text,
+        runs: 3,
+        replay: text,
+        storyLines: [text],
+        consequences: [text],
+        functions: [text],
+        shrunk: { folder: text },
+        reason: text,
+        folder: `../${text}`,
+        foundAfterMs: 1,
+      },
+    ],
     workloads: [text],
     faults: [text],
     phases: [],
@@ -33,6 +47,10 @@ test("the grid counts phases, and marks the pairs that never met", () => {
   expect(cells).toEqual(["0", "2", "1", "1", "1", "0"]);
   expect(html.match(/figure warn/g)).toHaveLength(2);
   expect(html).toContain('href="../a/report.html"');
+});
+
+test("the table of findings has their runs, and a simulated run replays exactly", () => {
+  expect(page("a")).toMatch(/data-name="runs">3<.*replays exactly/s);
 });
 
 test("all text is escaped", () => {

@@ -27,7 +27,12 @@ export function toldEpisodes(
   wrongNs: TimeNs | null,
 ): readonly Readonly<ToldEpisode>[] {
   const labels = episodesIn(history);
-  const faults = [...faultBands(history, verdict.driver), ...failedInjections(history)];
+  // An admin operation works from its request on, also in the simulator.
+  const requested = faultBands(history, "local");
+  const bands = faultBands(history, verdict.driver).map((it, at) =>
+    REWRITES.includes(it.fault) ? (requested[at] ?? it) : it,
+  );
+  const faults = [...bands, ...failedInjections(history)];
   const all: ToldEpisode[] = [];
   for (const fault of faults.sort((a, b) => a.fromNs - b.fromNs)) {
     const [fromNs, toNs, last] = [fault.fromNs, fault.toNs ?? history.endNs, all.at(-1)];
@@ -40,11 +45,11 @@ export function toldEpisodes(
   }
   const next = all.find(({ toNs }) => toNs >= goodNs);
   const latest = all.findLast(({ fromNs }) => fromNs <= (wrongNs ?? goodNs));
-  // Shrinking has removed what it could, and has cut the run after the episode that did the damage.
-  if (plan?.isShrunk) return all.slice(-MOST_SHRUNK);
   // Stored data is often damaged by an admin operation, and read again only after a restart.
   const admin = all.findLast(
     ({ faults, toNs }) => toNs >= goodNs && faults.some(({ fault }) => REWRITES.includes(fault)),
   );
-  return all.filter((it) => it === next || it === latest || it === admin);
+  // Shrinking has removed what it could, and has cut the run after the episode that did the damage.
+  const told = plan?.isShrunk ? all.slice(-MOST_SHRUNK) : [next, latest];
+  return all.filter((it) => told.includes(it) || it === admin);
 }

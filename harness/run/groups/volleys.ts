@@ -43,6 +43,8 @@ const QUIET_ODDS = 5;
 const IDLE_GAPS = 12;
 /** Where a run only waits for requests, its volleys come this many times as often. */
 const HASTE = 4;
+/** A lag tests only the state that changes meanwhile, and filler writes make it brief. So this many of its volleys hurry. */
+const IN_LAG = 16;
 const TICK_NS = 1_000;
 
 /** Starts a volley before most episodes, after each injection, heal and election, when writes resume, and now and then. */
@@ -64,6 +66,7 @@ export class Volleys {
   /** The volleys that must come before the next episode, and whether only they are still awaited. */
   #owed = 0;
   #isOwing = false;
+  #hurried = 0;
   #changedNs: TimeNs = 0;
   /** The time of the latest fault or heal, until a write succeeds well after it. */
   #stalledNs: TimeNs | null = null;
@@ -133,6 +136,7 @@ export class Volleys {
       [this.#episode, this.#cueNs] = [number, null];
       this.burst = episode?.burst ? { ...episode.burst } : null;
       this.#owed = episode?.burst?.volleysAfter ?? 0;
+      this.#hurried = this.#owed > 0 ? IN_LAG : 0;
     }
     // The rest of the burst would mostly fail.
     if (this.burst?.endsAtCrash && hasTrait(faultRecord(op)?.fault ?? "", "isCrash"))
@@ -163,7 +167,7 @@ export class Volleys {
     const afterNs = this.#stalledNs === null ? CALM.afterNs : CALM.afterStalledGaps * this.#gapNs;
     const calm = Math.min(CALM.most, Math.max(1, (startNs - this.#changedNs) / afterNs));
     if (this.#isOwing) this.#owed--;
-    const pace = this.#isOwing || this.#gate.isFinishing ? 1 / HASTE : calm;
+    const pace = this.#hurried-- > 0 || this.#isOwing || this.#gate.isFinishing ? 1 / HASTE : calm;
     const gapNs = (pace * this.#gapNs * this.#random.between(50, 150)) / 100;
     this.#latest = { startNs, widthNs, share, nextNs: startNs + widthNs + Math.round(gapNs) };
     this.#requests = 0;

@@ -50,6 +50,7 @@ export const NO_FAULT = "no fault";
 
 export class Findings {
   readonly #sightings = new Map<string, Sighting>();
+  readonly #groups = new Set<string>();
   readonly #hasManyViolations: boolean;
 
   /** @param hasManyViolations if false, only one violation is reported. */
@@ -57,9 +58,8 @@ export class Findings {
     this.#hasManyViolations = hasManyViolations;
   }
 
-  /** @returns whether nothing has gone wrong in this way before. */
+  /** @returns whether its group is new. */
   add(failure: SavedFailure, foundAfterMs: number): boolean {
-    const all = [...this.#sightings.values()];
     const sighting = this.#sightings.get(keyOf(failure)) ?? {
       first: failure,
       foundAfterMs,
@@ -69,7 +69,7 @@ export class Findings {
     this.#sightings.set(keyOf(failure), sighting);
     sighting.seeds.add(failure.plan.seed);
     for (const group of failure.consequences) sighting.consequences.add(group);
-    return !all.some(({ first }) => failure.kinds.includes(first.kinds[0] ?? ""));
+    return this.#groups.size < this.#groups.add(failure.group).size;
   }
 
   /** Violations come first, and of those the ones that need no fault. */
@@ -151,11 +151,14 @@ function findOf(
   const faults = first.needs?.length === 0 ? [] : shrinking?.faults;
   const groups = own.flatMap((it) => [it.first.group, ...it.consequences]);
   const guess = first.needs === null ? "not known" : `likely ${need ?? NO_FAULT}`;
+  // Only the needs of admin operations and of rare faults are the names of faults.
+  const isUnlisted = need !== null && !need.startsWith("a ") && !faults?.includes(need);
+  const earlier = isUnlisted ? [`likely after ${need}`] : [];
   return {
     ...first,
     ...shrinking,
     name,
-    cause: faults ? faults.join(", ") || NO_FAULT : guess,
+    cause: faults ? [...faults, ...earlier].join(", ") || NO_FAULT : guess,
     isProven: faults !== undefined,
     isViolation: own.some((it) => it.first.isViolation),
     consequences: [...new Set(groups)].filter((it) => it !== first.group),

@@ -7,9 +7,9 @@ import { type ClusterFind, NO_FAULT, type SavedFailure } from "./findings.ts";
 
 const MOST_CONSEQUENCES = 4;
 
-/** The story follows at the end, when the cause is known. */
-export function sightingLine({ folder, symptom }: SavedFailure): string {
-  return `  First ${symptom}. See ${folder}/report.html`;
+/** The story follows at the end, when the cause is known. A suite reads the first line of a hunt that it has killed. */
+export function sightingLines(failure: SavedFailure, atMs: number): readonly string[] {
+  return [titleOf(failure, failure.group, atMs), `  report  ${failure.folder}/report.html`];
 }
 
 export function findLines(find: ClusterFind, { run }: ClusterHunt): readonly string[] {
@@ -22,7 +22,7 @@ export function findLines(find: ClusterFind, { run }: ClusterHunt): readonly str
   const more = consequences.length - MOST_CONSEQUENCES;
   const also = [...consequences.slice(0, MOST_CONSEQUENCES), ...(more > 0 ? [`${more} more`] : [])];
   return [
-    `${titleOf(find)}  seed ${find.plan.seed}, after ${Math.round(foundAfterMs / 1_000)} s`,
+    titleOf(find, name, foundAfterMs),
     ...(cause === NO_FAULT ? ["  It needs no fault."] : []),
     ...reason.split("\n").map((line) => `  ${line}`),
     // The process of the run does not know the width of the terminal.
@@ -55,6 +55,6 @@ export function tableLines(finds: readonly ClusterFind[]): readonly string[] {
   ];
 }
 
-function titleOf({ isViolation, name }: ClusterFind): string {
-  return `${isViolation ? "✗" : "?"} ${name}`;
+function titleOf({ isViolation, plan }: SavedFailure, name: string, atMs: number): string {
+  return `${isViolation ? "✗" : "?"} ${name}  seed ${plan.seed}, after ${Math.round(atMs / 1_000)} s`;
 }

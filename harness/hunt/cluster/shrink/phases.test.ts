@@ -129,6 +129,30 @@ test("a simulated plan runs each of its episodes once, and later if it has slack
   expect(slack).toMatchObject([{ fromMs: 4_000, endsRun: true }]);
 });
 
+const faultsOf = ({ phases }) =>
+  phases
+    .flatMap((it) => it.episodes)
+    .flatMap((it) => it.steps)
+    .map((it) => it.fault);
+
+test.each([1, 3])(
+  "with %i jobs, a failure that needs its exact past is cut after its cause",
+  async (jobs) => {
+    const plan = { ...PLAN, driver: "sim", noiseSeed: 1 };
+    const { isCut, smallest } = await shrinkRun({
+      timelines: [timelineOfPhases(plan, HISTORY, 40_000)],
+      ...{ atMs: 40_000, isSimulated: true, isQuick: true, jobs },
+      stop: new AbortController().signal,
+      leftMs: () => 1e6,
+      run: async (it) =>
+        it.noiseSeed === 1 && faultsOf(it).join().startsWith("clock,partition,pause")
+          ? {}
+          : "passed",
+    });
+    expect([isCut, faultsOf(smallest.plan)]).toEqual([true, ["clock", "partition", "pause"]]);
+  },
+);
+
 test("a simulation finds an early cause alone, and gives its load to the group that failed", async () => {
   const burst = { firstKey: 1, operations: 300, rate: 100 };
   const plan = {
@@ -141,10 +165,10 @@ test("a simulation finds an early cause alone, and gives its load to the group t
   };
   const { smallest } = await shrinkRun({
     timelines: [timelineOfPhases(plan, HISTORY, 40_000)],
-    ...{ atMs: 40_000, failedGroup: 2, isSimulated: true, maxRuns: 5 },
+    ...{ atMs: 40_000, failedGroup: 2, isSimulated: true, isQuick: true },
     stop: new AbortController().signal,
     leftMs: () => 1e6,
-    run: async ({ faults }) => (faults.includes("partition") ? {} : "passed"),
+    run: async (it) => (faultsOf(it).includes("partition") ? {} : "passed"),
   });
   expect(smallest.plan).toMatchObject({
     phases: [{ episodes: [{ name: "partition", burst: { firstKey: 2 } }] }],

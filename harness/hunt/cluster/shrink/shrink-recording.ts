@@ -116,17 +116,19 @@ async function search(
   const moments =
     history && momentsOf(failure ? [failure] : (named?.findings ?? []), history, plan);
   const { atMs, group, suspects = [] } = moments ?? {};
-  if (history && plan.stepper?.sites?.stalls)
-    return shrinkStalls({ ...trying, plan, history, suspects, atMs });
+  if (history && plan.stepper?.sites?.stalls) {
+    const stalled = await shrinkStalls({ ...trying, plan, history, suspects, atMs });
+    const left = stalled.smallest?.failure;
+    if (!left || left.plan.stepper?.sites?.stalls || left.plan.faults.length === 0) return stalled;
+    // It needs no stall, so its episodes can be cut.
+    const timelines = [timelineOfPhases(left.plan, left.execution.history, left.atMs)] as const;
+    const cut = await shrink({ ...limited(trying), timelines, atMs: left.atMs, usesKeys: true });
+    return { ...(cut.smallest ? cut : stalled), runs: stalled.runs + cut.runs };
+  }
   const scheduled = (it: Plan) => timelineOfSchedule(it, history ? longestHealMs(history) : 0);
   const timed = withFaults(plan, faultsIn(plan));
-  const enough = {
-    runs: QUICK_RUNS.least + QUICK_RUNS.perJob * (trying.jobs ?? 1),
-    leftMs: trying.leftMs() - QUICK_RUNS.inMs,
-  };
   return shrink({
-    ...trying,
-    ...(trying.isQuick && { enough }),
+    ...limited(trying),
     timelines:
       plan.schedule === null && history
         ? [timelineOfPhases(plan, history, atMs)]
@@ -136,6 +138,14 @@ async function search(
     failedGroup: group?.firstKey,
     usesKeys: hasKeys(recording),
   });
+}
+
+function limited(trying: Trying): Trying {
+  const enough = {
+    runs: QUICK_RUNS.least + QUICK_RUNS.perJob * (trying.jobs ?? 1),
+    leftMs: trying.leftMs() - QUICK_RUNS.inMs,
+  };
+  return trying.isQuick ? { ...trying, enough } : trying;
 }
 
 /** The faults that took effect in the candidate's failed run. A planned fault can be skipped, or be overdue. */

@@ -43,7 +43,7 @@ const RUNS_WITHOUT_FAULTS = 5;
 /** The failure rate of the result is measured in this many runs, if time is left. */
 const FINAL_RUNS = 6;
 /** A simulated run is cheaper, and a saved test needs the rate of its plan. */
-const SIMULATED = { guessRounds: 30, finalRuns: 12, finalShare: 0.2, quickRounds: 2 } as const;
+const SIMULATED = { guessRounds: 30, finalRuns: 12, finalShare: 0.2, quickRounds: 1 } as const;
 
 /** Shrinks a run that may fail only sometimes. On real nodes, the budget has about ten runs. Never rejects unless `run` does. */
 export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
@@ -181,27 +181,34 @@ async function firstOfCuts(trials: Trials, options: ShrinkOptions): Promise<Cut 
   const atOnce = near.length > 0 && (await firstOf([{ ...only(near), ...own }], 2));
   if (atOnce) return { ...atOnce, isFirst: true };
 
-  const cutAt = (count: number): Cut => ({
+  const cutAt = (count: number, ...then: Span[]): Cut => ({
     timeline,
-    episodes: begun.slice(0, count),
+    episodes: [...begun.slice(0, count), ...then],
     slack: Infinity,
   });
-  const fails = async (count: number): Promise<boolean | null> => {
-    const it = trials.of(planOf(cutAt(count)));
+  const fails = async (cut: Cut): Promise<boolean | null> => {
+    const it = trials.of(planOf(cut));
     return it.runs + it.unknowns > 0 || (await trials.run(it)) ? it.failures > 0 : null;
   };
   const guess = begun.indexOf(near[0] as Span) + 1;
-  const { count, isFirst } = await firstFailingCut(begun.length, guess, jobs, fails);
+  const { count, isFirst } = await firstFailingCut(begun.length, guess, jobs, (it) =>
+    fails(cutAt(it)),
+  );
   // Without a run of this cut, a budget that ends in the guesses would leave no result.
-  const cut = (await fails(count)) ? { ...cutAt(count), isFirst } : undefined;
+  const cut = (await fails(cutAt(count))) ? { ...cutAt(count), isFirst } : undefined;
   const last = (length: number) => only(begun.slice(0, count).slice(-length));
   const guesses = [{ ...last(1), ...own }, last(1), ...(count > 2 ? [{ ...last(2), ...own }] : [])];
-  const rounds = count === 0 && isQuick && cut ? 0 : isQuick ? SIMULATED.quickRounds : GUESS_ROUNDS;
+  const rounds = count <= 1 && isQuick && cut ? 0 : isQuick ? SIMULATED.quickRounds : GUESS_ROUNDS;
   for (let patience = 1; patience <= rounds; patience++) {
     const accepted = await firstOf(guesses, patience);
     if (accepted) return { ...accepted, isFirst };
   }
-  return cut ?? guesses.find((it) => trials.of(planOf(it)).failures > 0);
+  const revealing = begun[count - 1];
+  if (!cut || !revealing || count <= 2)
+    return cut ?? guesses.find((it) => trials.of(planOf(it)).failures > 0);
+  // That episode may only have revealed the damage of an earlier one, as a restart does.
+  const earlier = await firstFailingCut(count - 1, -1, jobs, (it) => fails(cutAt(it, revealing)));
+  return { ...cutAt(earlier.count, revealing), isFirst };
 }
 
 /** Tries `least` and its doubles below `current`, until one holds. */
