@@ -47,6 +47,13 @@ test.each([
   expect(symptomsOf(`n1 write 1, ${script}`).map((it) => it.kinds)).toEqual([kinds]);
 });
 
+test("the wrong read of a counterexample need not be its last operation", () => {
+  const history = historyOf("n1 write 1, n1 write 2, n1 read 1, final, n1 read 2");
+  const findings = [{ anomaly: "nonlinearizable", message: "", key: "a", ops: [0, 2, 4, 7] }];
+  const [{ kinds }] = symptomsIn({ linearizable: { valid: false, findings } }, history);
+  expect(kinds).toEqual(["stale read"]);
+});
+
 test("a failure may need the recent faults and any earlier admin operation, but no later fault", () => {
   const script = "compaction, power-loss, pause, n1 write 1, kill, n1 read null, clock";
   expect(symptomsOf(script)[0].needs).toEqual(["a restart", "a partition or delay", "compaction"]);

@@ -27,6 +27,7 @@ export function waysOf({ key, ops, placement }: Finding, history: History): read
   const named = own.filter(isNamed);
   const wrong =
     named.find(({ invoke }) => invoke.index === placement?.stuck) ??
+    named.find((it) => isOvertaken(it, named)) ??
     named.findLast((it) => seenBy(it) !== undefined) ??
     named.at(-1);
   if (!wrong || !named.every(({ invoke }) => OF_REGISTERS.includes(invoke.f))) return [];
@@ -38,6 +39,16 @@ export function waysOf({ key, ops, placement }: Finding, history: History): read
   if (!named.some(isScan)) return ways;
   const isCalm = ways[0] !== LOST && isScan(wrong) && !isFromFollower(wrong, wrong, history);
   return isCalm ? [WRONG_SCAN, ...ways] : [...ways, WRONG_SCAN];
+}
+
+/** Whether the last operation that had ended before this one left another value. */
+function isOvertaken(it: Operation, all: readonly Operation[]): boolean {
+  const last = all.findLast(
+    ({ completion }) => completion?.type === "ok" && completion.index < it.invoke.index,
+  );
+  const isConcurrent = (other: Operation) =>
+    writtenBy(other) === seenBy(it) && other.invoke.index > (last?.invoke.index ?? 0);
+  return Boolean(last && seenBy(it) && stateAfter(last) !== seenBy(it) && !all.some(isConcurrent));
 }
 
 /** Other workloads of the run may have keys that no scan can cover. */
@@ -56,7 +67,6 @@ function onKey(key: Json | undefined, named: readonly Operation[], history: Hist
 
 /** A write that is seen again was not lost. Mostly, a later write hides which it was. */
 function waysToMiss(wrong: Operation, own: readonly Operation[], history: History) {
-  const stateAfter = (it: Operation) => writtenBy(it) ?? seenBy(it);
   const good = own.findLast(
     (it) =>
       it.completion?.type === "ok" &&
@@ -105,6 +115,10 @@ function restartsBetween(good: Operation, wrong: Operation, history: History): b
 
 function isScan({ invoke }: Operation): boolean {
   return SCANS.includes((invoke as SingleKeyOp).recordedAs ?? "");
+}
+
+function stateAfter(it: Operation): string | undefined {
+  return writtenBy(it) ?? seenBy(it);
 }
 
 function seenBy({ completion, invoke: { f, value } }: Operation): string | undefined {

@@ -138,7 +138,7 @@ export const KINDS: readonly RunKind[] = [
   {
     name: "disk errors",
     shares: [2, 14, 0],
-    sources: { "disk errors": 1, "failed reads": 2 },
+    sources: { "disk errors": 2, "failed reads": 3 },
     episodes: [8, 30],
     size: "smallest",
     load: "wide",

@@ -72,16 +72,20 @@ export function keyOf({ kinds, needs, symptom }: Signature): string {
   return JSON.stringify([symptom, kinds, needs?.toSorted()]);
 }
 
-/** The failure of another run that went wrong in the same way. A wrong scan can look like any other. */
+/** The failure of another run that went wrong in the same way, after like faults. A wrong scan can look like any other. */
 export function likeOf<It extends Signature>(
   wanted: Signature,
   all: readonly It[],
 ): It | undefined {
   const isWanted = (kind: string): boolean => wanted.kinds.includes(kind);
-  const alike = all.filter(({ kinds }) =>
-    wanted.kinds[0] === kinds[0]
-      ? isWanted(WRONG_SCAN) || !kinds.includes(WRONG_SCAN)
-      : wanted.kinds[0] !== WRONG_SCAN && kinds.every(isWanted),
-  );
+  const mayShareCause = ({ needs }: Signature): boolean =>
+    !needs?.length || needs.some((it) => wanted.needs?.includes(it) ?? true);
+  const alike = all
+    .filter(mayShareCause)
+    .filter(({ kinds }) =>
+      wanted.kinds[0] === kinds[0]
+        ? isWanted(WRONG_SCAN) || !kinds.includes(WRONG_SCAN)
+        : wanted.kinds[0] !== WRONG_SCAN && kinds.every(isWanted),
+    );
   return alike.find((it) => it.symptom === wanted.symptom) ?? alike[0];
 }

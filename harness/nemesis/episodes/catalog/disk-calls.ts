@@ -28,6 +28,12 @@ export const CALL_EPISODES = {
       ...UNDER_BURST,
       steps: [{ ...diskError({ count: COUNT }), site: "running" }, MAINTENANCE],
     },
+    // Unlike other errors, this one comes after a part of the write.
+    "full-disk": {
+      name: "the disk fills up",
+      ...UNDER_BURST,
+      steps: [{ faults: ["disk-full"], targets: ["one"], duration: [0.2, 1] }],
+    },
     "error-in-recovery": {
       name: "a call fails at an I/O site during recovery",
       ...IN_SECONDS,
