@@ -49,7 +49,15 @@ test.each([
 
 test("the wrong read of a counterexample need not be its last operation", () => {
   const history = historyOf("n1 write 1, n1 write 2, n1 read 1, final, n1 read 2");
-  const findings = [{ anomaly: "nonlinearizable", message: "", key: "a", ops: [0, 2, 4, 7] }];
+  const findings = [
+    {
+      anomaly: "nonlinearizable",
+      message: "",
+      key: "a",
+      ops: [0, 2, 4, 7],
+      placement: { stuck: 7 },
+    },
+  ];
   const [{ kinds }] = symptomsIn({ linearizable: { valid: false, findings } }, history);
   expect(kinds).toEqual(["stale read"]);
 });

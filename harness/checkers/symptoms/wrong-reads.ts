@@ -26,8 +26,8 @@ export function waysOf({ key, ops, placement }: Finding, history: History): read
   const own = onKey(key, history.operations.filter(isNamed), history);
   const named = own.filter(isNamed);
   const wrong =
-    named.find(({ invoke }) => invoke.index === placement?.stuck) ??
     named.find((it) => isOvertaken(it, named)) ??
+    named.find(({ invoke }) => invoke.index === placement?.stuck) ??
     named.findLast((it) => seenBy(it) !== undefined) ??
     named.at(-1);
   if (!wrong || !named.every(({ invoke }) => OF_REGISTERS.includes(invoke.f))) return [];
