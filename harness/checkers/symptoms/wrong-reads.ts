@@ -83,8 +83,16 @@ function waysToMiss(wrong: Operation, own: readonly Operation[], history: Histor
   if (returns || (!isDelete && !isOnOneNode && isFromFollower(wrong, good, history)))
     return [stale];
   const last = [wrong, ...later].findLast((it) => seenBy(it) !== undefined) ?? wrong;
+  // If the two writes overlapped, the last value may be right, and an earlier read wrong.
+  const [old, lost] = [seenBy(wrong), stateAfter(good)].map((value) =>
+    own.findLast((it) => writtenBy(it) === value && it.invoke.index < wrong.invoke.index),
+  );
+  const isOlder = (old?.completion?.index ?? -1) < (lost?.invoke.index ?? 0);
   const stays =
-    !isScan(last) && last.invoke.index > finalPhaseIndex(history) && seenBy(last) === seenBy(wrong);
+    isOlder &&
+    !isScan(last) &&
+    last.invoke.index > finalPhaseIndex(history) &&
+    seenBy(last) === seenBy(wrong);
   const likely = restartsBetween(good, wrong, history) ? [LOST, stale] : [stale, LOST];
   return [...(stays ? [LOST] : likely), ...(isDelete && !isOnOneNode ? [REPLICAS] : [])];
 }

@@ -4,7 +4,7 @@ import type { EpisodeStep } from "../../../core/faults/episodes.ts";
 import type { Plan } from "../../../core/plans/plan.ts";
 import { keepingGroups } from "./schedule.ts";
 import type { Span, Timeline } from "./timeline.ts";
-import { withFittingVolleys } from "./volleys.ts";
+import { withFittingVolleys, withShortLags } from "./volleys.ts";
 
 /** The parts of the failed run that a plan keeps. */
 export interface Cut extends Partial<Pick<Plan, "concurrency" | "keyCount">> {
@@ -17,6 +17,7 @@ export interface Cut extends Partial<Pick<Plan, "concurrency" | "keyCount">> {
   readonly startsCalmly?: boolean;
   /** Whether kills take the place of power losses. */
   readonly keepsPower?: boolean;
+  readonly hasShortLags?: boolean;
   /** Whether no shorter cut fails. */
   readonly isFirst?: boolean;
 }
@@ -26,13 +27,24 @@ export function whole(timeline: Timeline): Cut {
 }
 
 export function planOf(cut: Cut): Plan {
-  const { episodes, groups, isFirst: _, keepsPower, slack, startsCalmly, timeline, ...load } = cut;
+  const {
+    episodes,
+    groups,
+    hasShortLags,
+    isFirst: _,
+    keepsPower,
+    slack,
+    startsCalmly,
+    timeline,
+    ...load
+  } = cut;
   const { firstStartCrashes, ...timed } = timeline.planOf(episodes, slack);
   const start = firstStartCrashes && !startsCalmly && { firstStartCrashes };
   const plan = { ...(keepsPower ? withKills(timed) : timed), ...start, ...load };
   const kept = keepingGroups(
-    plan,
-    groups && plan.groups?.filter((it) => groups.includes(it.firstKey)),
+    hasShortLags ? withShortLags(plan) : plan,
+    // A lag needs its filler writes. Such a group goes with its last burst.
+    groups && plan.groups?.filter((it) => groups.includes(it.firstKey) || it.fillers),
   );
   return slack === Infinity && !groups ? kept : withFittingVolleys(kept);
 }

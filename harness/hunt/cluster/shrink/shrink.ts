@@ -56,7 +56,7 @@ export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
   trials.end = "complete";
   const reduction = new Reduction(guess, trials, options);
   // Each removal gets one run before any gets a second.
-  for (const patience of isQuick ? [2] : [1, 2]) {
+  for (const patience of [1, 2]) {
     await reduction.removeFaults(patience);
     if (!isQuick) await reduction.removeLoad(patience);
   }
@@ -111,7 +111,9 @@ class Reduction {
     partsOf: (kept: readonly T[]) => Partial<Cut>,
   ) {
     await ddminInBatches(items, async (subsets) => {
-      const all = [...subsets].map(partsOf);
+      // A failure that needs no fault is mostly common, so a hunt gives it one try.
+      const isTried = this.#options.isQuick && patience > 1;
+      const all = [...subsets].filter(({ length }) => length > 0 || !isTried).map(partsOf);
       const candidates = all.map((parts) => this.#trials.of(planOf({ ...this.#cut, ...parts })));
       const first =
         this.#options.isSimulated && (await this.#trials.firstAccepted(candidates, patience));
@@ -178,7 +180,10 @@ async function firstOfCuts(trials: Trials, options: ShrinkOptions): Promise<Cut 
   };
   // Most damage shows at once, and one episode costs less than any cut.
   const near = nearest(begun, 1, atMs);
-  const atOnce = near.length > 0 && (await firstOf([{ ...only(near), ...own }], 2));
+  const brief = { ...only(near), hasShortLags: true };
+  const atOnce =
+    begun.length > (isQuick ? 1 : 0) &&
+    (await firstOf([{ ...brief, ...own }, brief], isQuick ? 1 : 2));
   if (atOnce) return { ...atOnce, isFirst: true };
 
   const cutAt = (count: number, ...then: Span[]): Cut => ({

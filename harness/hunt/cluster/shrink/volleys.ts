@@ -1,9 +1,10 @@
-import type { Burst } from "../../../core/faults/episodes.ts";
+import type { Burst, Episode } from "../../../core/faults/episodes.ts";
 import type { Plan } from "../../../core/plans/plan.ts";
 import { keepingGroups } from "./schedule.ts";
 
 /** Twice that of a hunt. A short run spends most of its CPU time on its start, so more requests are a cheap way to fail more often. */
 const PER_VOLLEY = 16;
+const LONG_LAG = { operations: 500, divisor: 16 } as const;
 
 /** Gives the load of a simulated plan to the groups that remain, so that it builds up as much state as before. */
 export function withFittingVolleys(plan: Plan): Plan {
@@ -30,4 +31,26 @@ export function withFittingVolleys(plan: Plan): Plan {
       episodes: phase.episodes.map((it) => (it.burst ? { ...it, burst: moved(it.burst) } : it)),
     })),
   };
+}
+
+/** A hunt's long lag is far more than a system with stress values needs. */
+export function withShortLags(plan: Plan): Plan {
+  const shortened = (episode: Episode): Episode => {
+    const { burst, steps } = episode;
+    if (!burst?.volleysAfter || burst.operations < LONG_LAG.operations) return episode;
+    const part = (count: number): number => Math.ceil(count / LONG_LAG.divisor);
+    return {
+      ...episode,
+      burst: {
+        ...burst,
+        operations: 2 * part(burst.operations),
+        volleysAfter: part(burst.volleysAfter),
+      },
+      steps: steps.map((it) =>
+        typeof it.until === "number" ? { ...it, until: part(it.until) } : it,
+      ),
+    };
+  };
+  const phases = plan.phases?.map((it) => ({ ...it, episodes: it.episodes.map(shortened) }));
+  return phases ? { ...plan, phases } : plan;
 }
