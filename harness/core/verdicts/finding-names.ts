@@ -36,7 +36,7 @@ const WITH_CAUSE = /^(.*), (?:without faults|needs ([^,]+))$/s;
 
 export function kindOf(symptom: string): string {
   const crash = symptom.replace(
-    /^(nodes\/(exit|no-restart)|logs\/(panic|failed-assertion)): /,
+    /^(nodes\/(exit|no-restart)|logs\/(panic|failed-assertion)): (Caused by: )?/,
     CRASH,
   );
   if (crash !== symptom || symptom.endsWith(": only reused keys")) return crash;
