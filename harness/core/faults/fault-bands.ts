@@ -53,7 +53,7 @@ export function failedInjections(history: History): readonly FaultWindow[] {
 }
 
 /** Whether a skipped membership change or leadership transfer was acknowledged, or got no response. */
-function isUnrefused({ evidence, outcome }: FaultRecord): boolean {
+export function isUnrefused({ evidence, outcome }: FaultRecord): boolean {
   const { asked = evidence } = membersOf(evidence);
   const answers = [asked].flat().map((it) => String(membersOf(it).answer));
   return outcome === "skipped" && answers.some((it) => /^(?:done|open): /.test(it));

@@ -6,6 +6,7 @@ import { harnessNotes, stallsIn } from "../history/notes.ts";
 import type { TimeNs } from "../ids.ts";
 import { episodesIn } from "./episodes.ts";
 import { evidenceByNode } from "./evidence.ts";
+import { isUnrefused } from "./fault-bands.ts";
 import { displayFaultName } from "./fault-types.ts";
 import { type FaultRecord, faultRecords } from "./faults.ts";
 
@@ -40,7 +41,7 @@ const NEEDS: Readonly<Record<string, readonly string[]>> = {
   "late-request": [RETRY],
 };
 /** These affect only the work in progress, with the most telling first. The others can do damage that shows much later. */
-const BRIEF = [TORN_WRITE, POWER_LOSS, RETRY, STALL, "leader-transfer", RESTART, DELAY];
+const BRIEF = [TORN_WRITE, POWER_LOSS, RETRY, STALL, RESTART, DELAY, "leader-transfer"];
 
 export function needsOf(record: FaultRecord): readonly string[] {
   const { fault, operation } = record;
@@ -49,6 +50,14 @@ export function needsOf(record: FaultRecord): readonly string[] {
   if (fault === "crash-point" && evidence.some((it) => it.lostWrites !== undefined))
     return [POWER_LOSS, RESTART];
   return NEEDS[fault] ?? [operation ?? displayFaultName(fault)];
+}
+
+/** Whether the record starts a fault. An admin operation that failed or got no response may have had its effect too. */
+export function mayHaveActed(record: FaultRecord): boolean {
+  const { operation, outcome, phase } = record;
+  return (
+    phase === "start" && (outcome !== "skipped" || operation !== undefined || isUnrefused(record))
+  );
 }
 
 /** Whether most episodes meet the need, so that any other says more. */
@@ -72,10 +81,10 @@ export function needsMet(history: History, goodNs: TimeNs, wrongNs: TimeNs): rea
   return [...new Set([...recent, ...lasting.reverse()])];
 }
 
-/** A fault counts from its request. An admin operation that got no response may have had its effect too. */
+/** A fault counts from its request. */
 function startsIn(history: History) {
   const starts = faultRecords(history).flatMap(({ op, record }) => {
-    if (record.phase !== "start" || (record.outcome === "skipped" && !record.operation)) return [];
+    if (!mayHaveActed(record)) return [];
     const request = history.nemesisOps.findLast((it) => it.f === op.f && it.index < op.index);
     return { atNs: (request ?? op).time, needs: needsOf(record) };
   });

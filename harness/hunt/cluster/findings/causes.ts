@@ -4,7 +4,7 @@ import { messageOf } from "../../../core/errors.ts";
 import { episodesIn } from "../../../core/faults/episodes.ts";
 import { displayFaultName } from "../../../core/faults/fault-types.ts";
 import { faultRecords } from "../../../core/faults/faults.ts";
-import { STALL } from "../../../core/faults/needs.ts";
+import { mayHaveActed, STALL } from "../../../core/faults/needs.ts";
 import { NS_PER_MS } from "../../../core/ids.ts";
 import { countOf } from "../../../core/text/numbers.ts";
 import { resultsNamed } from "../../../core/verdicts/named-failure.ts";
@@ -92,11 +92,10 @@ function faultsOf(
 ) {
   const begun = episodesIn(history).filter(({ op }) => op.time <= wrongMs * NS_PER_MS);
   const fromIndex = isMinimal ? 0 : (begun.at(-1)?.op.index ?? 0);
-  const faults = faultRecords(history).flatMap(
-    ({ op, record: { fault, operation, outcome, phase } }) =>
-      op.index > fromIndex && phase === "start" && (outcome !== "skipped" || operation)
-        ? (operation ?? displayFaultName(fault))
-        : [],
+  const faults = faultRecords(history).flatMap(({ op, record }) =>
+    op.index > fromIndex && mayHaveActed(record)
+      ? (record.operation ?? displayFaultName(record.fault))
+      : [],
   );
   const first = plan.firstStartCrashes && fromIndex === 0 ? ["a crash in the first start"] : [];
   return [...new Set([...first, ...(suspects.length > 0 ? [STALL] : []), ...faults])];

@@ -123,7 +123,7 @@ function needOf({ first, shrinking = {} }: Sighting, open: readonly Sighting[]):
   if (left.length === 0 && accepts(findingName(first, null), first)) return null;
   const shared = left.filter((it) => met.includes(it));
   const possible = shared.length > 0 ? shared : met;
-  // Those after a common need are from long before the failure.
+  // Those after a common need are from long before the failure, or mostly harmless.
   const commonAt = shrinking.isMinimal ? -1 : possible.findIndex(isCommon);
   const telling = possible.filter((it, at) => !isCommon(it) && (commonAt < 0 || at < commonAt));
   const countOf = (need: string): number =>
