@@ -62,6 +62,15 @@ test("the wrong read of a counterexample need not be its last operation", () => 
   expect(kinds).toEqual(["stale read"]);
 });
 
+test.each(["n1 scan 7", "n1 read [1]"])("'%s' of another model gets no detail", (step) => {
+  const findings = [{ anomaly: "nonlinearizable", message: "", key: "a", ops: [0, 2] }];
+  const [it] = symptomsIn(
+    { linearizable: { valid: false, findings } },
+    historyOf(`n1 write 1, ${step}`),
+  );
+  expect(it.symptom).toBe("linearizable/nonlinearizable");
+});
+
 test("a failure may need the recent faults and any earlier admin operation, but no later fault", () => {
   const script = "compaction, power-loss, pause, n1 write 1, kill, n1 read null, clock";
   expect(symptomsOf(script)[0].needs).toEqual(["a restart", "a partition or delay", "compaction"]);

@@ -1,5 +1,6 @@
 // Tells the ways apart in which a register is not linearizable.
 
+import { UsageError } from "../../core/errors.ts";
 import { faultRecords } from "../../core/faults/faults.ts";
 import { needsOf, RESTART } from "../../core/faults/needs.ts";
 import { finalPhaseIndex } from "../../core/history/final-phase.ts";
@@ -32,6 +33,8 @@ export function waysOf({ key, ops, placement }: Finding, history: History): read
     named.at(-1);
   if (!wrong || !named.every(({ invoke }) => OF_REGISTERS.includes(invoke.f))) return [];
   const value = seenBy(wrong);
+  // A read of a collection returns what no single write wrote.
+  if (/^[[{]/.test(value ?? "")) return [];
   const writers = own.filter((it) => writtenBy(it) === value);
   if (value !== undefined && value !== MISSING && writers.every((it) => outcomeOf(it) === "fail"))
     return [writers.length > 0 ? "failed write is visible" : "value was never written"];
@@ -61,8 +64,14 @@ function onKey(key: Json | undefined, named: readonly Operation[], history: Hist
     .filter(({ invoke }) => covers(invoke))
     .flatMap(({ completion, invoke }) => (completion ? [invoke, completion] : [invoke]))
     .sort((a, b) => a.index - b.index);
-  const { operations } = onSingleKeys(new History(lines, history.facts), null);
-  return operations.filter(({ invoke }) => invoke.key === wanted);
+  try {
+    const { operations } = onSingleKeys(new History(lines, history.facts), null);
+    return operations.filter(({ invoke }) => invoke.key === wanted);
+  } catch (thrown) {
+    // A user's own model can have scans of another form.
+    if (thrown instanceof UsageError) return [];
+    throw thrown;
+  }
 }
 
 /** A write that is seen again was not lost. Mostly, a later write hides which it was. */
