@@ -128,6 +128,16 @@ export const KINDS: readonly RunKind[] = [
     batches: 1 / 2,
   },
   {
+    // A node writes its most delicate state while it joins a new leader.
+    name: "crashes in recovery",
+    shares: [14, 0, 0],
+    sources: { "crash-during-failover": 3, "crash-during-recovery": 1 },
+    episodes: [4, 8],
+    size: "usual",
+    load: "light",
+    batches: 1 / 2,
+  },
+  {
     name: "storage",
     shares: [6, 32, 4],
     sources: { "every I/O site": 10, disks: 2, "torn writes": 1, "restart-after-maintenance": 1 },

@@ -388,6 +388,16 @@ describe("the search in the simulator", () => {
     expect(await racesWith({}, undefined)).toBe(0);
   });
 
+  it("lets new files reach the disk before most power losses, once a node has not started", async () => {
+    const startsOf = async (unhealed) => {
+      const options = { on: "sim", faults: "kill,power-loss" };
+      const runs = await runsOf(plain, options, { count: 30, observe: () => ({ unhealed }) });
+      return new Set(runs.map(({ plan }) => plan.phases[0].fromMs));
+    };
+    expect(await startsOf([])).toEqual(new Set([0]));
+    expect(await startsOf(["power-loss"])).toEqual(new Set([0, 31_000]));
+  });
+
   it("ends only the first failed run early, and gives the seed of a discarded run to the next hunt", async () => {
     const knowledge = noKnowledge();
     const search = new Search(await requestOf(plain, { on: "sim" }), ALL_CAPABILITIES, knowledge);

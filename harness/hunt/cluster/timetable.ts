@@ -40,6 +40,9 @@ const MOST_SAMPLES = 200;
 /** The run ends with its last episode, so this only bounds episodes that take far longer than expected. */
 const WINDOW = { factor: 4, extraMs: 30_000 } as const;
 
+/** After this time, the kernel has saved the files of the first start, even without a sync. */
+const AGED = { ms: 31_000, share: 3 / 4 } as const;
+
 /** Divides each run into phases, at the pace that the hunt has measured. */
 export class Timetable {
   readonly resting = new RestingFaults();
@@ -51,6 +54,8 @@ export class Timetable {
   readonly #leaderHits: boolean[] = [];
   /** A fault that has left a node down ends its run. A real run is costly, so there it comes only in a last phase from then on. */
   readonly #fatal = new Set<string>();
+  /** Whether a node of a cluster has not started after a crash. Small runs would mostly end at a bug in new files. */
+  #isFragile = false;
 
   constructor(hunt: ClusterHunt, knowledge: Knowledge) {
     this.#hunt = hunt;
@@ -60,6 +65,7 @@ export class Timetable {
   learn(plan: Plan, observation: Observation): void {
     for (const fault of plan.driver === "sim" ? [] : observation.unhealed)
       this.#fatal.add(fault === "crash-point" ? "power-loss" : fault);
+    this.#isFragile ||= plan.nodes.length > 1 && observation.unhealed.length > 0;
     this.resting.learn(observation, plan.driver === "sim" && plan.nodes.length === 1);
     this.#failoversOf(plan).push(...observation.failoversMs);
     this.#restartsMs.push(...observation.restartsMs);
@@ -177,8 +183,13 @@ export class Timetable {
     if (runTimeMs !== null || all.length === 0 || kind.load === "steady")
       return phaseOf(kind.name, all, 0, steadyMs);
     const totalMs = estimatedMs(all, this.#situationOf(base, workload, choices));
-    const untilMs = Math.round(WINDOW.factor * totalMs + WINDOW.extraMs);
-    return { ...phaseOf(kind.name, all, 0, untilMs), endsRun: true };
+    const losesPower = own.some(({ episode }) =>
+      episode.steps.some(({ fault }) => fault === "power-loss" || fault === "crash-point"),
+    );
+    const isAged = this.#isFragile && losesPower && choices.share("aged files", AGED.share);
+    const fromMs = isAged ? AGED.ms : 0;
+    const untilMs = fromMs + Math.round(WINDOW.factor * totalMs + WINDOW.extraMs);
+    return { ...phaseOf(kind.name, all, fromMs, untilMs), endsRun: true };
   }
 
   #timedPhases(base: Plan, mainWorkload: string, runMs: number, leftMs: number) {
