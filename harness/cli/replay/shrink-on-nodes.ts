@@ -140,7 +140,7 @@ async function shrinkSimulated(
   );
   if (!result.kept) return { ...result, kept: null };
   const interrupt = result.end === "interrupt" ? AbortSignal.abort() : new AbortController().signal;
-  const kept = await explainRun(result.kept.folder, subject, interrupt);
+  const kept = await explainRun(result.kept.folder, subject, interrupt, printStatus);
   const symptom = likeOf(result.kept, symptomsIn(kept.verdict.checkers, kept.history));
   return { ...result, kept, story: symptom && storyOfSymptom(kept, symptom) };
 }

@@ -53,6 +53,8 @@ export const clusterRunSchema = z.object({
   covered: coveredSitesSchema.optional(),
   /** Set if the run ended before its last episode. */
   episodeCount: z.int().optional(),
+  /** What the replay for details has to tell the user. */
+  remarks: z.array(z.string()).readonly().optional(),
   wasInterrupted: z.boolean().optional(),
   /** Whether an error outside the system spoiled the run, such as a broken client or a full disk. */
   hasProblems: z.boolean().optional(),
@@ -84,9 +86,10 @@ export async function runClusterJob(
 ): Promise<ClusterRun> {
   const { plan } = job;
   let observation = NOTHING_OBSERVED;
+  const remarks: string[] = [];
   if (job.explains)
-    return explainRun(runPath(job.out, plan), subject, interrupt).then(
-      (data) => checkedRun(data, observation),
+    return explainRun(runPath(job.out, plan), subject, interrupt, (it) => remarks.push(it)).then(
+      (data) => ({ ...checkedRun(data, observation), remarks }),
       unfinishedRun,
     );
   try {

@@ -139,7 +139,12 @@ async function addDetails(finds: readonly ClusterFind[], options: CauseOptions):
   const explain = async ([folder, plan]: [string, SavedFailure["plan"]]): Promise<void> => {
     if (interrupt.aborted) return;
     printStatus(`Replaying seed ${plan.seed} for the details of its report.`);
-    const { error, failures } = await execute({ plan, out: hunt.run.out, explains: true }, options);
+    const {
+      error,
+      failures,
+      remarks = [],
+    } = await execute({ plan, out: hunt.run.out, explains: true }, options);
+    for (const remark of remarks) printStatus(remark);
     if (error) printStatus(`The report has no details: ${error.message}`);
     for (const { shrunk, sighting } of finds) {
       const saved = shrunk ?? sighting.first;

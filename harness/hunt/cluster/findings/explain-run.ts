@@ -15,6 +15,7 @@ export async function explainRun(
   path: string,
   subject: Subject,
   interrupt: AbortSignal,
+  log: (line: string) => void,
 ): Promise<RunData> {
   const folder = openRunFolder(resolve(path));
   const testCase = caseFor(readPlan(folder), subject);
@@ -23,7 +24,6 @@ export async function explainRun(
     keyIn: "field",
   });
   const messages = readMessages(folder);
-  const log = (line: string) => process.stderr.write(`${line}\n`);
   return finish(folder, testCase, history, {
     problems: [],
     // The folder already has the whole output of each node.
