@@ -54,7 +54,9 @@ export function findingName({ needs, symptom }: Signature, need: string | null):
 /** Whether an entry of `knownFailures` accepts a failure by its symptom. */
 export function accepts(entry: string, { kinds, needs, symptom }: Signature): boolean {
   const [, named, need] = WITH_CAUSE.exec(entry) ?? [];
-  const kind = kindOf(named ?? entry);
+  // The same panic has a line of code if the node has recovered from it, and none in an exit.
+  const isOfExit = symptom.startsWith("nodes/") && entry.startsWith("logs/");
+  const kind = kindOf(isOfExit ? entry.replace(/ at \S+:\d+$/, "") : (named ?? entry));
   if (named === undefined)
     return isListedAs(entry, symptom) || (kind.startsWith(CRASH) && kinds.includes(kind));
   if (!kinds.includes(kind) || (named.endsWith(UNSYNCED) && symptom.endsWith(OLD))) return false;

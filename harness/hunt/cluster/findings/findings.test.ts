@@ -76,3 +76,13 @@ test("shrinking a loss does not turn to a wrong scan that looks like one", () =>
   expect(likeOf(failure(LOST, []), [scan])).toBeUndefined();
   expect(likeOf(failure(LOST, []), [scan, loss])).toBe(loss);
 });
+
+test("a panic is one finding, whether the node exits or not, unless its lines differ", () => {
+  const logged = (line) => failure(`logs/panic: panic: torn at log.go:${line}`, null);
+  const { all } = findingsOf([
+    failure("nodes/exit: panic: torn", ["a restart"]),
+    logged(1),
+    logged(2),
+  ]);
+  expect(all.map((it) => it.runs)).toEqual([2, 1]);
+});
