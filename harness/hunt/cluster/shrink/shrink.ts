@@ -167,7 +167,7 @@ async function firstOfCuts(trials: Trials, options: ShrinkOptions): Promise<Cut 
   const [timeline] = timelines;
   const begun = timeline.episodes.filter((it) => it.fromMs <= wrongMs);
   const own = failedGroup !== undefined && { groups: [failedGroup] };
-  const only = (episodes: readonly Span[]): Cut => ({
+  const alone = (episodes: readonly Span[]): Cut => ({
     timeline,
     episodes,
     slack: 2,
@@ -180,7 +180,7 @@ async function firstOfCuts(trials: Trials, options: ShrinkOptions): Promise<Cut 
   };
   // Most damage shows at once, and one episode costs less than any cut.
   const near = nearest(begun, 1, atMs);
-  const brief = { ...only(near), hasShortLags: true };
+  const brief = { ...alone(near), hasShortLags: true };
   const atOnce =
     begun.length > (isQuick ? 1 : 0) &&
     (await firstOf([{ ...brief, ...own }, brief], isQuick ? 1 : 2));
@@ -201,7 +201,7 @@ async function firstOfCuts(trials: Trials, options: ShrinkOptions): Promise<Cut 
   );
   // Without a run of this cut, a budget that ends in the guesses would leave no result.
   const cut = (await fails(cutAt(count))) ? { ...cutAt(count), isFirst } : undefined;
-  const last = (length: number) => only(begun.slice(0, count).slice(-length));
+  const last = (length: number) => alone(begun.slice(0, count).slice(-length));
   const guesses = [{ ...last(1), ...own }, last(1), ...(count > 2 ? [{ ...last(2), ...own }] : [])];
   const rounds = count <= 1 && isQuick && cut ? 0 : isQuick ? SIMULATED.quickRounds : GUESS_ROUNDS;
   for (let patience = 1; patience <= rounds; patience++) {
